@@ -12,8 +12,8 @@ from typing import Any
 
 from redis.sentinel import Sentinel
 
-from java_clients import redisson_command
 from rig import BOUND_SECONDS, HOST, Process, Rig, Skipped, peer, require, require_linux
+from rig.clients import redisson_command
 from rig.cluster import init_cluster, three_members
 from rig.servers import Server, retry, start_server
 

@@ -13,7 +13,8 @@ import re
 import socket
 import time
 
-from rig import BOUND_SECONDS, HOST, Process, Rig, bullmq_command, peer, require_linux, run, table_rows
+from rig import BOUND_SECONDS, HOST, Process, Rig, peer, require_linux, run, table_rows
+from rig.clients import bullmq_command
 from rig.cluster import start_cluster
 from rig.servers import Server, start_server
 from rig.writer import Writer

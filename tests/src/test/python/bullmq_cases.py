@@ -1,7 +1,8 @@
 """The cases of tests/check frameworks that run BullMQ."""
 import argparse
 
-from rig import Process, Rig, bullmq_command, run
+from rig import Process, Rig, run
+from rig.clients import bullmq_command
 from rig.cluster import Cluster, three_members
 from rig.servers import Server, start_server
 

@@ -3,25 +3,19 @@
 The rounds are interleaved. The table has their medians, and the CPU time of all threads of the servers.
 Busy polling is off, because it would count as the cost of a command.
 """
-import re
 import statistics
 import sys
 import time
 
-from rig import Rig, bullmq_command, require, require_linux, run
+from rig import Rig, require, require_linux
 from rig.builds import BUILD_HELP, launcher_of
+from rig.clients import bullmq_jobs_per_second
 from rig.cluster import Cluster, restart_with, start_cluster
 from rig.servers import Server, start_server
 
 # The number of nodes, the jobs or requests of a round, and the flags of redis-benchmark.
 LOADS = {"bullmq": (1, 20_000, ""), "zadd": (3, 100_000, "-t zadd"), "lpush": (3, 500_000, "-t lpush -P 16"),
          "zadd-scores": (3, 200_000, "-P 16 ZADD scores __rand_int__ member:__rand_int__"), "set": (3, 500_000, "-t set -P 16")}
-
-
-def per_second(server: Server, count: int, flags: str) -> float:
-    if flags:
-        return server.benchmark(f"-r 100000 -n {count} {flags}")["rps"]
-    return count * 1000 / int(re.findall(r"ms=(\d+)", run(*bullmq_command(), "flow", server.port, count))[0])
 
 
 def client_speed(rig: Rig) -> None:
@@ -50,7 +44,8 @@ def client_speed(rig: Rig) -> None:
     for number in range(-options.warm_up_rounds, options.rounds):
         for name, nodes in servers.items():
             before = sum(node.cpu_micros() for node in nodes)
-            rate = per_second(nodes[0] if name == "redis" else nodes.leader(), count, flags)
+            server = nodes[0] if name == "redis" else nodes.leader()
+            rate = server.benchmark(f"-r 100000 -n {count} {flags}")["rps"] if flags else bullmq_jobs_per_second(server, count)
             print(f"round {number + 1}: {name} {rate:,.0f}/s", file=sys.stderr)
             if number >= 0:
                 readings[name].append(before)

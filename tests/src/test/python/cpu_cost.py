@@ -11,7 +11,7 @@ import time
 
 from rig import Rig
 from rig.costs import CLIENTS, MAX_RATIO, Costs, Waves
-from rig.servers import Node
+from rig.servers import Node, force_checkpoint
 
 KEYS, VALUE_BYTES = 100_000, 100
 MAX_AUTHOR_CPU_RATIO, MAX_AUTHOR_BYTES = 1.03, 4
@@ -31,10 +31,7 @@ LOADS = {
 
 def state_bytes(node: Node) -> int:
     """Waits until all writes are in the state's file."""
-    node.call('CONFIG', 'SET', 'checkpoint-idle-seconds', 1)
-    applied = node.info('raft_applied_index')
-    node.rig.until('a checkpoint', lambda: node.call('INFO', 'raft')['raft_snapshot_index'] >= applied, 0.1)
-    node.call('CONFIG', 'SET', 'checkpoint-idle-seconds', 0)
+    force_checkpoint(node)
     time.sleep(2)  # The node samples its size once a second.
     return int(node.info('data_bytes'))
 

@@ -10,9 +10,9 @@ import shutil
 import stat
 from pathlib import Path
 
-from drop_in import Image
 from rig import ROOT, Rig, checkout, require, require_linux, run
 from rig.builds import require_image_jdk
+from rig.image import Image
 
 TARGETS: dict[str, list[str]] = {"image": ["--target", "server"], "redis": []}
 LEFTOVERS = ["tools/target/classes/heartwood/Stale.class", "docs/examples/node_modules/stale.js", "cluster/archive-password",

@@ -1,87 +1,36 @@
 """Replaces Redis by the image, as a Compose file would, and compares the keys.
 
-The check unpacks the image and runs it with chroot, a read-only root and a noexec /tmp. Each container has a network
-namespace on a private bridge, so the check is a client from another address. Real servers write the volumes, which
-then get the owner and the modes of Redis' image.
+Real servers write the volumes, which then get the owner and the modes of Redis' image.
 """
 from __future__ import annotations
 
 import base64
 import contextlib
+import functools
 import itertools
-import json
 import os
 import re
 import resource
 import shlex
 import shutil
-import socket
 import statistics
 import subprocess
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
-import redis
-
-from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, network, peer, require, require_linux, run
-from rig.builds import LAST_RELEASE, RELEASE_0_6, RELEASE_0_7, build_image, launcher_of
+from rig import ROOT, Rig, peer, run
+from rig.builds import LAST_RELEASE, RELEASE_0_7, launcher_of
+from rig.image import NO_COMMAND, OPEN, PASSWORD, REDIS_USER, Form, Host, first_reply, new_volume, run_parts
+from rig.keys import value_of, write_keys
 from rig.servers import Node
 
-PASSWORD = "a+password"
-REDIS_USER = "999:999"
 OWNERS = {"redis": REDIS_USER, "valkey": "999:1000", "root": "0:0"}
 VOLUMES = [*OWNERS, "new"]
-OPEN = {"HEARTWOOD_PROTECTED_MODE": "no"}
 MAX_HEALTH_CHECK_SECONDS = 0.5
 MAX_NATIVE_PING_SECONDS = 0.02
 BULK_KEYS = 100_000
-
-MOUNTS = """
-    mount -o bind,ro "$1" "$1"
-    mount -t proc proc "$1/proc"
-    mount -t tmpfs -o noexec tmpfs "$1/tmp"
-    for device in null random urandom; do mount --bind "/dev/$device" "$1/dev/$device"; done
-    mount -t tmpfs -o noexec tmpfs "$1/dev/shm"
-    mount --rbind /sys/fs/cgroup "$1/sys/fs/cgroup"
-    mount --bind "$2" "$1$3"
-    shift 3
-    exec "$@"
-"""
-
-CONFIG = f"""
-bind 0.0.0.0
-dir /data
-save 900 1
-appendonly yes
-appendfsync everysec
-requirepass {PASSWORD}
-logfile ""
-daemonize no
-"""
-
-
-class Form(NamedTuple):
-    """A service of a Compose file, and the server that has written its volume. An empty command or user is the image's."""
-
-    server: str
-    kind: str
-    command: str
-    health_check: str
-    environment: dict[str, str] = {}
-    password: str | None = PASSWORD
-    user: str = ""
-    port: int = 6379
-    tag: str = "redis"
-    mount: str = "/data"
-    files: dict[str, str] = {}
-    limits: Sequence[str] = ()  # The prefix of a Cgroup.
-
-    def for_plain_tag(self, user: str = REDIS_USER) -> Form:
-        """Adds the lines that the tag without -redis needs."""
-        return self._replace(tag="image", user=user, command=self.command or "redis-server",
-                             environment=self.environment | ({} if self.password else OPEN))
-
+UPGRADED = RELEASE_0_7, LAST_RELEASE
 
 PING = f"redis-cli -a {PASSWORD} ping"
 FORMS = [
@@ -100,10 +49,9 @@ FORMS = [
     Form("redis 7.0", "aof", """/bin/sh -c 'exec redis-server --appendonly yes --requirepass "$(cat /run/secrets/redis)"'""",
          'redis-cli -a "$(cat /run/secrets/redis)" ping | grep -q PONG && echo PONG'),
     Form("valkey", "aof", f"/etc/redis/redis.conf --user app on >{PASSWORD} ~* +@all", f"redis-cli --user app -a {PASSWORD} -r 1 ping"),
-    Form("redis 8.8", "rdb", "", "timeout 60 redis-cli ping | sed -n 1p | grep PONG", {}, None),
+    NO_COMMAND,
     Form("valkey", "rdb", "", PING, {"VALKEY_EXTRA_FLAGS": f"--requirepass {PASSWORD} --log-format legacy"}),
 ]
-NO_COMMAND = FORMS[-2]
 
 OTHER_FORMS = [
     Form("redis 7.0", "aof", "", PING, {"REDIS_PASSWORD": PASSWORD}, mount="/bitnami/redis/data"),
@@ -144,106 +92,6 @@ CLIENT_LINES = [
     "-u redis://default:a%2Bpassword@localhost:6379 -a wrong get k", "-u 'redis://[::1]:6379' ping", "-p localhost:6379 ping",
     "-t 60 -r 2 ping", "--json mget k", "-x echo </run/secrets/redis", "--tls --pipe", "--version",
 ]
-
-
-class Image:
-    def __init__(self, rig: Rig, packages: Path) -> None:
-        layout, self.root = rig.directory / "layout", rig.directory / "root"
-        layout.mkdir()
-        self.root.mkdir()
-        self.configs = {}
-        for tag in "image", "redis":  # They have the same layers.
-            run("tar", "-xf", next(packages.glob(f"heartwood-*-{tag}.tar")), "-C", layout)
-            manifest = json.loads((layout / "manifest.json").read_text())[0]
-            self.configs[tag] = json.loads((layout / manifest["Config"]).read_text())["config"]
-        for layer in manifest["Layers"]:
-            run("tar", "-xpf", layout / layer, "--numeric-owner", "-C", self.root)
-        # A container engine adds or mounts these.
-        hosts = "".join(f"10.77.0.1{number} node-{number}\n" for number in (1, 2, 3))
-        self.add({"dev/null": "", "dev/random": "", "dev/urandom": "", "proc/.keep": "", "run/secrets/redis": PASSWORD,
-                  "dev/shm/.keep": "", "sys/fs/cgroup/.keep": "",
-                  "etc/hosts": f"{HOST} localhost\n{hosts}", "etc/redis/redis.conf": CONFIG})
-
-    def add(self, files: dict[str, str]) -> None:
-        for name, text in files.items():
-            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
-            (self.root / name).write_text(text)
-
-
-class Host:
-    """Runs one container at a time."""
-
-    def __init__(self, rig: Rig, image: Image, number: int) -> None:
-        self.rig, self.image, self.name, self.address = rig, image, f"node-{number}", f"10.77.0.1{number}"
-        self.machine = network.Machine(rig, self.address)
-
-    def inside(self, volume: Path, form: Form, *command: str) -> list[str]:
-        variables = {"HOSTNAME": self.name, "HEARTWOOD_MEMORY": "512m", "HEARTWOOD_OPTS": os.environ.get("HEARTWOOD_OPTS", "")}
-        variables |= ({"HEARTWOOD_MEMORY": ""} if form.limits else {}) | form.environment
-        config = self.image.configs[form.tag]
-        return [*self.machine.prefix, "unshare", "--mount", "sh", "-ec", MOUNTS, "sh", str(self.image.root), str(volume), form.mount,
-                *form.limits, "env", "-i", *config["Env"], *(f"{name}={value}" for name, value in variables.items()),
-                str(shutil.which("chroot")), f"--userspec={form.user or config['User']}", str(self.image.root),
-                "/bin/sh", "-c", 'cd "$0" && exec "$@"', config["WorkingDir"], *command]
-
-    def start(self, volume: Path, form: Form, is_watched: bool = True) -> Process:
-        self.rig.clear_logs(self.name)
-        run("rm", "-rf", *(self.image.root / name for name in ("bitnami", "opt/bitnami", "redis-stack.conf")))
-        (self.image.root / form.mount[1:]).mkdir(parents=True, exist_ok=True)
-        self.image.add(form.files)
-        config = self.image.configs[form.tag]
-        command = self.inside(volume, form, *config["Entrypoint"], *shlex.split(form.command) or config["Cmd"])
-        return Process(self.rig, self.name, *command, is_watched=is_watched)
-
-    def to_end(self, volume: Path, form: Form) -> tuple[int, str]:
-        process = self.start(volume, form, is_watched=False)
-        process.wait(BOUND_SECONDS)
-        process.kill()
-        return process.returncode, process.log.read_text()
-
-    def listens(self, port: int, ipv6: str = "") -> bool:
-        """Only a reply counts, because a starting node binds its port briefly to see whether it is free."""
-        try:
-            return bool(first_reply(ipv6 or self.address, NO_COMMAND._replace(port=port), "PING"))
-        except ConnectionError:
-            return False
-
-    @contextlib.contextmanager
-    def running(self, volume: Path, form: Form) -> Iterator[Process]:
-        """Ends with kill -9."""
-        process = self.start(volume, form)
-        self.rig.until(f"the port of {form.command}", lambda: self.listens(form.port))
-        yield process
-        process.kill()
-        self.rig.until("the end of the node", lambda: not self.listens(form.port))
-
-    def shell(self, volume: Path, form: Form, line: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(self.inside(volume, form, "/bin/sh", "-c", line), text=True, stdin=subprocess.DEVNULL,
-                              capture_output=True, timeout=BOUND_SECONDS)
-
-    def clients(self, form: Form) -> Callable[..., Any]:
-        return lambda db=0: redis.Redis(self.address, form.port, db, form.password, socket_timeout=BOUND_SECONDS)
-
-
-def write_keys(client: Any, prefix: str) -> None:
-    client.set(f"{prefix}:bytes", bytes(range(256)))
-    client.set(f"{prefix}:expiring", "x", ex=86_400)
-    client.hset(f"{prefix}:hash", mapping={f"field{n}": n for n in range(600)})
-    client.rpush(f"{prefix}:list", *range(1000))
-    client.lpop(f"{prefix}:list")
-    client.sadd(f"{prefix}:set", "a", "b", 3)
-    client.zadd(f"{prefix}:scores", {"a": 1.5, "b": -2})
-    client.xadd(f"{prefix}:stream", {"job": 1})
-    client.xgroup_create(f"{prefix}:stream", "workers", 0)
-    client.xreadgroup("workers", "one", {f"{prefix}:stream": ">"})
-    client.pipeline().incr("counter").delete(f"{prefix}:set").sadd(f"{prefix}:set", "c").execute()
-
-
-def value_of(client: Any, key: bytes) -> object:
-    readers = {b"string": client.get, b"hash": client.hgetall, b"set": client.smembers,
-               b"list": lambda key: client.lrange(key, 0, -1), b"zset": lambda key: client.zrange(key, 0, -1, withscores=True),
-               b"stream": lambda key: (client.xrange(key), client.xpending(key, "workers"))}
-    return readers[client.type(key)](key)
 
 
 def keys_of(clients: Callable[..., Any]) -> dict[object, object]:
@@ -322,8 +170,10 @@ def check_form(rig: Rig, host: Host, name: str, form: Form, owner: str | None) -
     print(f"ok: {name}, {form.kind}: {form.command or 'no command'} {' '.join([*form.environment, *form.files])}")
 
 
-def check_forms(rig: Rig, host: Host, kind: str, step: int) -> None:
+def check_forms(kind: str, rig: Rig, host: Host) -> None:
     """Only the image changes. Each kind of volume begins at another form."""
+    assert rig.options
+    step = rig.options.step
     for number, form in list(enumerate(FORMS))[VOLUMES.index(kind) % step::step]:
         server = {"valkey": "valkey", "redis": form.server.replace("valkey", "redis 7.0")}.get(kind, form.server)
         check_form(rig, host, f"{kind}-volume-{number}", form._replace(server=server), OWNERS.get(kind))
@@ -339,12 +189,6 @@ def check_other_images(rig: Rig, host: Host) -> None:
         check_form(rig, host, f"other-image-{number}", form, "1001:0" if "bitnami" in form.mount else "0:0")
     code, output = host.to_end(new_volume(rig, host, "refused"), NO_COMMAND._replace(environment={"REDIS_TLS_ENABLED": "yes"}))
     assert code == 2 and "REDIS_TLS_ENABLED" in output, output
-
-
-def first_reply(address: str, form: Form, command: str = "DBSIZE") -> str:
-    with socket.create_connection((address, form.port), BOUND_SECONDS) as client:
-        client.sendall(f"{command}\r\n".encode())
-        return client.recv(4096).decode()
 
 
 def check_addresses(rig: Rig, host: Host) -> None:
@@ -467,7 +311,7 @@ def check_client(rig: Rig, host: Host) -> None:
 def check_upgrade(rig: Rig, host: Host) -> None:
     """An earlier release has imported the volume. Or it has started empty, with its image's default command."""
     starts = ("redis-server", REDIS_USER), ("server", "10001:10001")
-    for release, (command, owner) in itertools.product((RELEASE_0_7, LAST_RELEASE), starts):
+    for release, (command, owner) in itertools.product(UPGRADED, starts):
         volume = Volume(rig, f"{release}-{command}", NO_COMMAND)
         volume.node.start(program=[*launcher_of(release), command])
         volume.node.await_reply()
@@ -562,11 +406,6 @@ def check_access(rig: Rig, host: Host) -> None:
     print("ok: the default command is still heartwood server")
 
 
-def new_volume(rig: Rig, host: Host, name: str) -> Path:
-    run("cp", "-a", host.image.root / "data", rig.directory / name)
-    return rig.directory / name
-
-
 def cpu_seconds(health_check: Callable[[], subprocess.CompletedProcess[str]]) -> float:
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     assert health_check().stdout == "PONG\n"
@@ -616,37 +455,10 @@ def check_salvage(rig: Rig, host: Host) -> None:
 
 
 def drop_in(rig: Rig) -> None:
-    checks: dict[str, Callable[[Rig, Host], None]] = {
+    rig.option("--step", 1, "give a volume only every nth form; with 4, each form runs once", choices=[1, 2, 3, 4])
+    parts: dict[str, Callable[[Rig, Host], None]] = {
+        **{f"{kind}-volume": functools.partial(check_forms, kind) for kind in VOLUMES},
         "salvage": check_salvage, "scripts": check_scripts, "client": check_client,
         "other-images": check_other_images, "addresses": check_addresses, "tools": check_tools, "upgrade": check_upgrade,
         "habits": check_habits, "first-start": check_first_start, "plain-tag": check_plain_tag, "access": check_access}
-    run_parts(rig, "drop-in", checks, VOLUMES)
-
-
-def run_parts(rig: Rig, case: str, checks: Mapping[str, Callable[[Rig, Host], object]], volumes: Sequence[str] = ()) -> None:
-    parts = [*(f"{kind}-volume" for kind in volumes), *checks]
-    rig.option("packages", None, "what heartwood dist --out has written; default: a new image", nargs="?")
-    rig.option("--parts", parts, "what to check", choices=parts)
-    rig.option("--step", 1, "give a volume only every nth form; with 4, each form runs once", choices=[1, 2, 3, 4])
-    options = rig.parse(runs_heartwood=False)
-    require_linux(as_root=True)
-    require("ip", "unshare", "nsenter", "chroot", "/usr/bin/redis-server")
-    if not network.is_isolated():
-        if not options.packages:
-            build_image(rig)
-        for part, release in ("upgrade", RELEASE_0_7), ("upgrade", LAST_RELEASE), ("speed", RELEASE_0_6):
-            if part in options.parts:
-                launcher_of(release)  # Its build may need the network.
-        network.run_isolated(rig, case, options.packages or rig.directory, *["--targets"] * options.targets,
-                             "--step", options.step, "--parts", *options.parts)
-        return
-    os.umask(0o022)
-    network.create_network("10.77.0.1")
-    image = Image(rig, Path(options.packages))
-    host = Host(rig, image, 1)
-    for kind in volumes:
-        if f"{kind}-volume" in options.parts:
-            check_forms(rig, host, kind, options.step)
-    for part, check in checks.items():
-        if part in options.parts:
-            check(rig, host)
+    run_parts(rig, parts, {"upgrade": UPGRADED})

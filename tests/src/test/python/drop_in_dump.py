@@ -1,6 +1,6 @@
 """The files that the image keeps for Redis: real servers load them, backups of them restore, and the import is quick.
 
-It uses the containers of drop_in.py. Redis runs outside them, on the same volume and with the same flags.
+Redis runs outside the containers, on the same volume and with the same flags.
 """
 from __future__ import annotations
 
@@ -15,10 +15,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from drop_in import PASSWORD, Form, Host, new_volume, run_parts, value_of, write_keys
 from rig import Process, Rig, peer, run
 from rig.builds import RELEASE_0_6, launcher_of
 from rig.cgroup import Cgroup
+from rig.image import PASSWORD, Form, Host, new_volume, run_parts
+from rig.keys import value_of, write_keys
 from rig.servers import Node, attempt
 
 PUT_BACK = "rename it to"
@@ -222,22 +223,16 @@ def check_kills(rig: Rig, host: Host) -> None:
         assert client.dbsize() == 20_001 and PUT_BACK not in service.process.log.read_text()
 
 
-def cpu_seconds(process: Process) -> float:
-    """With the JIT compiler, and with the launcher's own run of Java."""
-    fields = Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
-    return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
-
-
 def measure(rig: Rig, host: Host, count: int) -> float:
     service = Service(rig, host, f"keys{count}", "")
     service.fill(count)
     began = time.monotonic()
     client = service.start()
-    cpu = cpu_seconds(service.process)
+    cpu = service.process.cpu_seconds()
     print(f"first start with {count:,} keys: {time.monotonic() - began:.1f} s, {cpu:.1f} s of CPU time, at most {service.peak_kb >> 10} MB")
     assert client.dbsize() == count and f"Compared {count:,} keys" in service.process.log.read_text()
     client.set("last", "before-the-stop")
-    began, before = time.monotonic(), sum(os.times()[2:4]) + cpu_seconds(service.process)
+    began, before = time.monotonic(), sum(os.times()[2:4]) + service.process.cpu_seconds()
     service.process.stop()
     seconds = time.monotonic() - began
     assert service.has("dump.rdb", b"before-the-stop")
@@ -252,7 +247,7 @@ def check_speed(rig: Rig, host: Host) -> None:
     service.fill(300_000)
     # As in the image of 0.6.0, which has no archive of Heartwood's classes.
     with service.in_redis("env", "HEARTWOOD_START_ARCHIVE=no", "HEARTWOOD_MEMORY=512m", *launcher_of(RELEASE_0_6), "redis-server") as client:
-        released = cpu_seconds(service.redis.process)
+        released = service.redis.process.cpu_seconds()
         client.save()
     print(f"0.6.0: {released:.1f} s of CPU time; this build takes {cpu / released:.0%} of that")
     rig.verdict.target(cpu <= released / 3, "the first start takes more than a third of the CPU time of 0.6.0")
@@ -281,7 +276,7 @@ def in_pod(service: Service, limits: Cgroup, start_failures: int) -> Iterator[An
     prober.start()
     try:
         client = service.start()
-        print(f"start: {time.monotonic() - began:.1f} s, {cpu_seconds(service.process):.1f} s of CPU time")
+        print(f"start: {time.monotonic() - began:.1f} s, {service.process.cpu_seconds():.1f} s of CPU time")
         yield client
         service.rig.until("a probe that passes", lambda: "+" in probes)
     finally:
@@ -355,6 +350,7 @@ def check_ask(rig: Rig, host: Host) -> None:
 
 
 def drop_in_dump(rig: Rig) -> None:
-    run_parts(rig, "drop-in-dump", {
+    run_parts(rig, {
         "way-back": check_way_back, "backups": check_backups, "kills": check_kills, "speed": check_speed,
-        "ask": check_ask, "return": check_return, "limits": check_limits, "large": lambda rig, host: measure(rig, host, 3_000_000)})
+        "ask": check_ask, "return": check_return, "limits": check_limits, "large": lambda rig, host: measure(rig, host, 3_000_000)},
+        {"speed": [RELEASE_0_6]})

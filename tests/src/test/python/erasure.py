@@ -1,10 +1,9 @@
 """The parts of tests/check cleanup that erase many keys. A node's memory must not grow with their number."""
-import itertools
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
 from rig import HOST, Rig, run
 from rig.builds import RELEASE_0_6, launcher_of
-from rig.servers import Node, encode, start_server
+from rig.servers import Node, send_all, start_server
 
 BATCH = 1000
 MARKER = "ada.lovelace@example.com"
@@ -15,15 +14,6 @@ DELETE = "for n = ARGV[1], ARGV[2] do redis.call('DEL', string.format('session:%
 
 def server_of(memory: str, launcher: Sequence[str]) -> list[str]:
     return ["env", f"HEARTWOOD_MEMORY={memory}", *launcher, "server"]
-
-
-def send_all(node: Node, commands: Iterable[Sequence[object]]) -> None:
-    remaining = iter(commands)
-    with node.sockets(1)[0] as connection, connection.makefile("rb") as replies:
-        while batch := list(itertools.islice(remaining, BATCH)):
-            connection.sendall(b"".join(map(encode, [*batch, ["PING"]])))
-            while (line := replies.readline()) != b"+PONG\r\n":
-                assert line and not line.startswith(b"-"), line or "the node has closed the connection"
 
 
 def restart_and_write(node: Node, memory: str, count: int) -> None:

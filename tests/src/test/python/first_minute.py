@@ -2,18 +2,17 @@
 
 The CPU time includes the JIT compiler and the launcher. Busy polling is off, because it would count as work.
 """
-import os
 import platform
 import re
 import shutil
 import statistics
 from pathlib import Path
 
-from drop_in import NO_COMMAND, Host, Image
-from drop_in_dump import cpu_seconds
-from rig import Process, Rig, bullmq_command, network, require, require_linux, run
-from rig.builds import RELEASE_0_8, build_image, launcher_of, require_image_jdk
+from rig import Process, Rig, require, run
+from rig.builds import RELEASE_0_8, launcher_of, require_image_jdk
+from rig.clients import bullmq_command
 from rig.costs import MIN_ROUNDS
+from rig.image import NO_COMMAND, Host, Image, isolated_image, parse_with_packages
 from rig.servers import start_server
 
 MAX_RATIOS = {"the start": 0.85, "the jobs": 0.75}
@@ -34,9 +33,9 @@ def measure(host: Host, jobs: int) -> tuple[float, float]:
     form = NO_COMMAND._replace(environment={"HEARTWOOD_MEMORY": "1g", "HEARTWOOD_BUSY_POLL_US": "0", "HEARTWOOD_OPTS": ""})
     with host.running(empty_volume(host.rig), form) as node:
         assert host.clients(form)().set("first", "write")
-        start = cpu_seconds(node)
+        start = node.cpu_seconds()
         run(*host.machine.prefix, *bullmq_command(), "flow", form.port, jobs)
-        return start, cpu_seconds(node) - start
+        return start, node.cpu_seconds() - start
 
 
 def check_speed(rig: Rig, hosts: dict[str, Host], rounds: int, jobs: int) -> None:
@@ -99,26 +98,20 @@ def check_old_processor(host: Host) -> None:
 
 def first_minute(rig: Rig) -> None:
     parts = ["speed", "processor", "misfits"]
-    rig.option("packages", None, "what heartwood dist --out has written on JDK 25; default: a new image", nargs="?")
-    rig.option("--against", None, "the same for 0.8.0 on JDK 17")
+    rig.option("--against", None, "the packages of 0.8.0 on JDK 17; this build's must be on JDK 25")
     rig.option("--parts", parts, "what to check", choices=parts)
     rig.option("--rounds", MIN_ROUNDS, "each with new nodes")
     rig.option("--jobs", 9000, "of BullMQ, in each round")
-    options = rig.parse(runs_heartwood=False)
-    require_linux(as_root=True)
-    require("ip", "unshare", "nsenter", "chroot")
-    if not network.is_isolated():
-        if not options.packages:
-            require_image_jdk()
-            build_image(rig)
-        if not options.against and "speed" in options.parts:
-            run(*launcher_of(RELEASE_0_8), "dist", "--only", "image", "--out", rig.directory / "old", is_shown=True)
-        network.run_isolated(rig, rig.name, options.packages or rig.directory, "--against", options.against or rig.directory / "old",
-                             *["--targets"] * options.targets, "--rounds", options.rounds, "--jobs", options.jobs, "--parts", *options.parts)
+    options = parse_with_packages(rig)
+    if not options.packages:
+        require_image_jdk()
+    against: list[object] = []
+    if not options.against and "speed" in options.parts:
+        run(*launcher_of(RELEASE_0_8), "dist", "--only", "image", "--out", rig.directory / "old", is_shown=True)
+        against = ["--against", rig.directory / "old"]
+    if not (image := isolated_image(rig, options.packages, *against)):
         return
-    os.umask(0o022)
-    network.create_network("10.77.0.1")
-    host = Host(rig, Image(rig, Path(options.packages)), 1)
+    host = Host(rig, image, 1)
     if "speed" in options.parts:
         with rig.part("old") as old:
             check_speed(rig, {"new": host, "old": Host(old, Image(old, Path(options.against)), 2)}, options.rounds, options.jobs)

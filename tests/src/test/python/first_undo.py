@@ -8,11 +8,12 @@ from pathlib import Path
 
 import redis
 
-from compose import OUR_IMAGE, REDIS_IMAGE, Project
-from drop_in import Image, value_of, write_keys
 from rig import ROOT, Rig, network, peer, require, require_linux
 from rig.browser import Browser
 from rig.builds import build_image
+from rig.compose import OUR_IMAGE, REDIS_IMAGE, Project
+from rig.image import Image
+from rig.keys import value_of, write_keys
 from rig.servers import retry
 
 FILE = """

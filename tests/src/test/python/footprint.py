@@ -2,22 +2,16 @@
 
 The builds take turns under the load. The memory is RssAnon, which leaves out the page cache.
 """
-import re
 import statistics
 import time
-from pathlib import Path
 
 from rig import Rig, require, require_linux
 from rig.builds import BUILD_HELP, launcher_of
-from rig.servers import Node, start_server
+from rig.servers import start_server
 
 ROUNDS = 10
 MAX_LOADED_MB = 430  # 30 of them are the class archive, which is copied to a random address.
 MAX_RESTED_MB = 200
-
-
-def anonymous_mb(node: Node) -> int:
-    return int(re.findall(r"RssAnon:\s+(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[0]) // 1024
 
 
 def footprint(rig: Rig) -> None:
@@ -32,13 +26,13 @@ def footprint(rig: Rig) -> None:
     nodes = {name: start_server(rig, f"node{number}", program=[*launcher, "server"])
              for number, (name, launcher) in enumerate(builds.items())}
 
-    sizes = {name: [anonymous_mb(node)] for name, node in nodes.items()}
+    sizes = {name: [node.anonymous_mb()] for name, node in nodes.items()}
     began = {name: node.cpu_micros_without_jit() for name, node in nodes.items()}
     rates: dict[str, list[float]] = {name: [] for name in nodes}
     for _ in range(ROUNDS):
         for name, node in nodes.items():
             rates[name].append(node.benchmark(f"-t set -P 16 -r 100000 -n {options.sets // ROUNDS}")["rps"])
-            sizes[name].append(anonymous_mb(node))
+            sizes[name].append(node.anonymous_mb())
     micros = {name: (node.cpu_micros_without_jit() - began[name]) / options.sets for name, node in nodes.items()}
     for second in range(options.rest_seconds):
         for number in range(options.rest_writes):
@@ -51,7 +45,7 @@ def footprint(rig: Rig) -> None:
     print("| build | MB when new | most under load | after the load | at rest | SETs a second | CPU µs each |\n"
           + "|---" * 7 + "|")
     for name, node in nodes.items():
-        print(f"| {name} | {sizes[name][0]} | {max(sizes[name])} | {sizes[name][-1]} | {anonymous_mb(node)}"
+        print(f"| {name} | {sizes[name][0]} | {max(sizes[name])} | {sizes[name][-1]} | {node.anonymous_mb()}"
               f" | {statistics.median(rates[name]):,.0f} | {micros[name]:.1f} |")
     rig.verdict.expect(sizes["heartwood"][-1] <= MAX_LOADED_MB, f"more than {MAX_LOADED_MB} MB after the load")
-    rig.verdict.expect(anonymous_mb(nodes["heartwood"]) <= MAX_RESTED_MB, f"more than {MAX_RESTED_MB} MB at rest")
+    rig.verdict.expect(nodes["heartwood"].anonymous_mb() <= MAX_RESTED_MB, f"more than {MAX_RESTED_MB} MB at rest")

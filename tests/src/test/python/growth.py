@@ -8,7 +8,6 @@ import subprocess
 import time
 from pathlib import Path
 
-from one_node import settle
 from rig import HOST, Rig, require, require_linux
 from rig.builds import BUILD_HELP, launcher_of
 from rig.servers import Node, start_server
@@ -54,7 +53,7 @@ def rates(nodes: list[Node], flags: str) -> list[tuple[float, ...]]:
     def rate(node: Node) -> float:
         if len(nodes) > 1:
             for each in nodes:
-                settle(each)
+                each.settle()
         return node.benchmark(f"-c 50 -P 16 {flags}")["rps"]
 
     return list(zip(*([rate(node) for node in nodes] for _ in range(ROUNDS))))

@@ -14,11 +14,12 @@ from typing import Any
 
 import redis
 
-from compose import NEXT_IMAGE, OUR_IMAGE, Project
-from drop_in import Image, value_of, write_keys
 from rig import ROOT, Rig, network, peer, require, require_linux
 from rig.browser import Browser
 from rig.builds import build_image
+from rig.compose import NEXT_IMAGE, OUR_IMAGE, Project
+from rig.image import Image
+from rig.keys import value_of, write_keys
 from rig.manual import all_blocks, blocks
 from rig.servers import retry
 from rig.writer import Writer

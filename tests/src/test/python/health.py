@@ -52,7 +52,7 @@ def false_alarm(rig: Rig) -> None:
         time.sleep(1)
         checkpoints.add(nodes[0].call("INFO", "raft")["raft_snapshot_index"])
     # On a slow machine, a short load has not filled the overlay yet.
-    rig.until("a checkpoint", lambda: nodes[0].info("raft_snapshot_index") > min(checkpoints), 1)
+    nodes[0].await_checkpoint(min(checkpoints) + 1)
     checkpoints.add(nodes[0].info("raft_snapshot_index"))
     for load in loads:
         load.finish()

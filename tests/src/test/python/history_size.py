@@ -35,8 +35,7 @@ def send(client: Any, command: Command, draw: random.Random, count: int) -> None
 
 def at_rest(node: Node) -> dict[str, Any]:
     """INFO history, once the node has written everything and has sampled its sizes again."""
-    applied = node.info("raft_applied_index")
-    node.rig.until("a checkpoint", lambda: node.info("raft_snapshot_index") >= applied, 0.5)
+    node.await_checkpoint()
     time.sleep(2)
     return dict(node.call("INFO", "history"))
 

@@ -1,6 +1,7 @@
 """Starts a cluster for the checks in Java that need one."""
-from rig import ROOT, Rig, peer, require, run
-from rig.builds import JAVA, java_with_tests_of
+from rig import Rig, peer, require, run
+from rig.builds import java_with_tests_of
+from rig.clients import redisson_command
 from rig.cluster import start_cluster
 from rig.seeds import parse_with_seed
 
@@ -20,10 +21,3 @@ def differential(rig: Rig) -> None:
 def redisson(rig: Rig) -> None:
     rig.parse()
     run(*redisson_command(rig, "RedissonCheck.java"), start_cluster(rig, "cluster", 1)[0].port, is_shown=True)
-
-
-def redisson_command(rig: Rig, source: str) -> list[object]:
-    sources, class_path = ROOT / "tests/src/test/redisson", rig.directory / "redisson-classpath.txt"
-    if not class_path.exists():
-        run("mvn", "-B", "-q", "dependency:build-classpath", f"-Dmdep.outputFile={class_path}", cwd=sources)
-    return [JAVA, "-cp", class_path.read_text(), sources / source]

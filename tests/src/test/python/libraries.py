@@ -8,9 +8,8 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-import search_clients
-from java_clients import redisson_command
 from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, Skipped, peer, require
+from rig.clients import ENVIRONMENT, redisson_command, search_command
 
 SOURCES = ROOT / "tests/src/test"
 STEPS_OF_PROGRESS = 5
@@ -45,7 +44,7 @@ def command_of(rig: Rig, library: str) -> Sequence[object]:
         return node_command("search-clients/langgraph-run.js")
     if library == "redisvl":
         return [Path(peer("redisvl", "rvl")).with_name("python"), SOURCES / "search-clients/semantic_cache.py"]
-    return redisson_command(rig, "LockedCounter.java") if library == "redisson" else search_clients.command_of(rig, library)
+    return redisson_command(rig, "LockedCounter.java") if library == "redisson" else search_command(rig, library)
 
 
 def node_command(program: str) -> list[object]:
@@ -62,7 +61,7 @@ class Run:
         self.rig, self.name, self.has_jobs = rig, f"{library}-{label}", library in JOB_FRAMEWORKS
         self.sent, self.done = rig.directory / f"{self.name}.sent", rig.directory / f"{self.name}.done"
         self.done.touch()
-        variables = search_clients.ENVIRONMENT | {"REDIS_URL": f"redis://{HOST}:{port}/0", "PYTHONDONTWRITEBYTECODE": "1",
+        variables = ENVIRONMENT | {"REDIS_URL": f"redis://{HOST}:{port}/0", "PYTHONDONTWRITEBYTECODE": "1",
                                                   "SENT": str(self.sent), "DONE": str(self.done)}
         commands = {"": command, "-worker": JOB_FRAMEWORKS[library][0]} if self.has_jobs else {"": [*command, port, *mode]}
         self.processes = [Process(rig, self.name + role, *words, is_watched=False, cwd=Path(__file__).parent, env=variables)

@@ -11,11 +11,10 @@ import statistics
 import time
 
 from everyday_loads import AGEING, BESIDE_REDIS, LOADS, MAX_TIMES_REDIS, Commands, Numbered, preparation
-from footprint import anonymous_mb
 from rig import Rig, peer, require, require_linux
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.costs import Waves
-from rig.servers import Node, encode, start_server
+from rig.servers import Node, encode, force_checkpoint, start_server
 
 KEYS, VALUE = 100_000, "v" * 100
 # The requests of a round with pipelines, and the command. The cursor of SCAN is random for both products.
@@ -50,26 +49,12 @@ def fill(node: Node) -> None:
     client.lpush("list", *[VALUE] * 100)
 
 
-def settle(node: Node) -> None:
-    def is_idle() -> bool:
-        before = node.thread_micros(bool)  # Asking the node would add to its CPU time.
-        time.sleep(0.1)
-        return node.thread_micros(bool) - before <= 20_000 and not node.call("INFO", "persistence").get("aof_rewrite_in_progress")
-
-    node.rig.until("the end of background work", is_idle)
-
-
 def checkpoint(nodes: list[Node]) -> None:
     for node in nodes:
         node.call("SET", "ready", 1)
-    applied = [node.info("raft_applied_index") for node in nodes]
+    force_checkpoint(*nodes)
     for node in nodes:
-        node.call("CONFIG", "SET", "checkpoint-idle-seconds", 1)
-    for node, index in zip(nodes, applied):
-        node.rig.until("a checkpoint", lambda: node.call("INFO", "raft")["raft_snapshot_index"] >= index, 0.2)
-    for node in nodes:
-        node.call("CONFIG", "SET", "checkpoint-idle-seconds", 0)
-        settle(node)
+        node.settle()
 
 
 def prepare(nodes: list[Node], commands: Commands) -> None:
@@ -111,7 +96,7 @@ def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str
         else:
             result = node.benchmark(f"{flags} -n {requests} -r {KEYS}", *words)["rps"]
         sent[node.name] += requests
-        settle(node)
+        node.settle()
         in_turn[node.name] += node.cpu_micros_without_jit()
         return result
 
@@ -159,7 +144,7 @@ def age(nodes: list[Node]) -> None:
         for node in nodes:
             before = micros(node)
             p99 = node.benchmark(flags)["p99_latency_ms"]
-            cells.append(f"{share(node, before)} | {p99:.0f} | {anonymous_mb(node)} |")
+            cells.append(f"{share(node, before)} | {p99:.0f} | {node.anonymous_mb()} |")
         print(f"| {step} |", *cells, flush=True)
     print("| all |", *(f"{share(node, before)} | | |" for node, before in zip(nodes, began)))
     whole_share = share(nodes[0], began[0])

@@ -21,7 +21,7 @@ from typing import Any
 
 from rig import HOST, Failed, Process, Rig, Skipped, require, require_linux, run
 from rig.cluster import Cluster
-from rig.servers import Member, Node
+from rig.servers import Member, Node, force_checkpoint
 from rig.writer import Writer
 
 CLONE_NEWNS = 0x20000
@@ -224,10 +224,7 @@ def journal(machine: Machine) -> Iterator[object]:
 def checkpoint(machine: Machine) -> Iterator[object]:
     node, writes = filled_node(machine)
     while True:
-        applied = node.info("raft_applied_index")
-        node.call("CONFIG", "SET", "checkpoint-idle-seconds", 1)
-        machine.rig.until("a complete checkpoint", lambda: node.info("raft_snapshot_index") >= applied)
-        node.call("CONFIG", "SET", "checkpoint-idle-seconds", 0)
+        force_checkpoint(node)
         writes.write(node, Writes.GROUPS)
         before = node.info("raft_snapshot_index")
         state = machine.root / machine.has("n1/state/state-*/data.mdb")[0]

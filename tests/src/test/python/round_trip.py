@@ -1,9 +1,9 @@
 """Goes from the last release to this build and back under load, as docs/upgrading.md says. Both must have one cluster version."""
 from rig import Rig, run
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.rollout import SHORT_LIVED, TYPES, Data, Rollout
 from rig.servers import Node, start_server
 from rig.writer import Writer
-from upgrade import SHORT_LIVED, TYPES, Data, Rollout
 
 
 def three_nodes(rig: Rig, release: list[str], keys: int) -> None:

@@ -43,13 +43,9 @@ class Measured:
                 reply = self.replies.readline()
                 assert reply.startswith(b':'), reply
             count += len(part)
-        self.await_checkpoint()
-        return (self.node.cpu_micros_without_jit() - before) / count
-
-    def await_checkpoint(self) -> None:
         if self.is_ours:
-            applied = self.client.info('raft')['raft_applied_index']
-            self.node.rig.until('a checkpoint', lambda: self.client.info('raft')['raft_snapshot_index'] >= applied, 0.2)
+            self.node.await_checkpoint()
+        return (self.node.cpu_micros_without_jit() - before) / count
 
     def is_indexing(self, index: str) -> bool:
         info = self.client.execute_command('FT.INFO', index)

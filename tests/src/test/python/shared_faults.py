@@ -268,7 +268,7 @@ def live_copies(trial: Trial) -> str:
     keys = trial.acknowledged()
     index = trial.nodes.leader().info("raft_last_log_index")
     for node in trial.nodes:
-        trial.nodes.until("a checkpoint", lambda: node.info("raft_snapshot_index") >= index)
+        node.await_checkpoint(index)
         copy(node, "state")
     trial.stop()
     restore_copies(trial.nodes)

@@ -17,8 +17,8 @@ from typing import Any, NamedTuple
 
 import redis
 
-from compose import REDIS_IMAGE, Project, Refused
 from rig import Rig, run
+from rig.compose import REDIS_IMAGE, Project, Refused
 
 UP = "docker compose up --detach"
 SPLIT = "Two clusters claim the same nodes"

@@ -12,9 +12,10 @@ import signal
 import time
 from pathlib import Path
 
-from rig import Process, Rig, bullmq_command, peer, require_linux, run
+from rig import Process, Rig, peer, require_linux, run
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
-from rig.servers import Node
+from rig.clients import bullmq_command
+from rig.servers import Node, force_checkpoint
 
 RATE, KEYS, WORKERS = 5, 2000, 18
 MAX_RATIO = 1.5
@@ -73,8 +74,7 @@ def measure(nodes: list[Node], load: str, seconds: int, sync_event: str) -> list
             client.pipeline(transaction=False).execute_command(*command.split()).execute()
     for worker in workers:
         worker.kill()
-    for node in nodes[:2]:
-        checkpoint(node)
+    force_checkpoint(*nodes[:2], then_idle_seconds=30)
     costs = [{"flushes a second": (end[0] - begin[0]) / seconds, "GB a day": (end[1] - begin[1]) / seconds * 86_400 / 1e9}
              for begin, end in zip(before, map(device_counts, nodes))]
     for counter, cost in zip(counters, costs):
@@ -83,13 +83,6 @@ def measure(nodes: list[Node], load: str, seconds: int, sync_event: str) -> list
         if (count := counter.log.read_text().strip().split(",")[0]).isdigit():  # Not every kernel allows perf.
             cost["syncs a second"] = int(count) / seconds
     return costs
-
-
-def checkpoint(node: Node) -> None:
-    applied = node.info("raft_applied_index")
-    node.call("CONFIG", "SET", "checkpoint-idle-seconds", 1)
-    node.rig.until("a checkpoint", lambda: node.info("raft_snapshot_index") >= applied, 0.5)
-    node.call("CONFIG", "SET", "checkpoint-idle-seconds", 30)
 
 
 def device_counts(node: Node) -> tuple[int, int]:

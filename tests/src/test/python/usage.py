@@ -10,9 +10,8 @@ import time
 
 import redis
 
-from erasure import send_all
 from rig import HOST, Rig, require_linux, run
-from rig.servers import Node, start_server
+from rig.servers import Node, send_all, start_server
 from rig.writer import Writer
 
 MB = 1 << 20

@@ -72,8 +72,8 @@ class Vectors:
         with ThreadPoolExecutor() as pool:
             while part := list(islice(rest, PIPELINE)):
                 list(pool.map(send, self.clients))
-        for client, applied in [(client, client.info('raft')['raft_applied_index']) for client in self.clients]:
-            self.rig.until('a checkpoint', lambda: client.info('raft')['raft_snapshot_index'] >= applied, 0.5)
+        for node, applied in [(node, client.info('raft')['raft_applied_index']) for node, client in zip(self.nodes, self.clients)]:
+            node.await_checkpoint(applied)
         return [node.cpu_micros_without_jit() - start for node, start in zip(self.nodes, before)]
 
     def search(self, query: str, vector: bytes) -> Command:

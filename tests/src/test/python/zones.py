@@ -9,11 +9,11 @@ import sys
 import time
 from collections.abc import Iterable, Sequence
 
-from client_speed import per_second
-from failover import NODES, Etcd
-from rig import ROOT, Rig, bullmq_command, require, run
+from rig import ROOT, Rig, require, run
 from rig.builds import BUILD_HELP, launcher_of
+from rig.clients import bullmq_command, bullmq_jobs_per_second
 from rig.cluster import three_members
+from rig.products import NODES, Etcd
 from rig.servers import DelayProxy
 
 # The loads of zones.js, with their targets at the leader and at a follower.
@@ -64,7 +64,7 @@ def measure_heartwood(rig: Rig, launcher: Sequence[str], options: argparse.Names
     ports = [node.port for node in nodes[:2]]
     measure("resp", ports, 0, options.warm_up_ms, ROWS)
     if RATE_MILLIS in options.round_trip_ms:
-        per_second(nodes[1], options.jobs, "")
+        bullmq_jobs_per_second(nodes[1], options.jobs)
 
     results = {}
     for millis in options.round_trip_ms:
@@ -74,7 +74,7 @@ def measure_heartwood(rig: Rig, launcher: Sequence[str], options: argparse.Names
         print(f"a round trip of {millis} ms adds {far - near:.2f} ms to a PING", file=sys.stderr)
         if millis == RATE_MILLIS:
             results[millis] |= measure("resp", ports, millis, 2 * options.load_ms, ["ioredis"])
-            results[millis]["bullmq"] = [per_second(node, options.jobs, "") for node in nodes[:2]]
+            results[millis]["bullmq"] = [bullmq_jobs_per_second(node, options.jobs) for node in nodes[:2]]
         assert nodes.leader() is nodes[0], "the leader has changed, so the figures mean nothing"
     rig.kill_all()
     return results

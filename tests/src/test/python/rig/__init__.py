@@ -57,13 +57,6 @@ def peer(folder: str, program: str) -> str:
     return os.path.abspath(found)
 
 
-def bullmq_command() -> list[object]:
-    require("node")
-    if not (ROOT / "tests/src/test/js/node_modules/bullmq").exists():
-        raise Skipped("it needs BullMQ: run npm ci in tests/src/test/js")
-    return ["node", ROOT / "tests/src/test/js/bullmq.js"]
-
-
 def run(*command: object, is_shown: bool = False, **more: Any) -> str:
     """Runs a program to its end, and returns its output unless that is shown. Exit code 77 skips the check."""
     words = [str(word) for word in command]
@@ -96,6 +89,12 @@ def table_rows(text: str) -> list[dict[str, str]]:
     return [dict(zip(head, row)) for row in rows]
 
 
+def cpu_seconds_of(pid: int) -> float:
+    """Includes children that have ended, such as Redis' rewrites of its log. Linux only."""
+    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
+
+
 class Process(subprocess.Popen[bytes]):
     """A program in the background, with a process group and a log of its own."""
 
@@ -124,6 +123,10 @@ class Process(subprocess.Popen[bytes]):
     def stop(self) -> None:
         self.terminate()
         self.finish()
+
+    def cpu_seconds(self) -> float:
+        """With the JIT compiler, and with the launcher's own run of Java."""
+        return cpu_seconds_of(self.pid)
 
 
 class Rig(contextlib.ExitStack):

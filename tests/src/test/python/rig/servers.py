@@ -3,10 +3,12 @@ from __future__ import annotations
 
 import contextlib
 import csv
-import os
+import itertools
+import re
 import select
 import socket
-from collections.abc import Callable, Sequence
+import time
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +16,9 @@ import redis
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
-from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, run
+from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, cpu_seconds_of, run
+
+BATCH_COMMANDS = 1000
 
 
 def encode(words: Sequence[object]) -> bytes:
@@ -73,6 +77,12 @@ class Server:
         highest = int(self.call("CONFIG", "GET", "cluster-version-max")[1])
         self.rig.until(f"cluster version {highest}", lambda: self.info("raft_cluster_version") == highest)
 
+    def await_checkpoint(self, index: int | None = None) -> None:
+        """Waits until a checkpoint has this entry, by default the last applied one. It asks seldom, because cases measure CPU time."""
+        with self.client() as client:
+            wanted = client.info("raft")["raft_applied_index"] if index is None else index
+            self.rig.until("a checkpoint", lambda: client.info("raft")["raft_snapshot_index"] >= wanted, 0.2)
+
     def sockets(self, count: int) -> list[socket.socket]:
         return [self.connections.enter_context(socket.create_connection((self.host, self.port), BOUND_SECONDS)) for _ in range(count)]
 
@@ -97,9 +107,7 @@ class Server:
         return {name: float(value) for name, value in row.items() if name != "test"}
 
     def cpu_micros(self) -> float:
-        """Includes children that have ended, such as Redis' rewrites of its log. Linux only."""
-        fields = Path(f"/proc/{self.info('process_id')}/stat").read_text().rpartition(")")[2].split()
-        return sum(map(int, fields[11:15])) * 1e6 / os.sysconf("SC_CLK_TCK")
+        return cpu_seconds_of(self.info("process_id")) * 1e6
 
 
 class Node(Server):
@@ -129,6 +137,19 @@ class Node(Server):
                 if is_counted((task / "comm").read_text()):
                     nanos += int((task / "schedstat").read_text().split()[0])
         return nanos / 1000
+
+    def anonymous_mb(self) -> int:
+        """Leaves out the page cache. Linux only."""
+        return int(re.findall(r"RssAnon:\s+(\d+)", Path(f"/proc/{self.process.pid}/status").read_text())[0]) // 1024
+
+    def settle(self) -> None:
+        """Waits for the end of its background work. Linux only."""
+        def is_idle() -> bool:
+            before = self.thread_micros(bool)  # Asking the node would add to its CPU time.
+            time.sleep(0.1)
+            return self.thread_micros(bool) - before <= 20_000 and not self.call("INFO", "persistence").get("aof_rewrite_in_progress")
+
+        self.rig.until("the end of background work", is_idle)
 
 
 class Member(Node):
@@ -167,3 +188,23 @@ def start_server(rig: Rig, name: str, *flags: object, program: Sequence[str] = (
     node.start(program=program)
     node.await_reply()
     return node
+
+
+def force_checkpoint(*nodes: Server, then_idle_seconds: int = 0) -> None:
+    """Has all nodes write their checkpoints at the same time. Afterwards they have the given checkpoint-idle-seconds."""
+    applied = [node.info("raft_applied_index") for node in nodes]
+    for node in nodes:
+        node.call("CONFIG", "SET", "checkpoint-idle-seconds", 1)
+    for node, index in zip(nodes, applied):
+        node.await_checkpoint(index)
+        node.call("CONFIG", "SET", "checkpoint-idle-seconds", then_idle_seconds)
+
+
+def send_all(node: Server, commands: Iterable[Sequence[object]]) -> None:
+    """Pipelines the commands, which must all succeed."""
+    remaining = iter(commands)
+    with node.sockets(1)[0] as connection, connection.makefile("rb") as replies:
+        while batch := list(itertools.islice(remaining, BATCH_COMMANDS)):
+            connection.sendall(b"".join(map(encode, [*batch, ["PING"]])))
+            while (line := replies.readline()) != b"+PONG\r\n":
+                assert line and not line.startswith(b"-"), line or "the node has closed the connection"

@@ -14,9 +14,9 @@ import tempfile
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from drop_in import REDIS_USER, Form, Host, Image
 from rig import BOUND_SECONDS, HOST, Process, Rig, peer, run
 from rig.cgroup import Cgroup
+from rig.image import REDIS_USER, Form, Host, Image
 
 OUR_IMAGE, REDIS_IMAGE = "heartwood:VERSION-redis", "redis:7"
 NEXT_IMAGE = "heartwood:NEXT-redis"  # The same files under another tag.
