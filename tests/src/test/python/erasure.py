@@ -48,5 +48,5 @@ def open_old_purges(rig: Rig) -> None:
     node.await_version()
     send_all(node, (["HSET", f"{n:0385}", "mail", MARKER] for n in range(OLD_PURGES)))
     send_all(node, (["TIMELINE", "PURGE", f"{n:0385}"] for n in range(OLD_PURGES)))
-    print(f"the last release has purged {OLD_PURGES:,} keys with long names")
+    print(f"0.6.0 has purged {OLD_PURGES:,} keys with long names")
     restart_and_write(node, "384m", OLD_PURGES)

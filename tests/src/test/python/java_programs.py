@@ -4,7 +4,7 @@ from pathlib import Path
 
 from rig import ROOT, Rig, peer, require, require_linux, run, run_shown
 from rig.builds import BUILD_HELP, LAST_RELEASE, java_with_tests_of, launcher_of
-from rig.servers import start_server
+from rig.servers import cluster_version_of, start_server
 from rig.surefire import junit
 
 TYPES = ["hash", "list", "set", "sorted-set", "stream", "geo",
@@ -47,11 +47,11 @@ def large_import(rig: Rig) -> None:
 def undo_oracle(rig: Rig) -> None:
     rig.option("--seeds", 2000, "for each of the seven types, and for the printed commands")
     rig.option("--seed", 1, "the first one", least=0)
-    rig.option("--cluster-version", 9, "of the sequences of undos; with 8, the incidents in a row are only counted")
+    rig.option("--cluster-version", None, "of the sequences of undos; with 8, the incidents in a row are only counted; default: the newest", type=int)
     options = rig.parse(runs_heartwood=False)
     junit(rig, "tests", "UndoOracleTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest,UndoAdviceTest", "-DexcludedGroups=nothing",
           "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}",
-          f"-Doracle.firstSeed={options.seed}", f"-Doracle.clusterVersion={options.cluster_version}")
+          f"-Doracle.firstSeed={options.seed}", *[f"-Doracle.clusterVersion={options.cluster_version}"] * bool(options.cluster_version))
 
 
 def last_night(rig: Rig) -> None:
@@ -74,9 +74,7 @@ def life(rig: Rig) -> None:
         require_linux(as_root=True)
         require("redis-server", "setpriv", "unshare")
         (release,) = launcher_of(options.release)
-        node = start_server(rig, "release", program=[release, "server"])
-        flags.append(f"-Dlife.releaseVersion={int(node.call('CONFIG', 'GET', 'cluster-version-max')[1])}")
-        node.process.stop()
+        flags.append(f"-Dlife.releaseVersion={cluster_version_of(rig, [release])}")
     rig.directory.chmod(0o755)  # Another user must reach its volumes.
     own_mounts = [] if options.plain else ["unshare", "--mount"]
     run(*own_mounts, *java_with_tests_of("tests"), *flags, "heartwood.tests.life.Lives", release, options.seed,

@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from rig import Process, Rig, require_linux
 from rig.builds import launcher_of
 from rig.cluster import three_members
-from rig.servers import Node, encode, has_reply, start_server
+from rig.servers import Node, cluster_version_of, encode, has_reply, start_server
 from rig.writer import Writer
 
 # os.clock counts a hundred million steps as a second. Each run that gets through the loop leaves a log line.
@@ -133,25 +133,24 @@ def large(rig: Rig, _: Namespace) -> None:
     print("a correct script ran after each of three starved trials, two of them after a kill")
 
 
-def kill_three(leader: Node, homes: Sequence[Node], kill_count: int) -> None:
-    """With one kill, a correct script waits too. Further kills might hit it."""
+def kill_three(leader: Node, homes: Sequence[Node]) -> None:
+    """One kill ends three equal calls, and spares a correct script that waits too."""
     leader.call("CONFIG", "SET", "script-max-steps", 5_000_000_000)
     callers = [home.send("EVAL", ENDLESS, 0) for home in homes]
     leader.rig.until("a trial", leader.has_trial)
-    correct = homes[0].send("EVAL", f"{ROUTINE} --beside", 1, "beside") if kill_count == 1 else None
+    correct = homes[0].send("EVAL", f"{ROUTINE} --beside", 1, "beside")
     for home in homes:
         home.call("SET", "other", 1)
-    for count in range(1, kill_count + 1):
-        homes[-1].call("SCRIPT", "KILL")
-        leader.rig.until("the error of the kill", lambda: sum(map(has_reply, callers)) >= count)
+    homes[-1].call("SCRIPT", "KILL")
+    leader.rig.until("the error of the kill", lambda: any(map(has_reply, callers)))
     for caller in callers:
         assert (reply := caller.recv(1000)).startswith(KILLED), reply
-    assert not correct or correct.recv(1000).startswith(b":"), "the correct script has failed"
+    assert correct.recv(1000).startswith(b":"), "the correct script has failed"
 
 
 def same_calls(rig: Rig, _: Namespace) -> None:
     node = start_node(rig)
-    kill_three(node, [node] * 3, 1)
+    kill_three(node, [node] * 3)
     print("one kill ended three calls, and the correct script beside them finished")
 
 
@@ -205,25 +204,26 @@ def times(rig: Rig, _: Namespace) -> None:
 
 
 def mixed(rig: Rig, options: Namespace) -> None:
-    """All these loads in a cluster with an earlier release. Each release leads once."""
-    nodes = three_members(rig, program=with_1_gb(rig.heartwood))
+    """All these loads in a cluster with the last release. Each release leads once."""
+    release = launcher_of(options.against)
+    nodes = three_members(rig, "--cluster-version-max", cluster_version_of(rig, release), program=with_1_gb(rig.heartwood))
     old, new = nodes[:2]
-    old.program = with_1_gb(launcher_of(options.against))
+    old.program = with_1_gb(release)
     nodes.start()
     for leader, home in (new, old), (old, new):
         nodes.make_leader(leader)
         print(f"{options.against if leader is old else 'this build'} leads")
         with start_load(home) as load:
             assert [home.call("EVAL", ROUTINE, 1, leader.name) for _ in range(5)] == [1, 2, 3, 4, 5]
-            kill_three(leader, nodes, 3 if leader is old else 1)
-            assert pipeline_times(nodes, 3000) == 0 or leader is old
+            kill_three(leader, nodes)
+            assert pipeline_times(nodes, 3000) == 0
             with little_memory(leader) as size:
                 home.call("EVAL", LARGE, 0, size)
                 print("a large script has run")
                 hungry = SCAN.replace("= key end", "= key:rep(200) end")  # It reaches the command budget sooner.
                 replies = [reply_to(home, "EVAL", hungry, 0) for _ in range(3)]  # The first may end below its cap.
             assert all(b"nothing was written" in each for each in replies), replies
-            assert replies[-1].startswith(NOT_RUN) or leader is old, replies
+            assert replies[-1].startswith(NOT_RUN), replies
         assert not load.errors, load.errors[:3]
         assert nodes.leader() is leader, "there was an election"
         nodes.await_equal_digests()

@@ -4,8 +4,8 @@ import shutil
 import subprocess
 
 from rig import BOUND_SECONDS, HOST, Rig, run
-from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
-from rig.servers import Node
+from rig.builds import BUILD_HELP, LAST_RELEASE, RELEASE_0_8, launcher_of
+from rig.servers import Node, cluster_version_of
 from rig.surefire import junit
 
 PARTS = ["model", "orders", "processes"]
@@ -40,16 +40,17 @@ class Container(Node):
 
 
 def processes(rig: Rig, old: list[str], rounds: int) -> None:
-    """The last release grows a node twice, with TLS. Its first handshake is the slowest part of a start."""
-    new, tls = rig.heartwood, rig.directory / "tls"
+    """Release 0.8.0 grows a node twice, which gives both clusters one id. The first TLS handshake is the slowest part of a start."""
+    new, grower, tls = rig.heartwood, launcher_of(RELEASE_0_8), rig.directory / "tls"
+    held = [f"HEARTWOOD_CLUSTER_VERSION_MAX={cluster_version_of(rig, old)}", *new]  # Otherwise the old release might be too old to join.
     run(*SHORT_LIVED, *new, "certs", "--out", tls, HOST)
     first, second, third = nodes = [Container(rig, f"n{number}") for number in (1, 2, 3)]
     for node in nodes:
         node.variables = [f"HEARTWOOD_{setting}" for setting in (
             "CLUSTER_ID=shop", f"CLUSTER_SELF={node.peer}", f"CLUSTER_PEERS={' '.join(each.peer for each in nodes)}", "TLS_PEERS=require",
             f"TLS_CERT_FILE={tls}/node.crt", f"TLS_KEY_FILE={tls}/node.key", f"TLS_CA_CERT_FILE={tls}/ca.crt")]
-    first.grow(old, "old")
-    for node, build in zip(nodes, (new, old, new)):
+    first.grow(grower, "old")
+    for node, build in zip(nodes, (held, old, held)):
         node.up(build)
     for node in nodes:
         node.await_reply()
@@ -59,7 +60,7 @@ def processes(rig: Rig, old: list[str], rounds: int) -> None:
         assert b"Rival" not in node.process.log.read_bytes(), "a false alarm between two releases"
     shutil.rmtree(first.directory)
     first.directory.mkdir()
-    first.grow(old, "new")
+    first.grow(grower, "new")
 
     for _ in range(rounds):
         for node in nodes:

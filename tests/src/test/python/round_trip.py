@@ -1,20 +1,23 @@
-"""Goes from the last release to this build and back under load, as docs/upgrading.md says. Both must have one cluster version."""
+"""Goes from the last release to this build and back under load, as docs/upgrading.md says.
+
+If this build has a higher cluster version, cluster-version-max keeps the way back open. Otherwise it needs no setting.
+"""
 from rig import Rig, run
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.rollout import SHORT_LIVED, TYPES, Data, Rollout
-from rig.servers import Node, start_server
+from rig.servers import Node, cluster_version_of, start_server
 from rig.writer import Writer
 
 
-def three_nodes(rig: Rig, release: list[str], keys: int) -> None:
+def three_nodes(rig: Rig, release: list[str], hold: list[str], keys: int) -> None:
     rollout = Rollout(rig, release)
     data = Data(rollout.nodes[0], keys, list(TYPES))
     for node in rollout.nodes:
         rollout.start_load(node)
-    for program in rollout.new, rollout.old:
+    for program, flags in (rollout.new, hold), (rollout.old, []):
         for node in rollout.nodes:
             rollout.loads[node].finish()
-            rollout.replace(node, program)
+            rollout.replace(node, program, *flags)
             rollout.start_load(node)
         for node in rollout.nodes:
             node.await_version()
@@ -38,9 +41,9 @@ def digest_after_start(node: Node, program: list[str]) -> str:
     return str(node.info("raft_state_digest"))
 
 
-def drop_in(rig: Rig, release: list[str]) -> None:
+def drop_in(rig: Rig, release: list[str], hold: list[str]) -> None:
     """The node ends with a write in flight. Both builds then open its volume in turn, and must reach the same digest."""
-    old, new = ([*SHORT_LIVED, *launcher, "redis-server"] for launcher in (release, rig.heartwood))
+    old, new = [*SHORT_LIVED, *release, "redis-server"], [*SHORT_LIVED, *rig.heartwood, "redis-server", *hold]
     node = Node(rig, "drop-in", "--appendonly", "yes")
     node.directory.mkdir(mode=0o700)
     node.start(program=old)
@@ -60,9 +63,9 @@ def drop_in(rig: Rig, release: list[str]) -> None:
                     print(f"after a {end}, the drop-in runs {node.info('heartwood_version')} with all {len(writer.acknowledged)} writes")
 
 
-def backup(rig: Rig, release: list[str]) -> None:
+def backup(rig: Rig, release: list[str], hold: list[str]) -> None:
     """After the way back, the user still has this build's backups."""
-    node, file = start_server(rig, "saved", program=[*SHORT_LIVED, *rig.heartwood, "server"]), rig.directory / "backup"
+    node, file = start_server(rig, "saved", *hold, program=[*SHORT_LIVED, *rig.heartwood, "server"]), rig.directory / "backup"
     for number in range(20):
         append_to_all_types(node, number)
     run(*rig.heartwood, "backup", "--to", file, "-p", node.port)
@@ -80,6 +83,8 @@ def round_trip(rig: Rig) -> None:
     rig.option("--keys", 2000, "of each type, on three nodes")
     options = rig.parse()
     release = launcher_of(options.release)
-    backup(rig, release)
-    drop_in(rig, release)
-    three_nodes(rig, release, options.keys)
+    version = cluster_version_of(rig, release)
+    hold = ["--cluster-version-max", str(version)] * (version < cluster_version_of(rig, rig.heartwood))
+    backup(rig, release, hold)
+    drop_in(rig, release, hold)
+    three_nodes(rig, release, hold, options.keys)

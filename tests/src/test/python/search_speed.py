@@ -16,6 +16,7 @@ from itertools import accumulate, islice
 from typing import Any
 
 from rig import Rig, peer
+from rig.builds import BUILD_HELP, RELEASE_0_8
 from rig.costs import Costs
 from rig.servers import Node, start_server
 from vector_speed import VECTOR_PARTS, vector_speed
@@ -225,6 +226,7 @@ def search_speed(rig: Rig) -> None:
     rig.option('--parts', PARTS, 'what to measure after the writes', choices=PARTS)
     rig.option('--paragraphs', 20_000, 'a multiple of 1,000', least=1000)
     rig.option('--minutes', 10, 'how long the vectors change in the part "vector-churn"')
+    rig.option('--vectors-against', RELEASE_0_8, f'the other build in the parts about vectors: {BUILD_HELP}')
     costs, flags = Costs(rig), ('--checkpoint-idle-seconds', 1, '--busy-poll-us', 0)
     options = costs.options
     if parts := [part for part in options.parts if part not in ('paragraphs', *VECTOR_PARTS)]:

@@ -167,10 +167,10 @@ class Upgrade(Rollout):
 
 def older_upgrade(rig: Rig) -> None:
     """The last release may have this build's cluster version and state format. From this one, both rise."""
-    upgrade(rig, RELEASE_0_7)
+    upgrade(rig, RELEASE_0_7, must_rise=True)
 
 
-def upgrade(rig: Rig, release: str = LAST_RELEASE) -> None:
+def upgrade(rig: Rig, release: str = LAST_RELEASE, must_rise: bool = False) -> None:
     rig.option('--from', release, BUILD_HELP, dest='old')
     rig.option('--keys', 2000, 'of each type')
     options = rig.parse()
@@ -181,6 +181,8 @@ def upgrade(rig: Rig, release: str = LAST_RELEASE) -> None:
     rollout.try_and_go_back()
     data.require_in(rollout.nodes)
     rollout.upgrade_under_load()
+    has_risen = rollout.nodes[0].info('raft_cluster_version') > rollout.old_version
+    rig.verdict.expect_judged(has_risen or not must_rise, f'the cluster version has stayed at {rollout.old_version}')
     rollout.require_authors_and_users()
     rollout.require_tls_and_change_ca()
     rollout.end_load()

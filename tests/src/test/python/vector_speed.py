@@ -1,6 +1,6 @@
 """The parts of search-speed about vectors. This build and the other one take turns, and must give the same replies.
 
-The targets hold beside release 0.8.0, which has no copy of vectors. The vectors are synthetic: see vector_peers.py.
+The other build is release 0.8.0, which has no copy of vectors. The vectors are synthetic: see vector_peers.py.
 """
 from __future__ import annotations
 
@@ -215,7 +215,7 @@ def small_node(index: Vectors) -> None:
 def vector_speed(rig: Rig, options: argparse.Namespace, *flags: object) -> None:
     if subprocess.run([peer('faiss', 'python3'), '-c', 'import faiss'], capture_output=True).returncode:
         raise Skipped('it needs FAISS: run .ci/install-servers DIR faiss')
-    programs = [[*rig.heartwood, 'server'], [*launcher_of(options.against), 'server']]
+    programs = [[*rig.heartwood, 'server'], [*launcher_of(options.vectors_against), 'server']]
     nodes = [start_server(rig, name, *flags, program=program) for name, program in zip(('vectors', 'other'), programs)]
     for node in nodes:
         node.await_version()

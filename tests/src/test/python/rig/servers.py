@@ -72,9 +72,12 @@ class Server:
     def info(self, field: str) -> Any:
         return self.call("INFO", "all")[field]
 
+    def highest_version(self) -> int:
+        """The highest cluster version that this node accepts."""
+        return int(self.call("CONFIG", "GET", "cluster-version-max")[1])
+
     def await_version(self) -> None:
-        """Waits for the highest cluster version that this node accepts."""
-        highest = int(self.call("CONFIG", "GET", "cluster-version-max")[1])
+        highest = self.highest_version()
         self.rig.until(f"cluster version {highest}", lambda: self.info("raft_cluster_version") == highest)
 
     def await_checkpoint(self, index: int | None = None) -> None:
@@ -188,6 +191,12 @@ def start_server(rig: Rig, name: str, *flags: object, program: Sequence[str] = (
     node.start(program=program)
     node.await_reply()
     return node
+
+
+def cluster_version_of(rig: Rig, launcher: Sequence[str]) -> int:
+    """Asks a build for its highest cluster version. A newer build works with it under that cluster-version-max."""
+    with rig.part("version") as part:
+        return start_server(part, "node", program=["env", "HEARTWOOD_START_ARCHIVE=no", *launcher, "server"]).highest_version()
 
 
 def force_checkpoint(*nodes: Server, then_idle_seconds: int = 0) -> None:
