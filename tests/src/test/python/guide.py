@@ -1,11 +1,11 @@
 """Follows docs/drop-in.md and docs/three-nodes.md, beside an application that counts its acknowledged writes.
 
 A command's comment is checked too: "prints: TEXT", or "repeat until: TEXT". The undo logs in to the dashboard, in Chromium.
+The README's container and an undo without a password come first, each with a volume of its own.
 """
 from __future__ import annotations
 
 import json
-import os
 import re
 import time
 import uuid
@@ -14,58 +14,53 @@ from typing import Any
 
 import redis
 
-from rig import ROOT, Rig, network, peer, require, require_linux
+from rig import ROOT, Rig, require
 from rig.browser import Browser
-from rig.builds import build_image
-from rig.compose import NEXT_IMAGE, OUR_IMAGE, Project
-from rig.image import Image
+from rig.compose import NEXT_IMAGE, OUR_IMAGE, REDIS_IMAGE, Project
+from rig.guides import PAGE, PASSWORDS, STEPS, isolated_project
+from rig.image import parse_with_packages
 from rig.keys import value_of, write_keys
-from rig.manual import all_blocks, blocks
+from rig.manual import blocks
 from rig.servers import retry
 from rig.writer import Writer
-from slips import Slips
 
-PAGE = "drop-in.md"
 TEXT = (ROOT / "docs" / PAGE).read_text()
-STEPS = {heading.lower().replace(" ", "-"): all_blocks(page, heading) for page in (PAGE, "three-nodes.md")
-         for heading in re.findall(r"(?m)^## (.+)", (ROOT / "docs" / page).read_text()) if all_blocks(page, heading)}
-STEPS["the-way-back"] = STEPS.pop("the-way-back")  # After the three nodes have shrunk to one.
-PASSWORDS = {"REDIS_PASSWORD": "the-redis-password", "APP_PASSWORD": "the-app-password"}
 SCREENS = {"desktop": (1366, 768), "phone": (390, 844)}
+FILE_WITHOUT_PASSWORD = """
+services:
+  redis:
+    image: %s
+    command: redis-server --appendonly yes --protected-mode no
+    volumes: ["open-data:/data"]
+    %s
+  app:
+    image: my-app
+volumes:
+  open-data:
+"""
+DASHBOARD = """environment: {HEARTWOOD_DASHBOARD: "yes"}
+    ports: ["127.0.0.1:7301:7301"]"""
 
 
 def guide(rig: Rig) -> None:
-    rig.option("packages", None, "what heartwood dist --out has written; default: a new image", nargs="?")
     rig.option("--steps", list(STEPS), "the sections to follow", choices=list(STEPS), metavar="STEP")
     rig.option("--keep", None, "a folder that keeps the file and the volumes, so that a later run can resume with --steps")
     rig.option("--pictures", str(ROOT / "target/screenshots"), "the folder for the screenshots")
-    rig.option("--slips", 0, "runs with one slip each, in place of --steps; --keep then saves each section's volumes", least=0)
-    rig.option("--seed", 1, "of the first slip")
-    options = rig.parse(runs_heartwood=False)
-    require_linux(as_root=True)
-    require("ip", "unshare", "nsenter", "chroot", "setpriv", "socat", "redis-server", "chromium", peer("compose", "docker-compose"))
-    if not network.is_isolated():
-        if not options.packages:
-            build_image(rig)
-        network.run_isolated(rig, "guide", *[rig.directory] * (not options.packages), *rig.arguments)
-        return
+    options = parse_with_packages(rig)
+    require("chromium")
     assert f"undo a `FLUSHALL`](docs/{PAGE})" in (ROOT / "README.md").read_text(), "the README does not lead to the guide"
-    os.umask(0o022)
-    os.environ.update(PASSWORDS)
-    network.create_network("10.77.0.1")
-    project = Project(rig, Image(rig, Path(options.packages)), Path(options.keep or rig.directory).resolve() / "shop")
-    if options.slips:
-        Slips(rig, project, STEPS).run(options.seed, options.slips)
+    if not (project := isolated_project(rig, options)):
         return
-    kept = project.folder / "compose.yaml"
+    pictures, kept = Path(options.pictures), project.folder / "compose.yaml"
     if kept.exists():
         project.use(kept.read_text())
     else:
         start_as_in_readme(rig, project)
+        undo_without_password(rig, project, pictures)
         project.use(blocks(PAGE, "The way back", "yaml")[0])
     project.docker(["compose", "up", "--detach"])
     app = Application(rig, project)
-    reader = Reader(rig, project, app, Path(options.pictures))
+    reader = Reader(rig, project, app, pictures)
     for step in options.steps:
         print(step)
         began = time.monotonic()
@@ -94,6 +89,82 @@ def start_as_in_readme(rig: Rig, project: Project) -> None:
                 assert project.run_line(f"docker compose {write}") == (True, "OK\n")
             assert client.get("user:1") == b"alice"
         project.docker(["compose", "down"])
+
+
+def undo_without_password(rig: Rig, project: Project, pictures: Path) -> None:
+    """A new user changes only the image of a Redis without a password, flushes, and only then turns the dashboard on."""
+    app = redis.Redis("redis", socket_timeout=5)
+
+    def start(image: str, more: str = "") -> None:
+        text = FILE_WITHOUT_PASSWORD % (image, more)
+        # Redis' image turns protected mode off by itself, but this machine's redis-server stands in for it.
+        project.use(text if image == REDIS_IMAGE else text.replace(" --protected-mode no", ""))
+        project.docker(["compose", "up", "--detach"])
+        retry(rig, "the service", lambda: app.dbsize() >= 0)
+
+    def read() -> dict[bytes, object]:
+        return {key: value_of(app, key) for key in app.scan_iter(count=10_000)}
+
+    def execute(command: str) -> str:
+        print(f"  $ {command}")
+        is_success, shown = project.run_line(f"docker compose exec redis {command}")
+        assert is_success, command
+        return shown
+
+    start(REDIS_IMAGE)
+    app.set("trial", 1)
+    app.flushall()  # It stays in the append-only file, and is no mistake.
+    write_keys(app, "typed")
+    app.mset({f"order:{number}": number for number in range(1000)})
+    start(OUR_IMAGE)
+    keys = read()
+    assert len(keys) > 1000
+    assert "was down" not in project.containers["redis"].process.log.read_text()
+
+    app.flushall()
+    status = execute("heartwood status")
+    assert re.findall(r"A flush deleted (\S+) keys", status) == [f"{len(keys):,}"] and "HEARTWOOD_DASHBOARD=yes" in status
+    start(OUR_IMAGE, DASHBOARD)
+    assert status.splitlines()[-2] in execute("heartwood status")
+
+    browser = open_dashboard(rig, "first-undo", "desktop")
+    browser.find("#login-advice code")
+    command = browser.ask("Runtime.evaluate", expression="document.querySelector('#login-advice code').innerText")["result"]["value"]
+    assert execute(command).strip() == "OK"
+    log_in(browser, pictures / "first-undo", user="me", password=re.findall(r">(\w+)", command)[0])
+    undo_flush(browser, pictures / "first-undo")
+
+    app.connection_pool.disconnect()  # A new connection still needs no password.
+    assert read() == keys
+    start(OUR_IMAGE)
+    assert "flush" not in execute("heartwood status") and read() == keys
+    project.docker(["compose", "down"])
+    print(f"without a password, all {len(keys)} keys are back")
+
+
+def open_dashboard(rig: Rig, name: str, screen: str) -> Browser:
+    browser = Browser(rig, name, *SCREENS[screen])
+    browser.ask("Page.navigate", url=re.findall(r"Open `(http.*?)`", TEXT)[0])
+    return browser
+
+
+def log_in(browser: Browser, picture_prefix: Path, **fields: str) -> None:
+    for name, text in fields.items():
+        browser.click(f"#login-{name}")
+        browser.ask("Input.insertText", text=text)
+    browser.save_picture(Path(f"{picture_prefix}-1-login.png"))
+    browser.click("#login .primary")
+    browser.find("#log-out")
+
+
+def undo_flush(browser: Browser, picture_prefix: Path) -> None:
+    """Ends the browser too."""
+    for picture, selector, text in (("2-flush", "#flush-undo", "Undo it…"), ("3-preview", "#restore-run", ""),
+                                    ("4-done", "#restore-status", "Changed")):
+        browser.find(selector, text)
+        browser.save_picture(Path(f"{picture_prefix}-{picture}.png"))
+        browser.click(selector, text)
+    browser.process.kill()
 
 
 class Application:
@@ -146,7 +217,8 @@ class Reader:
             for screen in SCREENS:
                 browser = self._log_in(screen)
                 self._run_blocks(step)
-                self._undo(screen, browser)
+                undo_flush(browser, self.pictures / f"guide-{screen}")
+                self.app.check_writes()
         elif step.startswith("upgrade"):
             self.project.use((self.project.folder / "compose.yaml").read_text().replace(OUR_IMAGE, NEXT_IMAGE))
             self._run_blocks(step)
@@ -197,20 +269,6 @@ class Reader:
             self.app.check_writes()
 
     def _log_in(self, screen: str) -> Browser:
-        browser = Browser(self.rig, screen, *SCREENS[screen])
-        browser.ask("Page.navigate", url=re.findall(r"Open `(http.*?)`", TEXT)[0])
-        browser.click("#login-password")
-        browser.ask("Input.insertText", text=PASSWORDS["REDIS_PASSWORD"])
-        browser.save_picture(self.pictures / f"guide-{screen}-1-login.png")
-        browser.click("#login .primary")
-        browser.find("#log-out")
+        browser = open_dashboard(self.rig, screen, screen)
+        log_in(browser, self.pictures / f"guide-{screen}", password=PASSWORDS["REDIS_PASSWORD"])
         return browser
-
-    def _undo(self, screen: str, browser: Browser) -> None:
-        for picture, selector, text in (("2-flush", "#flush-undo", "Undo it…"), ("3-preview", "#restore-run", ""),
-                                        ("4-done", "#restore-status", "Changed")):
-            browser.find(selector, text)
-            browser.save_picture(self.pictures / f"guide-{screen}-{picture}.png")
-            browser.click(selector, text)
-        browser.process.kill()
-        self.app.check_writes()

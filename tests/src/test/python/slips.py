@@ -1,4 +1,4 @@
-"""Follows a section of the Compose guides with one slip, and then the printed advice. It is a part of the case guide.
+"""Follows a section of the Compose guides with one slip, and then the printed advice.
 
 A run without slips saves the project before each section. Each slip begins with such a copy.
 """
@@ -19,6 +19,8 @@ import redis
 
 from rig import Rig, run
 from rig.compose import REDIS_IMAGE, Project, Refused
+from rig.guides import STEPS, isolated_project
+from rig.image import parse_with_packages
 
 UP = "docker compose up --detach"
 SPLIT = "Two clusters claim the same nodes"
@@ -44,6 +46,15 @@ def is_file(action: str) -> bool:
     return not action.startswith("docker ")
 
 
+def slips(rig: Rig) -> None:
+    rig.option("--count", 30, "of runs, each with one slip")
+    rig.option("--seed", 1, "of the first slip")
+    rig.option("--keep", None, "a folder that saves each section's volumes for later runs")
+    options = parse_with_packages(rig)
+    if project := isolated_project(rig, options):
+        Slips(rig, project, STEPS).run(options.seed, options.count)
+
+
 class Slips:
     def __init__(self, rig: Rig, project: Project, blocks: dict[str, list[tuple[str, str]]]) -> None:
         self.rig, self.project = rig, project
@@ -54,9 +65,10 @@ class Slips:
         os.environ["HEARTWOOD_OPTS"] = "-XX:TieredStopAtLevel=1"
 
     def run(self, first_seed: int, count: int) -> None:
-        self._save_sections()
-        for seed in range(first_seed, first_seed + count):
-            slip, began = self._draw(seed), time.monotonic()
+        drawn = {seed: self._draw(seed) for seed in range(first_seed, first_seed + count)}
+        self._save_sections({section for slip in drawn.values() for section in (slip.section, slip.old_volumes) if section})
+        for seed, slip in drawn.items():
+            began = time.monotonic()
             print(f"slip {seed}: in {slip.section}, {slip.what}")
             try:
                 user = self._begin(slip.section, seed, slip.old_volumes)
@@ -122,9 +134,9 @@ class Slips:
     def _saved(self, section: str) -> Path:
         return self.project.folder.with_name(f"before-{section}")
 
-    def _save_sections(self) -> None:
+    def _save_sections(self, needed: set[str]) -> None:
         names = list(self.sections)
-        for previous, section in zip(["", *names], names):
+        for previous, section in zip(["", *names], names[:max(map(names.index, needed)) + 1]):
             if not self._saved(section).exists():
                 print(f"saving the project before {section}")
                 user = self._begin(previous, 0) if previous else User(self.rig, self.project, 0)
