@@ -114,7 +114,7 @@ CHECKS = {
     },
     "clients": {
         "frameworks": Case("frameworks", "libraries from Celery to Socket.IO: a second start, kills of the leader, and cluster mode",
-                           "--kills 2 --only celery rq sidekiq socket.io redisvl merged-replies"),
+                           "--kills 2 --only celery rq sidekiq socket.io redisvl glide-patient redis-py-cache merged-replies"),
         "applications": Case("applications", "SeaweedFS, Nchan and Redisson's expiry listener beside Redis, while leaders are killed",
                              "--only nchan redisson"),
         "init-sentinel": Case("applications", "a Sentinel client of init's cluster, with TLS, while each node dies in turn", ""),
@@ -141,7 +141,7 @@ CHECKS = {
     "cost": {
         "at-rest": Case("at_rest", "CPU time and wake-ups of idle nodes, beside the last release and Redis", "--loads alone --seconds 15"),
         "search-speed": Case("search_speed", "CPU time of indexed writes and searches beside the last release and Kvrocks",
-                             "--rounds 3 --documents 5000 --parts history"),
+                             "--rounds 3 --documents 5000 --parts history vectors"),
         "waiting": Case("waiting", "CPU time of blocked clients, while idle and for each job, beside the last release and Redis",
                         "--rounds 3 --turns 3 --jobs queues --idle '1,000 clients in BLPOP' '1,000 clients with CLAIM'"),
         "pipelines": Case("pipelines", "log entries and read rounds of a pipeline, for each pair of command classes", ""),

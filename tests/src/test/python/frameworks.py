@@ -8,41 +8,39 @@ import argparse
 from collections.abc import Sequence
 
 import bullmq_cases
-from libraries import LIBRARIES, WITHOUT_CLUSTER_MODE, Run, await_progress, command_of
+from libraries import LIBRARIES, WITHOUT_CLUSTER_MODE, WITHOUT_KILLS, Run, await_progress, command_of
 from merged_replies import merged_replies
 from rig import HOST, Rig, peer
 from rig.cluster import Cluster, three_members
-from rig.servers import Member, start_server
+from rig.servers import Member
 
 CASES = bullmq_cases.CASES | {"merged-replies": merged_replies}
-DEFAULT_KILLS = 5
+CACHE = "redis-py-cache"  # It runs own_writes.py at every node during the kills.
 COLUMNS = SECOND_START, KILLS, CLUSTER_MODE = "second start", "kills", "cluster mode"
 
-# GLIDE's default timeout is 250 ms. That failure is accepted only if the program also fails when Redis is killed.
-SHARED_FAILURES = [("glide", KILLS, "TimeoutError: timed out")]
 # It calls a method that the cluster client lacks, whatever the server.
 LIBRARY_BUGS = [("langgraph", CLUSTER_MODE, "TypeError: this.client.keys is not a function")]
 
 
 def frameworks(rig: Rig) -> None:
-    rig.option("--kills", DEFAULT_KILLS, "of the leader")
-    rig.option("--only", [*LIBRARIES, *CASES], "the libraries and further cases to run", nargs="*", choices=[*LIBRARIES, *CASES])
+    rig.option("--kills", 5, "of the leader")
+    known = [*LIBRARIES, CACHE, *CASES]
+    rig.option("--only", known, "the libraries and further cases to run", choices=known)
     rig.option("--publish-uncertain", "zero", "the nodes' setting", choices=["zero", "default"])
-    rig.option("--cache-python", None, "a Python with redis-py 5.1 or newer: it also runs own_writes.py at every node")
     options = rig.parse("more flags for the nodes")
-    if not options.only and not options.cache_python:
-        rig.parser.error("an empty --only would judge nothing without --cache-python")
     commands = {name: command_of(rig, name) for name in LIBRARIES if name in options.only}
+    cache_python = peer("redis-py", "python") if CACHE in options.only else None
     for name in filter(CASES.__contains__, options.only):
         CASES[name](rig, options)
-    if commands or options.cache_python:
-        failures = run_matrix(rig, commands, options)
+    if commands or cache_python:
+        failures = run_matrix(rig, commands, cache_python, options)
         print(f"| library | {' | '.join(COLUMNS)} |\n|---|---|---|---|")
-        for name, command in commands.items():
-            print(f"| {name} | {' | '.join(judge(rig, name, command, column, failures.get((name, column))) for column in COLUMNS)} |")
+        for name in commands:
+            print(f"| {name} | {' | '.join(judge(rig, name, column, failures.get((name, column))) for column in COLUMNS)} |")
 
 
-def run_matrix(rig: Rig, commands: dict[str, Sequence[object]], options: argparse.Namespace) -> dict[tuple[str, str], str]:
+def run_matrix(rig: Rig, commands: dict[str, Sequence[object]], cache_python: str | None,
+               options: argparse.Namespace) -> dict[tuple[str, str], str]:
     """Returns the failure of each library in each of its columns, which is empty after a success."""
     nodes = three_members(rig, *["--publish-uncertain", "zero"] * (options.publish_uncertain == "zero"), *options.rest).start()
     home = nodes[0]  # The node of the libraries. It is never killed.
@@ -50,10 +48,13 @@ def run_matrix(rig: Rig, commands: dict[str, Sequence[object]], options: argpars
     failures = {(name, SECOND_START): Run(rig, name, "first", command, home.port).finish() for name, command in commands.items()}
     runs = {}
     for name, command in commands.items():
-        runs[name] = Run(rig, name, "second", command, home.port)
-        failures[name, SECOND_START] = failures[name, SECOND_START] or runs[name].failure()
+        second = Run(rig, name, "second", command, home.port)
+        failure = second.finish() if name in WITHOUT_KILLS else second.failure()
+        failures[name, SECOND_START] = failures[name, SECOND_START] or failure
+        if name not in WITHOUT_KILLS:
+            runs[name] = second
     for kill in range(1, options.kills + 1):
-        kill_leader(rig, nodes, list(runs.values()), options.cache_python)
+        kill_leader(rig, nodes, list(runs.values()), cache_python)
         print(f"kill {kill}: {sum(run.steps() for run in runs.values())} steps so far")
     for leader in home, nodes[1]:  # Transfers to and from their node, as in a rolling restart.
         nodes.make_leader(leader)
@@ -80,25 +81,10 @@ def kill_leader(rig: Rig, nodes: Cluster[Member], runs: list[Run], cache_python:
     nodes.await_ready("INCR", "ready")
 
 
-def judge(rig: Rig, library: str, command: Sequence[object], column: str, failure: str | None) -> str:
+def judge(rig: Rig, library: str, column: str, failure: str | None) -> str:
     if not failure:
         return "none" if failure is None else "ok"
     if (library, column, failure) in LIBRARY_BUGS:
         return f"its own bug: {failure}"
-    if (library, column, failure) in SHARED_FAILURES and (of_redis := failure_on_redis(rig, library, command)):
-        return f"{failure}; on Redis: {of_redis}"
     rig.verdict.failures.append(f"{library}, {column}: {failure}")
     return "FAILED"
-
-
-def failure_on_redis(rig: Rig, library: str, command: Sequence[object]) -> str:
-    with rig.part("redis") as part:
-        program = [peer("redis", "redis-server")]
-        server = start_server(part, "redis", "--appendonly", "yes", "--appendfsync", "always", program=program)
-        run = Run(part, library, "kills", command, server.port)
-        for _ in range(DEFAULT_KILLS):
-            server.process.kill()
-            server.start(program=program)
-            await_progress(run)
-        failure = run.finish()
-    return failure

@@ -191,7 +191,7 @@ class OptionsTest(unittest.TestCase):
         self.assertEqual(given - known, set())
 
     def test_sizes_that_would_judge_nothing_are_refused(self) -> None:
-        for line in ("damage --rounds 0", "growth --keys 0", "waiting --turns 1", "frameworks --only", "frameworks --kills 0",
+        for line in ("damage --rounds 0", "growth --keys 0", "waiting --turns 1", "frameworks --kills 0",
                      "power-loss --cuts 2", "show-cost --elements 1000", "one-node --loads ZADD --clients 1"):
             with self.subTest(line), self.assertRaisesRegex(ValueError, "would judge nothing"):
                 self.parsed(*line.split(" ", 1))
