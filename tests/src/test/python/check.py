@@ -150,7 +150,7 @@ CHECKS = {
         "show-cost": Case("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements", "--elements 100000"),
         "trickle": Case("trickle", "syncs and written bytes of five commands a second, beside the last release and Redis; needs root",
                         "--seconds 60"),
-        "footprint": Case("footprint", "the memory of a node under load and at rest", "--sets 1000000"),
+        "footprint": Case("footprint", "the memory of a node under load and at rest, beside the last release", "--sets 1000000"),
         "first-minute": Case("first_minute", "the image's start and first jobs beside 0.8.0, and an AOT cache that does not fit; needs root",
                              "--parts misfits"),
         "tracing-cost": Case("java_programs", "tracing must allocate nothing while it is off", "--writes 500"),

@@ -1,28 +1,30 @@
 """Measures the memory of one node with 10 MB of data: new, under pipelined SETs, and at rest with a few writes.
 
-The builds take turns under the load. The memory is RssAnon, which leaves out the page cache.
+It takes turns with two nodes of the last release, whose difference shows the noise. The memory is RssAnon,
+which leaves out the page cache.
 """
 import statistics
 import time
 
 from rig import Rig, require, require_linux
-from rig.builds import BUILD_HELP, launcher_of
+from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.servers import start_server
 
 ROUNDS = 10
-MAX_LOADED_MB = 430  # 30 of them are the class archive, which is copied to a random address.
+MAX_RATIO = 1.15  # To the larger node of the other build.
 MAX_RESTED_MB = 200
 
 
 def footprint(rig: Rig) -> None:
-    rig.option("--against", [], f"further builds, each {BUILD_HELP}")
+    rig.option("--against", LAST_RELEASE, BUILD_HELP)
     rig.option("--sets", 2_000_000, "for each build", least=ROUNDS)
     rig.option("--rest-seconds", 75, "after the load")
     rig.option("--rest-writes", 5, "SETs in each of those seconds", least=0)
     options = rig.parse()
     require_linux()
     require("redis-benchmark")
-    builds = {"heartwood": rig.heartwood} | {build: launcher_of(build) for build in options.against}
+    other = launcher_of(options.against)
+    builds = {"this build": rig.heartwood, "the other": other, "the other again": other}
     nodes = {name: start_server(rig, f"node{number}", program=[*launcher, "server"])
              for number, (name, launcher) in enumerate(builds.items())}
 
@@ -41,11 +43,13 @@ def footprint(rig: Rig) -> None:
             time.sleep(1 / options.rest_writes)
         if not options.rest_writes:
             time.sleep(1)
+    rested = {name: node.anonymous_mb() for name, node in nodes.items()}
 
     print("| build | MB when new | most under load | after the load | at rest | SETs a second | CPU µs each |\n"
           + "|---" * 7 + "|")
-    for name, node in nodes.items():
-        print(f"| {name} | {sizes[name][0]} | {max(sizes[name])} | {sizes[name][-1]} | {node.anonymous_mb()}"
+    for name in nodes:
+        print(f"| {name} | {sizes[name][0]} | {max(sizes[name])} | {sizes[name][-1]} | {rested[name]}"
               f" | {statistics.median(rates[name]):,.0f} | {micros[name]:.1f} |")
-    rig.verdict.expect(sizes["heartwood"][-1] <= MAX_LOADED_MB, f"more than {MAX_LOADED_MB} MB after the load")
-    rig.verdict.expect(nodes["heartwood"].anonymous_mb() <= MAX_RESTED_MB, f"more than {MAX_RESTED_MB} MB at rest")
+    for moment, (ours, *theirs) in ("after the load", [each[-1] for each in sizes.values()]), ("at rest", list(rested.values())):
+        rig.verdict.expect(ours <= MAX_RATIO * max(theirs), f"{ours} MB {moment} (expected: at most {MAX_RATIO} times {max(theirs)} MB)")
+    rig.verdict.expect(rested["this build"] <= MAX_RESTED_MB, f"more than {MAX_RESTED_MB} MB at rest")
