@@ -153,6 +153,8 @@ CHECKS = {
         "footprint": Case("footprint", "the memory of a node under load and at rest, beside the last release", "--sets 1000000"),
         "first-minute": Case("first_minute", "the image's start and first jobs beside 0.8.0, and an AOT cache that does not fit; needs root",
                              "--parts misfits"),
+        "author-cost": Case("author_cost", "the bytes and the CPU time that its author adds to a SET",
+                            "--rounds 3 --pipelines 16 --count 40000"),
         "tracing-cost": Case("java_programs", "tracing must allocate nothing while it is off", "--writes 500"),
     },
     "packages": {
@@ -183,9 +185,7 @@ CHECKS = {
     },
     "reports": {
         "one-node": Case("one_node", "rate and CPU time of common commands on one node, beside Redis and the last release",
-                         "--loads GET SET --clients 50 --rounds 1"),
-        "cpu-cost": Case("cpu_cost", "CPU time of SET, GET, HSET, LPUSH, ZADD, XADD and EVAL beside the last release",
-                         "--rounds 3 --loads SET GET --pipelines 16 --count 40000"),
+                         "--loads GET SET --clients 50x16 --rounds 3"),
         "json-speed": Case("json_speed", "CPU time of JSON commands beside the last release and Kvrocks",
                            "--rounds 3 --warm-up 20 --sizes '1 KB'"),
         "speed": Case("speed", "throughput of three nodes beside Redis and etcd", "--commands SET --clients 50x16 --without replicas etcd"),

@@ -60,6 +60,10 @@ def _transaction(number: int) -> Commands:
     return ["MULTI"], ["HSETNX", *field, "v" * 10], ["HEXISTS", *field], ["HGET", *field], ["HDEL", *field], ["EXEC"]
 
 
+def _set_and_get(number: int) -> Commands:
+    return ["SET", f"pair:{_scattered(number)}", "v" * 100], ["GET", "pair:1"]
+
+
 def _new_hash(fields: int, value_bytes: int) -> list[object]:
     return ["HSET", "new:__rand_int__:__rand_int__", *(word for field in range(fields) for word in (f"f{field}", "v" * value_bytes))]
 
@@ -104,6 +108,8 @@ LOADS = {
     "APPEND": Load(50_000, 50, 10, Numbered(lambda number: [("APPEND", f"text:{_scattered(number)}", "a" * (1 + number % 100))], 1), True),
     "MULTI": Load(20_000, 50, 4, Numbered(_transaction, 11, b":0"), True,
                   fill=lambda _: _in_batches(100_000, "'HSET', 'account:' .. i, 'a', i, 'b', i, 'c', i")),
+    "SET+GET": Load(80_000, 50, 16, Numbered(_set_and_get, 3), True),
+    "SET+GET-unpipelined": Load(20_000, 50, 1, Numbered(_set_and_get, 3), True),
     "ZPOPMIN": Load(25_000, 50, 1, ["ZPOPMIN", "due"], True,
                     fill=lambda requests: _in_batches(requests + 100_000, "'ZADD', 'due', i, 'job:' .. i")),
     "HSET-10x100": Load(10_000, 50, 10, _new_hash(10, 100), True),
@@ -127,6 +133,7 @@ def preparation() -> Iterator[Sequence[object]]:
         yield "SET", f"value:{kilobytes}", draw.randbytes(1000 * kilobytes)
     for prefix in "ab":
         yield "ZADD", f"scores:{prefix}", *_scored(prefix, 300)
+    yield "SET", "pair:1", "v" * 100
     yield "SADD", "members", *(f"member:{number}" for number in range(10_000))
     yield "SADD", "few", *(f"member:{number}" for number in range(1_000))
     # A leaf holds 24 of these members. The older ones fill their last leaf, and the others arrive from newest to oldest.

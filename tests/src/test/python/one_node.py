@@ -1,8 +1,11 @@
-"""Measures one warm node beside another build and a Redis that fsyncs each write, with redis-benchmark.
+"""Measures one warm node beside two of another build and a Redis that fsyncs each write, with redis-benchmark.
 
 The servers take turns, and each finishes its background work first. Rates are medians of the rounds. CPU time is the
 mean of all rounds, without the JIT compiler. For writes it includes the checkpoint that follows them.
 Busy polling is off, because it would count as the cost of a command.
+
+The loads in JUDGED must not take much more CPU time than the other build, as rig.costs decides. That leaves out the last
+checkpoint: a merge of history on only one node would outweigh the difference.
 """
 import collections
 import itertools
@@ -12,8 +15,8 @@ import time
 
 from everyday_loads import AGEING, BESIDE_REDIS, LOADS, MAX_TIMES_REDIS, Commands, Numbered, preparation
 from rig import Rig, peer, require, require_linux
-from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
-from rig.costs import Waves
+from rig.builds import launcher_of
+from rig.costs import Costs, Waves
 from rig.servers import Node, encode, force_checkpoint, start_server
 
 KEYS, VALUE = 100_000, "v" * 100
@@ -25,6 +28,8 @@ WRITES = {
     "RPOP": (200_000, "RPOP queue"),
     "ZADD": (100_000, "ZADD scores __rand_int__ key:__rand_int__"),
     "EXPIRE": (150_000, "EXPIRE key:__rand_int__ 100000"),
+    "XADD": (200_000, f"XADD stream * field {VALUE}"),
+    "EVAL": (100_000, f"EVAL redis.call('SET',KEYS[1],ARGV[1]);return(redis.call('PUBLISH','news',1)) 1 key:__rand_int__ {VALUE}"),
 }
 READS = {
     "GET": (500_000, "GET key:__rand_int__"),
@@ -35,7 +40,9 @@ READS = {
 }
 # The flags, and by how much a round is shorter.
 CLIENTS = {"50x16": ("-c 50 -P 16", 1), "50": ("-c 50", 8), "1": ("-c 1", 100)}
-UNPIPELINED = "SET", "HSET", "GET"
+JUDGED = "GET", "SET", "HSET", "LPUSH", "ZADD", "XADD", "EVAL", "SET+GET", "SET+GET-unpipelined"
+# The plain commands that each kind of clients runs.
+COMMANDS = {"50x16": [*READS, *WRITES], "50": [name for name in JUDGED if name in READS | WRITES], "1": ["GET", "SET", "HSET"]}
 MAX_COLLECTOR_PERCENT = 8
 
 
@@ -64,7 +71,7 @@ def prepare(nodes: list[Node], commands: Commands) -> None:
         for client in clients:
             client.execute_command(*command)
     for _ in range(2):
-        checkpoint(nodes[:2])
+        checkpoint(nodes[:-1])
 
 
 def send_numbered(node: Node, load: Numbered, numbers: range, depth: int) -> float:
@@ -79,25 +86,26 @@ def send_numbered(node: Node, load: Numbered, numbers: range, depth: int) -> flo
     return len(numbers) / (time.monotonic() - began)
 
 
-def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str = "") -> None:
+def measure(costs: Costs, nodes: list[Node], load: str, clients: str, remark: str = "") -> None:
+    rounds = costs.options.rounds
     if everyday := LOADS.get(load):
         count, words, flags = everyday.requests, everyday.command, f"-c {everyday.clients} -P {everyday.pipeline}"
     else:
         (count, command), (flags, divisor) = (WRITES | READS)[load], CLIENTS[clients]
         count, words = count // divisor, command.split()
 
-    in_turn: dict[str, float] = collections.defaultdict(float)
+    in_turn: dict[str, list[float]] = collections.defaultdict(list)  # The CPU time for one request, in each round.
     sent: dict[str, int] = collections.defaultdict(int)
 
     def rate(node: Node, requests: int) -> float:
-        in_turn[node.name] -= node.cpu_micros_without_jit()
+        began = node.cpu_micros_without_jit()
         if isinstance(words, Numbered):
             result = send_numbered(node, words, range(sent[node.name], sent[node.name] + requests), LOADS[load].pipeline)
         else:
             result = node.benchmark(f"{flags} -n {requests} -r {KEYS}", *words)["rps"]
         sent[node.name] += requests
         node.settle()
-        in_turn[node.name] += node.cpu_micros_without_jit()
+        in_turn[node.name].append((node.cpu_micros_without_jit() - began) / requests)
         return result
 
     for turns, requests in (1, 2 * count), (rounds, count):  # The first pass warms up.
@@ -105,25 +113,27 @@ def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str
         in_turn.clear()
         rates = [[rate(node, requests) for node in nodes] for _ in range(turns)]
         if load in WRITES or (everyday and everyday.changes_data):
-            checkpoint(nodes[:2])
-    new, old, redis = (statistics.median(column) for column in zip(*rates))
+            checkpoint(nodes[:-1])
+    new, old, _, redis = (statistics.median(column) for column in zip(*rates))
     micros = [(node.cpu_micros_without_jit() - start) / count / rounds for node, start in zip(nodes, before)]
     if everyday and not everyday.changes_data:  # No work follows, and the idle time beside a slow build must not count.
-        micros = [in_turn[node.name] / count / rounds for node in nodes]
-    costs = "polls | |" if nodes[0].polls() else f"{micros[0]:.1f} | {micros[0] / micros[2]:.1f} | {micros[0] / micros[1]:.2f}"
-    print(f"| {load}{remark} | {clients} | {new:,.0f} | {new / redis:.2f} | {new / old:.2f} | {costs} |", flush=True)
+        micros = [statistics.mean(in_turn[node.name]) for node in nodes]
+    cells = "polls | |" if nodes[0].polls() else f"{micros[0]:.1f} | {micros[0] / micros[-1]:.1f} | {micros[0] / micros[1]:.2f}"
+    print(f"| {load}{remark} | {clients} | {new:,.0f} | {new / redis:.2f} | {new / old:.2f} | {cells} |", flush=True)
+    if load in JUDGED and clients != "1" and not nodes[0].polls():
+        costs.rows[f"{load}{remark}, {clients}"] += zip(*(in_turn[node.name] for node in nodes[:-1]))
     if load in BESIDE_REDIS and not nodes[0].polls():
-        nodes[0].rig.verdict.target(micros[0] <= MAX_TIMES_REDIS * micros[2], f"{load}: {micros[0] / micros[2]:.1f} times Redis' CPU time")
+        nodes[0].rig.verdict.target(micros[0] <= MAX_TIMES_REDIS * micros[-1], f"{load}: {micros[0] / micros[-1]:.1f} times Redis' CPU time")
 
 
-def measure_everyday(nodes: list[Node], names: list[str], rounds: int) -> None:
+def measure_everyday(costs: Costs, nodes: list[Node], names: list[str]) -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    fills = (LOADS[name].fill((2 + rounds) * LOADS[name].requests) for name in names)
+    fills = (LOADS[name].fill((2 + costs.options.rounds) * LOADS[name].requests) for name in names)
     prepare(nodes, itertools.chain(preparation(), *fills))
     for name in names:
         load = LOADS[name]
         idle = [client for node in nodes for client in node.sockets(load.idle_clients)]
-        measure(nodes, name, f"{load.clients}x{load.pipeline}", rounds)
+        measure(costs, nodes, name, f"{load.clients}x{load.pipeline}")
         for client in idle:
             client.close()
 
@@ -154,19 +164,19 @@ def age(nodes: list[Node]) -> None:
 def one_node(rig: Rig) -> None:
     known = [*READS, *WRITES, *LOADS, "ageing"]
     rig.option("--loads", known, "RPOP also runs LPUSH", choices=known)
-    rig.option("--clients", list(CLIENTS), f"only {', '.join(UNPIPELINED)} run without pipelines", choices=CLIENTS)
-    rig.option("--against", LAST_RELEASE, BUILD_HELP)
-    rig.option("--rounds", 5, "of each load")
+    rig.option("--clients", list(CLIENTS), "only some commands run without pipelines", choices=CLIENTS)
     rig.option("--polling", False, "leave busy polling on, as users do; the table then has no CPU time")
-    options = rig.parse()
-    if "50x16" not in options.clients and set(options.loads) <= {*READS, *WRITES} - set(UNPIPELINED):
+    costs = Costs(rig)
+    options = costs.options
+    if not any(load not in READS | WRITES or load in COMMANDS[clients] for load in options.loads for clients in options.clients):
         rig.parser.error("these loads would judge nothing without --clients 50x16")
     require_linux()
     require("redis-benchmark")
     loads = options.loads + ["LPUSH"] * ("RPOP" in options.loads)
     flags = [] if options.polling else ["--busy-poll-us", 0]
+    other = launcher_of(options.against)
     nodes = [start_server(rig, name, "--save", "", "--checkpoint-idle-seconds", 0, *flags, program=[*launcher, "redis-server"])
-             for name, launcher in (("new", rig.heartwood), ("old", launcher_of(options.against)))]
+             for name, launcher in (("new", rig.heartwood), ("old", other), ("twin", other))]
     nodes.append(start_server(rig, "redis", "--save", "", "--appendonly", "yes", "--appendfsync", "always",
                               program=[peer("redis", "redis-server")]))
     for node in nodes:
@@ -175,14 +185,16 @@ def one_node(rig: Rig) -> None:
     print("| command | clients | replies/s | × Redis | × the other | µs of CPU time | × Redis | × the other |\n" + "|---" * 8 + "|")
     for load in READS:
         if load in loads and "50x16" in options.clients:
-            measure(nodes, load, "50x16", options.rounds, " before a checkpoint")
+            measure(costs, nodes, load, "50x16", " before a checkpoint")
     for _ in range(2):  # A node keeps the rows of its last checkpoint in memory.
-        checkpoint(nodes[:2])
+        checkpoint(nodes[:-1])
     for load in READS | WRITES:
         for clients in options.clients:
-            if load in loads and (clients == "50x16" or load in UNPIPELINED):
-                measure(nodes, load, clients, options.rounds)
+            if load in loads and load in COMMANDS[clients]:
+                measure(costs, nodes, load, clients)
     if everyday := [name for name in loads if name in LOADS]:
-        measure_everyday(nodes, everyday, options.rounds)
+        measure_everyday(costs, nodes, everyday)
     if "ageing" in loads:
         age(nodes[:2])
+    if costs.rows:
+        costs.report()
