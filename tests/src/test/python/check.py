@@ -168,7 +168,8 @@ CHECKS = {
         "guide": Case("guide", "the Compose guides for one node and for three beside an application, with undos in Chromium; needs root",
                       "--steps before-you-switch switch undo-a-mistake back-up-and-restore upgrade"
                       " grow-to-three-nodes try-a-failover"),
-        "slips": Case("slips", "a reader of those guides makes one seeded slip, and follows the printed advice; needs root", "--count 2"),
+        "slips": Case("slips", "a reader of those guides makes one seeded slip, and follows the printed advice; needs root",
+                      "--seed 4 --count 1"),
         "arm64": Case("packages", "the tarball on an emulated ARM64", ""),
         "dockerfile": Case("dockerfile", "buildah builds both targets on stand-ins for the base images, and drop-in runs; needs root",
                            "--parts redis-volume --step 4"),

@@ -14,7 +14,7 @@ import statistics
 import time
 
 from everyday_loads import AGEING, BESIDE_REDIS, LOADS, MAX_TIMES_REDIS, Commands, Numbered, preparation
-from rig import Rig, peer, require, require_linux
+from rig import Rig, peer, require
 from rig.builds import launcher_of
 from rig.costs import Costs, Waves
 from rig.servers import Node, encode, force_checkpoint, start_server
@@ -170,7 +170,6 @@ def one_node(rig: Rig) -> None:
     options = costs.options
     if not any(load not in READS | WRITES or load in COMMANDS[clients] for load in options.loads for clients in options.clients):
         rig.parser.error("these loads would judge nothing without --clients 50x16")
-    require_linux()
     require("redis-benchmark")
     loads = options.loads + ["LPUSH"] * ("RPOP" in options.loads)
     flags = [] if options.polling else ["--busy-poll-us", 0]

@@ -1,4 +1,5 @@
 """Tests of the rig and of the verdicts. Run them with python3 tests/src/test/python/rig_test.py."""
+import ast
 import contextlib
 import io
 import os
@@ -160,6 +161,68 @@ class RigTest(unittest.TestCase):
             self.assertRegex(workflow, rf"run: \.ci/run .*matrix\.{key} (?s:.*)if: always\(\)\s+uses: actions/upload(?s:.*)target/check-logs")
 
 
+class LayoutTest(unittest.TestCase):
+    """A script uses those that it imports, and those whose file name it has as a string."""
+
+    FOLDER = Path(__file__).resolve().parent
+
+    def setUp(self) -> None:
+        self.scripts = set(self.FOLDER.rglob("*.py"))
+        self.rig = set(self.FOLDER.glob("rig/*.py"))
+        self.modules = {self.script_of(case.module) for case in check.CASES.values()}
+
+    def script_of(self, module: str) -> Path:
+        path = self.FOLDER.joinpath(*module.split("."))
+        return path / "__init__.py" if path.is_dir() else path.with_suffix(".py")
+
+    def used_by(self, script: Path) -> set[Path]:
+        used: set[Path] = set()
+        for node in ast.walk(ast.parse(script.read_text("utf-8"))):
+            if isinstance(node, ast.Import):
+                used.update(self.script_of(each.name) for each in node.names)
+            elif isinstance(node, ast.ImportFrom) and node.module:
+                used.update(map(self.script_of, [node.module, *(f"{node.module}.{each.name}" for each in node.names)]))
+            elif isinstance(node, ast.Constant) and isinstance(node.value, str):
+                used.add(self.FOLDER / node.value)
+        return used & self.scripts
+
+    def reached_from(self, script: Path) -> set[Path]:
+        reached, pending = set(), {script}
+        while pending:
+            reached.add(current := pending.pop())
+            pending |= self.used_by(current) - reached
+        return reached
+
+    def test_what_several_modules_of_cases_use_is_in_the_rig(self) -> None:
+        users: dict[str, list[str]] = {}
+        for module in sorted(self.modules):
+            for script in self.reached_from(module) - self.rig:
+                users.setdefault(str(script.relative_to(self.FOLDER)), []).append(module.name)
+        self.assertEqual({script: names for script, names in users.items() if len(names) > 1}, {})
+
+    def test_rig_uses_no_script_of_a_case(self) -> None:
+        self.assertEqual({used for script in self.rig for used in self.used_by(script)} - self.rig, set())
+
+    def test_each_script_belongs_to_a_case_or_to_a_test_in_java(self) -> None:
+        java = "".join(file.read_text("utf-8") for file in ROOT.glob("tests/src/test/java/**/*.java"))
+        of_java = {self.FOLDER / name for name in re.findall(r'"src/test/python/(\w+\.py)"', java)}
+        reached = {script for start in {*self.modules, *of_java, self.script_of("check")} for script in self.reached_from(start)}
+        self.assertEqual(self.scripts - reached, {self.script_of("rig_test")})
+
+    def test_each_case_is_declared_once(self) -> None:
+        """A dictionary would hide a repeated name, so this reads the source."""
+        self.assertEqual(re.findall(r'"([\w-]+)": Case\(', self.script_of("check").read_text("utf-8")), list(check.CASES))
+
+    def test_only_a_case_that_needs_a_file_from_outside_is_in_no_check(self) -> None:
+        self.assertEqual(set(check.CASES).difference(*check.CHECKS.values()), {"search-answers"})
+
+    def test_pages_and_workflows_name_only_checks_and_cases_that_exist(self) -> None:
+        files = [*ROOT.glob("docs/*.md"), *ROOT.glob(".github/workflows/*"), ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / ".ci/run"]
+        names = {name for file in files for name in re.findall(r"tests/check ([a-z][\w/-]*)", file.read_text("utf-8"))}
+        self.assertIn("upgrade/upgrade", names)
+        self.assertEqual([name for name in names if not check.cases_of(name)], [])
+
+
 class OptionsTest(unittest.TestCase):
     def parsed(self, case: str, options: str) -> Rig:
         """Runs a case until it needs Linux or a process. A usage error raises ValueError."""
@@ -193,7 +256,7 @@ class OptionsTest(unittest.TestCase):
     def test_sizes_that_would_judge_nothing_are_refused(self) -> None:
         for line in ("damage --rounds 0", "growth --keys 0", "waiting --turns 1", "frameworks --kills 0",
                      "power-loss --cuts 2", "show-cost --elements 1000", "one-node --loads ZADD --clients 1"):
-            with self.subTest(line), self.assertRaisesRegex(ValueError, "would judge nothing"):
+            with self.subTest(line), mock.patch("rig.costs.require_linux"), self.assertRaisesRegex(ValueError, "would judge nothing"):
                 self.parsed(*line.split(" ", 1))
 
 

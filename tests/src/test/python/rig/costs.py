@@ -30,11 +30,11 @@ class Costs:
         rig.option("--against", LAST_RELEASE, BUILD_HELP)
         rig.option("--rounds", 5, f"of each load; fewer than {MIN_ROUNDS} judge nothing")
         self.rig, self.options = rig, rig.parse()
+        require_linux()
         self.rows: dict[str, list[Sequence[float]]] = collections.defaultdict(list)
 
     def rounds(self, *flags: object, other: Sequence[str] = (), peer: Sequence[str] = ()) -> Iterator[list[Node]]:
         """Yields this build, the other one twice, and then the peer, which is the command of another product."""
-        require_linux()
         other = other or [*launcher_of(self.options.against), "server"]
         for _ in range(self.options.rounds):
             nodes = [start_server(self.rig, name, *flags, program=program)
