@@ -14,10 +14,10 @@ def three_nodes(rig: Rig, release: list[str], hold: list[str], keys: int) -> Non
     data = Data(rollout.nodes[0], keys, list(TYPES))
     for node in rollout.nodes:
         rollout.start_load(node)
-    for program, flags in (rollout.new, hold), (rollout.old, []):
+    for program in rollout.new, rollout.old:
         for node in rollout.nodes:
             rollout.loads[node].finish()
-            rollout.replace(node, program, *flags)
+            rollout.replace(node, program, *hold * (program is rollout.new))
             rollout.start_load(node)
         for node in rollout.nodes:
             node.await_version()

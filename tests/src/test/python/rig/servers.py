@@ -196,7 +196,8 @@ def start_server(rig: Rig, name: str, *flags: object, program: Sequence[str] = (
 def cluster_version_of(rig: Rig, launcher: Sequence[str]) -> int:
     """Asks a build for its highest cluster version. A newer build works with it under that cluster-version-max."""
     with rig.part("version") as part:
-        return start_server(part, "node", program=["env", "HEARTWOOD_START_ARCHIVE=no", *launcher, "server"]).highest_version()
+        version = start_server(part, "node", program=["env", "HEARTWOOD_START_ARCHIVE=no", *launcher, "server"]).highest_version()
+    return version
 
 
 def force_checkpoint(*nodes: Server, then_idle_seconds: int = 0) -> None:
