@@ -28,7 +28,7 @@ class Costs:
 
     def __init__(self, rig: Rig) -> None:
         rig.option("--against", LAST_RELEASE, BUILD_HELP)
-        rig.option("--rounds", 5, f"each with new nodes; fewer than {MIN_ROUNDS} judge nothing")
+        rig.option("--rounds", 5, f"of each load; fewer than {MIN_ROUNDS} judge nothing")
         self.rig, self.options = rig, rig.parse()
         require_linux()
         self.rows: dict[str, list[Sequence[float]]] = collections.defaultdict(list)
