@@ -2,7 +2,6 @@
 import contextlib
 import itertools
 import os
-import resource
 import selectors
 import socket
 import ssl
@@ -12,21 +11,13 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-from rig import BOUND_SECONDS, HOST, Failed, Rig, Skipped, require
+from rig import BOUND_SECONDS, HOST, Failed, Rig, require
 from rig.cluster import start_cluster
-from rig.servers import Server, encode, has_reply, start_server
+from rig.servers import Server, allow_files, encode, has_reply, start_server
 
 MEGABYTE = 1 << 20
 RETRY_SECONDS = 5
-SPARE_FILES = 1000
 LARGEST_WRITE = "for i=1,115 do redis.call('SET', ARGV[1]..i, string.rep('x', 1e6)) end"
-
-
-def allow_files(count: int) -> None:
-    _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if 0 <= hard < count + SPARE_FILES:
-        raise Skipped(f"it needs ulimit -n {count + SPARE_FILES}")
-    resource.setrlimit(resource.RLIMIT_NOFILE, (count + SPARE_FILES if hard < 0 else hard, hard))
 
 
 def seconds_of(server: Server, *command: object) -> float:

@@ -5,6 +5,7 @@ import contextlib
 import csv
 import itertools
 import re
+import resource
 import select
 import socket
 import time
@@ -16,14 +17,23 @@ import redis
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
-from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, cpu_seconds_of, run
+from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, Skipped, cpu_seconds_of, run
 
 BATCH_COMMANDS = 1000
+
+SPARE_FILES = 1000
 
 
 def encode(words: Sequence[object]) -> bytes:
     """A command in RESP, for a plain socket. Its words must be ASCII."""
     return (f"*{len(words)}\r\n" + "".join(f"${len(str(word))}\r\n{word}\r\n" for word in words)).encode()
+
+
+def allow_files(count: int) -> None:
+    _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if 0 <= hard < count + SPARE_FILES:
+        raise Skipped(f"it needs ulimit -n {count + SPARE_FILES}")
+    resource.setrlimit(resource.RLIMIT_NOFILE, (count + SPARE_FILES if hard < 0 else hard, hard))
 
 
 def has_reply(client: socket.socket) -> bool:
