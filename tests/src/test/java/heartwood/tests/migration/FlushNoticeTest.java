@@ -18,16 +18,16 @@ class FlushNoticeTest {
   void statusPrintsTheUndoAcrossRestartsUntilItHasRun() {
     try (LocalCluster cluster = LocalCluster.of(1)) {
       flush(cluster, 1);
-      awaitStatus(cluster, "A flush deleted 2 keys in database 0");
+      assertThat(status(cluster)).contains("A flush deleted 2 keys in database 0");
       restart(cluster);
 
-      String status = awaitStatus(cluster, "A flush");
+      String status = status(cluster);
       assertThat(status).containsOnlyOnce("A flush deleted 2 keys in database 0");
       String command = status.substring(status.indexOf("rewind -p")).lines().toList().get(0);
       new ToolRun((Object[]) (command + " --yes").split(" ", -1)).expect(0);
 
       assertThat(cluster.integer(1, "EXISTS", "a", "b")).isEqualTo(2);
-      assertThat(awaitStatus(cluster, "healthy")).doesNotContain("flush");
+      assertThat(status(cluster)).contains("healthy").doesNotContain("flush");
       restart(cluster);
       assertThat(hasFlush(cluster, 1)).isFalse();
     }
@@ -97,14 +97,7 @@ class FlushNoticeTest {
     cluster.call(1, "SET", "replayed", "1");
   }
 
-  /** The tool gives a node only a second to answer. */
-  private static String awaitStatus(LocalCluster cluster, String text) {
-    return Await.value(
-        text,
-        () -> {
-          ToolRun run = new ToolRun("status", "-p", cluster.address(1).proxyPort());
-          return run.awaitExitCode() == 0 ? run.expect(0) : "exit code " + run.awaitExitCode();
-        },
-        status -> status.contains(text));
+  private static String status(LocalCluster cluster) {
+    return new ToolRun("status", "-p", cluster.address(1).proxyPort()).expect(0);
   }
 }

@@ -46,6 +46,10 @@ final class ToolRun implements AutoCloseable {
     return exitCode.join();
   }
 
+  boolean hasEnded() {
+    return exitCode.isDone();
+  }
+
   void awaitOutput(String text) {
     await(text, () -> output.toString().contains(text));
   }

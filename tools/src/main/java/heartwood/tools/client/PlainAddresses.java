@@ -1,6 +1,5 @@
 package heartwood.tools.client;
 
-import heartwood.resp.Reply;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
@@ -9,11 +8,11 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.config.TlsMode;
 import heartwood.server.start.PortGuide;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * Where an application connects whose client does not know Redis Cluster. The tools print this
@@ -42,11 +41,17 @@ public record PlainAddresses(List<String> urls, List<String> sentinels, String m
     return join(nodes);
   }
 
-  /** Asks members. Leaves out those that do not reply, or whose release does not say. */
-  public static PlainAddresses ask(List<ClientOptions> members) {
+  /**
+   * From the INFO of members. Leaves out those whose release does not say.
+   *
+   * @param infos gives no fields for a member that does not reply, so that no application is sent
+   *     there
+   */
+  public static PlainAddresses of(
+      List<ClientOptions> members, Function<ClientOptions, Map<String, String>> infos) {
     List<Node> nodes = new ArrayList<>();
     for (ClientOptions member : members) {
-      Map<String, String> info = info(member);
+      Map<String, String> info = infos.apply(member);
       nodes.add(
           new Node(
               member.host(),
@@ -69,15 +74,6 @@ public record PlainAddresses(List<String> urls, List<String> sentinels, String m
             .map(node -> new PeerAddress(node.host(), node.sentinelPort()).toString())
             .toList(),
         sentinels.isEmpty() ? "" : sentinels.get(0).masterName());
-  }
-
-  private static Map<String, String> info(ClientOptions node) {
-    try (RedisClient client = new RedisClient(node)) {
-      Reply reply = client.call("INFO", "server");
-      return reply instanceof Reply.SimpleError ? Map.of() : Words.infoFields(reply);
-    } catch (IOException e) {
-      return Map.of(); // An application should not be sent there.
-    }
   }
 
   private static int port(Map<String, String> info, String field) {

@@ -198,9 +198,14 @@ public sealed class TargetOptions {
    * the cluster, so only those that listen count, if any does.
    */
   public List<ClientOptions> seeds() {
-    List<ClientOptions> all = all(MemberAddress::redirectPort, DEFAULT_PORT);
+    List<ClientOptions> all = allSeeds();
     List<ClientOptions> up = all.stream().filter(node -> hasAddress() || listens(node)).toList();
     return up.isEmpty() ? all : up;
+  }
+
+  /** Like {@link #seeds}, but also those that do not listen. */
+  public List<ClientOptions> allSeeds() {
+    return all(MemberAddress::redirectPort, DEFAULT_PORT);
   }
 
   private static boolean listens(ClientOptions node) {

@@ -118,9 +118,14 @@ public final class ToolRights {
    * check rights in advance.
    */
   public void require(List<ClientOptions> nodes) {
+    require(nodes, TIMEOUT);
+  }
+
+  /** Like the other method, but waits this long for each reply. */
+  public void require(List<ClientOptions> nodes, Duration timeout) {
     for (ClientOptions node : nodes) {
       Set<String> missing;
-      try (RedisClient client = RedisClient.logIn(node.withTimeout(TIMEOUT))) {
+      try (RedisClient client = RedisClient.logIn(node.withTimeout(timeout))) {
         missing = missing(client);
       } catch (IOException e) {
         continue;

@@ -9,7 +9,6 @@ import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 
 /** Finds the admin ports for {@code status} and {@code watch}, and their login. Stateless. */
 public final class AdminPorts {
@@ -42,17 +41,25 @@ public final class AdminPorts {
     return source(addresses, targets.get(0), nodes, token);
   }
 
-  /** Asks the ports for clients, unless a folder has named them. */
-  static StatusSource behind(List<ClientOptions> targets, TargetOptions nodes, String token) {
-    if (nodes.isNamed() && !nodes.hasAddress()) {
-      return of(nodes, token);
-    }
+  /** The survey of a local cluster. */
+  static Survey survey(ClusterFiles files, Duration timeout) {
+    String token = StatusSource.environmentToken();
+    StatusSource source =
+        new StatusSource(files.adminAddresses(), token, files.adminTls(), timeout);
+    return new Survey(source.orLogin(files.clients().get(0)), timeout);
+  }
+
+  /** The ports for clients name the admin ports, unless a folder does. */
+  static Survey survey(TargetOptions nodes, Duration timeout) {
+    List<ClientOptions> targets = nodes.all(MemberAddress::adminPort, DEFAULT_PORT);
     List<String> addresses =
-        targets.stream()
-            .map(target -> MemberStatus.adminAddress(target.withTimeout(TIMEOUT)))
-            .filter(Objects::nonNull)
-            .toList();
-    return source(addresses, targets.get(0), nodes, token);
+        nodes.isNamed() && !nodes.hasAddress()
+            ? targets.stream().map(ClientOptions::address).toList()
+            : List.of();
+    ClientOptions login = targets.get(0);
+    String token = token(nodes, StatusSource.environmentToken());
+    return new Survey(
+        new StatusSource(addresses, token, login.tls(), timeout).orLogin(login), timeout);
   }
 
   private static String resolve(ClientOptions target) {
@@ -72,7 +79,10 @@ public final class AdminPorts {
 
   static StatusSource source(
       List<String> addresses, ClientOptions login, TargetOptions nodes, String token) {
-    return new StatusSource(addresses, token.isEmpty() ? nodes.folderToken() : token, login.tls())
-        .orLogin(login);
+    return new StatusSource(addresses, token(nodes, token), login.tls()).orLogin(login);
+  }
+
+  private static String token(TargetOptions nodes, String given) {
+    return given.isEmpty() ? nodes.folderToken() : given;
   }
 }

@@ -190,10 +190,8 @@ public final class ClusterCommand implements Runnable {
       name = "status",
       description = "Shows the nodes, one per line. Exits with 3 if the cluster is unhealthy.",
       mixinStandardHelpOptions = true)
-  int status(
-      @Mixin Place place,
-      @Option(names = "--json", description = "Print one line of JSON.") boolean isJson) {
-    return StatusCommand.show(place.files(), isJson);
+  int status(@Mixin Place place, @Mixin StatusOptions options) {
+    return StatusCommand.show(place.files(), options);
   }
 
   @Command(

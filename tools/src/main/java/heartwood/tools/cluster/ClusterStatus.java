@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ClusterStatus(
     List<MemberStatus> members, Map<String, Integer> numbers, ClusterReports reports) {
-  static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   ClusterStatus(List<MemberStatus> members, Map<String, Integer> numbers) {
     this(members, numbers, ClusterReports.NOTHING);
@@ -41,16 +42,29 @@ record ClusterStatus(
 
   /** Queries the nodes of a local cluster as a client, which shows whether they serve clients. */
   static ClusterStatus of(ClusterFiles files) {
-    return ask(files.clients(), files.numbers(), ClusterReports.NOTHING);
+    return ask(files.clients(), files.numbers());
+  }
+
+  /** Asks one member after the other, and only briefly, for tools that ask again and again. */
+  static ClusterStatus ask(List<ClientOptions> addresses, Map<String, Integer> numbers) {
+    return collect(
+        addresses,
+        numbers,
+        ClusterReports.NOTHING,
+        at -> MemberStatus.ask(at.withTimeout(TIMEOUT)));
   }
 
   /**
    * Collects the status of the members at these addresses, and of any other members that they list.
    *
-   * @param sight what members have reported at their admin ports. The others are asked for INFO
+   * @param sight what members have reported at their admin ports
+   * @param info gives the status of the others
    */
-  static ClusterStatus ask(
-      List<ClientOptions> addresses, Map<String, Integer> numbers, ClusterReports sight) {
+  static ClusterStatus collect(
+      List<ClientOptions> addresses,
+      Map<String, Integer> numbers,
+      ClusterReports sight,
+      Function<ClientOptions, MemberStatus> info) {
     Map<String, MemberStatus> reported = reported(sight);
     Map<String, MemberStatus> found = new LinkedHashMap<>();
     Set<String> asked = new HashSet<>();
@@ -61,15 +75,10 @@ record ClusterStatus(
         continue;
       }
       MemberStatus known = reported.get(options.address());
-      MemberStatus member = known == null ? MemberStatus.ask(options.withTimeout(TIMEOUT)) : known;
+      MemberStatus member = known == null ? info.apply(options) : known;
       // A member that was asked at its proxy port may have sent a report too.
       found.put(member.address(), reported.getOrDefault(member.address(), member));
-      for (String address : member.members()) {
-        int colon = address.lastIndexOf(':');
-        open.add(
-            options.at(
-                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))));
-      }
+      open.addAll(member.membersWith(options));
     }
     return new ClusterStatus(
         found.values().stream()
@@ -90,7 +99,7 @@ record ClusterStatus(
     Map<String, MemberStatus> reported = new HashMap<>();
     for (NodeSight node : sight.nodes()) {
       if (node.report() != null) {
-        MemberStatus member = MemberStatus.of(host(node.address()), node.report());
+        MemberStatus member = MemberStatus.of(node.host(), node.report());
         reported.put(member.address(), member);
       }
     }
@@ -106,7 +115,7 @@ record ClusterStatus(
     for (NodeSight node : sight.nodes()) {
       if (node.report() != null) {
         for (Member member : node.report().members()) {
-          String host = member.host().isEmpty() ? host(node.address()) : member.host();
+          String host = member.host().isEmpty() ? node.host() : member.host();
           numbers.put(
               ClientOptions.of(host, member.redirectPort()).address(),
               Integer.valueOf(member.node().substring(1)));
@@ -114,11 +123,6 @@ record ClusterStatus(
       }
     }
     return numbers;
-  }
-
-  private static String host(String address) {
-    String host = address.substring(0, address.lastIndexOf(':'));
-    return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
   }
 
   /** The leader with the highest term. An old leader may not know yet that it was replaced. */
@@ -180,15 +184,10 @@ record ClusterStatus(
   }
 
   /**
-   * Asks the members that reply where applications connect.
+   * The options for each member that has replied.
    *
    * @param logins the options for some members. The others get those of the first
    */
-  PlainAddresses plainAddresses(List<ClientOptions> logins) {
-    return PlainAddresses.ask(reachable(logins));
-  }
-
-  /** The options for each member that has replied. */
   List<ClientOptions> reachable(List<ClientOptions> logins) {
     List<ClientOptions> nodes = new ArrayList<>();
     for (MemberStatus member : members) {
@@ -198,7 +197,7 @@ record ClusterStatus(
                 .filter(each -> each.address().equals(member.address()))
                 .findFirst()
                 .orElse(logins.get(0));
-        nodes.add(login.at(member.host(), member.port()).withTimeout(TIMEOUT));
+        nodes.add(login.at(member.host(), member.port()));
       }
     }
     return nodes;
@@ -206,7 +205,11 @@ record ClusterStatus(
 
   /** Whether members reply, and none has named an admin port. */
   boolean hasNoAdminPort() {
-    return reports.nodes().isEmpty() && members.stream().anyMatch(MemberStatus::isReachable);
+    return reports.nodes().isEmpty() && hasReachableMember();
+  }
+
+  boolean hasReachableMember() {
+    return members.stream().anyMatch(MemberStatus::isReachable);
   }
 
   /** The warnings of the members that have sent no report. */
@@ -241,7 +244,7 @@ record ClusterStatus(
         if (reports.main() == null || node.node().equals("n" + numbers.get(member.address()))) {
           reason = "admin port " + node.address() + ": " + node.problem();
         }
-      } else if (MemberStatus.of(host(node.address()), report).address().equals(member.address())) {
+      } else if (MemberStatus.of(node.host(), report).address().equals(member.address())) {
         return report.warnings() == null ? "its release reports none." : "";
       }
     }

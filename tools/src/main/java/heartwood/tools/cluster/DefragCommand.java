@@ -14,7 +14,6 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import heartwood.tools.console.Stdio;
-import heartwood.tools.status.ClusterReports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,8 +79,7 @@ public final class DefragCommand implements Callable<Integer> {
   private static ClusterStatus awaitHealth(List<ClientOptions> targets) {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
-      ClusterStatus status =
-          ClusterStatus.ask(targets, Map.of(), ClusterReports.NOTHING).requireLogin();
+      ClusterStatus status = ClusterStatus.ask(targets, Map.of()).requireLogin();
       if (status.isHealthy()) {
         return status;
       }

@@ -2,12 +2,12 @@ package heartwood.tools.cluster;
 
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.OpenFlush;
-import heartwood.tools.client.ClientOptions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
@@ -17,15 +17,16 @@ final class FlushLines {
 
   private FlushLines() {}
 
-  /** The newest first. Without a report, this asks the first member that has replied. */
-  static List<OpenFlush> find(ClusterStatus status, List<ClientOptions> logins) {
+  /** The newest first. Without a report, this reads the first member's {@code INFO history}. */
+  static List<OpenFlush> find(ClusterStatus status, List<Map<String, String>> histories) {
     NodeReport report = status.reports().main();
     if (report != null) {
       return OpenFlush.among(report.events(), report.history().horizonRevision());
     }
-    return status.reachable(logins).stream()
+    return histories.stream()
+        .filter(info -> !info.isEmpty())
         .limit(1)
-        .flatMap(node -> HistoryLines.ask(node).entrySet().stream())
+        .flatMap(info -> info.entrySet().stream())
         .filter(field -> field.getKey().startsWith(OpenFlush.FIELD))
         .map(field -> OpenFlush.decode(field.getValue()))
         .filter(Objects::nonNull)

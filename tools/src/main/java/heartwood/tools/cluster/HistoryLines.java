@@ -23,16 +23,16 @@ final class HistoryLines {
   private HistoryLines() {}
 
   /** A line from the first node that names any key. Every node applies all writes. */
-  static Optional<String> writers(List<ClientOptions> nodes) {
-    return nodes.stream()
+  static Optional<String> writers(List<Map<String, String>> histories) {
+    return histories.stream()
         .map(HistoryLines::keysOf)
         .filter(keys -> !keys.isEmpty())
         .findFirst()
         .map(keys -> "The keys that write most: " + String.join(", ", keys) + ".");
   }
 
-  private static List<String> keysOf(ClientOptions node) {
-    return ask(node).values().stream()
+  private static List<String> keysOf(Map<String, String> info) {
+    return info.values().stream()
         .map(KEY::matcher)
         .filter(Matcher::matches)
         .limit(SHOWN_KEYS)
@@ -41,9 +41,8 @@ final class HistoryLines {
   }
 
   /** How far history reaches, and why. Empty until a limit has dropped some of it. */
-  static Optional<String> reach(List<ClientOptions> nodes) {
-    for (ClientOptions node : nodes) {
-      Map<String, String> info = ask(node);
+  static Optional<String> reach(List<Map<String, String>> histories) {
+    for (Map<String, String> info : histories) {
       String limit = info.get("history_limited_by");
       if (limit != null) {
         long seconds = Long.parseLong(info.getOrDefault("history_horizon_time_ms", "0")) / 1000;
@@ -59,8 +58,9 @@ final class HistoryLines {
     return Optional.empty();
   }
 
+  /** The fields that the other methods read. Empty without a reply. */
   static Map<String, String> ask(ClientOptions node) {
-    try (RedisClient client = new RedisClient(node.withTimeout(ClusterStatus.TIMEOUT))) {
+    try (RedisClient client = new RedisClient(node)) {
       return Words.infoFields(client.call("INFO", "history"));
     } catch (IOException e) {
       return Map.of(); // The table of members shows why.

@@ -63,28 +63,41 @@ record MemberStatus(
   /** Asks a member for its status. Without a reply in time it is unreachable. */
   static MemberStatus ask(ClientOptions options) {
     try (RedisClient client = new RedisClient(options)) {
-      Reply reply = client.call("INFO", "raft", "server");
-      if (reply instanceof Reply.SimpleError error) {
-        boolean isLocked = ServerError.of(error.message()).is("NOAUTH");
-        String locked = options.password().isEmpty() ? WANTS_PASSWORD : REFUSES_PASSWORD;
-        return unreachable(options, isLocked ? locked : error.message(), isLocked);
-      }
-      return of(options.host(), options.port(), Words.infoFields(reply));
+      return of(options, askInfo(client));
     } catch (IOException e) {
-      return unreachable(options, FileFault.describe(e), RejectedException.isCauseOf(e));
+      return unreachable(options, e);
     }
+  }
+
+  static Reply askInfo(RedisClient client) throws IOException {
+    return client.call("INFO", "raft", "server");
+  }
+
+  /** Reads the status from the reply to {@link #askInfo}. */
+  static MemberStatus of(ClientOptions options, Reply info) {
+    if (info instanceof Reply.SimpleError error) {
+      boolean isLocked = ServerError.of(error.message()).is("NOAUTH");
+      String locked = options.password().isEmpty() ? WANTS_PASSWORD : REFUSES_PASSWORD;
+      return unreachable(options, isLocked ? locked : error.message(), isLocked);
+    }
+    return of(options.host(), options.port(), Words.infoFields(info));
   }
 
   /** The address of a member's admin port. Null if it has none, or does not say. */
   static @Nullable String adminAddress(ClientOptions options) {
     try (RedisClient client = new RedisClient(options)) {
-      String port = adminPort(client);
-      return port.matches("[1-9]\\d{0,4}")
-          ? options.at(options.host(), Integer.parseInt(port)).address()
-          : null;
+      return adminAddress(client, client.call("INFO", "server"));
     } catch (IOException e) {
       return null; // The request for INFO will show the reason.
     }
+  }
+
+  /** Like the other method, for a client that has the section {@code server} of INFO. */
+  static @Nullable String adminAddress(RedisClient client, Reply info) throws IOException {
+    String port = adminPort(client, info);
+    return port.matches("[1-9]\\d{0,4}")
+        ? ClientOptions.of(client.options().host(), Integer.parseInt(port)).address()
+        : null;
   }
 
   /** INFO has each remedy as a part of the text, and lacks the name of the node. */
@@ -102,8 +115,7 @@ record MemberStatus(
   }
 
   /** Older nodes name it only to users who may read the configuration. */
-  private static String adminPort(RedisClient client) throws IOException {
-    Reply info = client.call("INFO", "server");
+  private static String adminPort(RedisClient client, Reply info) throws IOException {
     String port =
         info instanceof Reply.SimpleError ? null : Words.infoFields(info).get("admin_port");
     if (port != null) {
@@ -113,6 +125,10 @@ record MemberStatus(
             && pair.elements().size() == 2
         ? Words.textOrEmpty(pair.elements().get(1))
         : "";
+  }
+
+  static MemberStatus unreachable(ClientOptions options, IOException cause) {
+    return unreachable(options, FileFault.describe(cause), RejectedException.isCauseOf(cause));
   }
 
   static MemberStatus unreachable(ClientOptions options, String problem, boolean isLocked) {
@@ -223,6 +239,17 @@ record MemberStatus(
   static long number(Map<String, String> fields, String name) {
     String text = fields.getOrDefault(name, "");
     return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
+  }
+
+  /** The options for all members that this one knows. */
+  List<ClientOptions> membersWith(ClientOptions login) {
+    List<ClientOptions> all = new ArrayList<>();
+    for (String address : members) {
+      int colon = address.lastIndexOf(':');
+      all.add(
+          login.at(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))));
+    }
+    return all;
   }
 
   boolean isReachable() {

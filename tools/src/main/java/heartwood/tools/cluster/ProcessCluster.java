@@ -233,7 +233,11 @@ final class ProcessCluster {
         () -> "no leader",
         () -> {
           ClusterStatus status = ClusterStatus.of(files).requireLogin();
-          MemberStatus leader = StatusCommand.requireRights(status, files.clients()).leader();
+          if (!status
+              .hasReachableMember()) { // Members that refuse the user look like they are down.
+            ToolRights.STATUS.require(files.clients());
+          }
+          MemberStatus leader = status.leader();
           return leader != null && serves(leader) && found.add(leader);
         });
     return found.get(0);

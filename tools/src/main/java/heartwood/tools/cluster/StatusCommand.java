@@ -9,13 +9,10 @@ import heartwood.server.report.OpenFlush;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.TargetOptions;
-import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.Stdio;
-import heartwood.tools.status.ClusterReports;
-import heartwood.tools.status.StatusSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +20,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** {@code heartwood status}: one line per member. */
 @Command(
@@ -34,8 +30,7 @@ import picocli.CommandLine.Option;
 public final class StatusCommand implements Callable<Integer> {
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
-  @Option(names = "--json", description = "Print one line of JSON.")
-  private boolean isJson;
+  @Mixin private StatusOptions options = new StatusOptions();
 
   /** The default ports: first that of a single node, then those of a local cluster. */
   private static final List<Integer> USUAL_PORTS =
@@ -58,34 +53,42 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() {
     Path directory = connect.localFolder();
     if (directory != null) {
-      return show(ClusterFiles.open(directory).with(connect.ignoringPorts()), isJson);
+      return show(ClusterFiles.open(directory).with(connect.ignoringPorts()), options);
     }
+    Survey survey = AdminPorts.survey(connect, options.timeout());
     if (connect.isNamed()) {
-      List<ClientOptions> seeds = connect.seeds();
-      return show(ask(seeds), seeds, connect.arguments(), isJson);
+      // A folder may still have a node that has left the cluster.
+      List<ClientOptions> seeds =
+          connect.hasAddress() ? connect.allSeeds() : survey.present(connect.allSeeds());
+      return show(survey, survey.status(seeds, Map.of()), seeds, connect.arguments(), options);
     }
-    ClusterStatus status = found();
+    ClusterStatus status = found(survey);
     List<ClientOptions> members =
         status.members().stream()
             .map(each -> connect.withoutAddress().to(each.host(), each.port()))
             .toList();
-    return show(status, members, connect.argumentsFor(members), isJson);
+    return show(survey, status, members, connect.argumentsFor(members), options);
   }
 
   /** The status from the first usual port at which a node replies. */
-  private ClusterStatus found() {
+  private ClusterStatus found(Survey survey) {
+    List<ClientOptions> targets =
+        usualPorts.stream().map(port -> connect.withoutAddress().to("127.0.0.1", port)).toList();
     List<ClusterStatus> silent = new ArrayList<>();
-    for (int port : usualPorts) {
-      ClientOptions target = connect.withoutAddress().to("127.0.0.1", port);
-      ClusterStatus status = ask(List.of(target));
-      if (status.members().stream().anyMatch(MemberStatus::isReachable)) {
+    for (ClientOptions target : targets) {
+      // The later ports may be those of other programs, so they get the login only if needed.
+      if (!survey.answersSoon(target)) {
+        survey.start(targets);
+      }
+      ClusterStatus status = survey.status(List.of(target), Map.of());
+      if (status.hasReachableMember()) {
         return status;
       }
       silent.add(status);
     }
     ClusterStatus best =
         silent.stream().filter(ClusterStatus::isLocked).findFirst().orElse(silent.get(0));
-    if (best.isLocked() || isJson) {
+    if (best.isLocked() || options.isJson()) {
       return best;
     }
     String held = heldNodeWarning();
@@ -119,34 +122,24 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** Asks members for their admin ports first, because those know more than INFO. */
-  private ClusterStatus ask(List<ClientOptions> targets) {
-    ClusterReports sight =
-        AdminPorts.behind(targets, connect, StatusSource.environmentToken()).look();
-    return requireRights(ClusterStatus.ask(targets, Map.of(), sight), targets);
-  }
-
-  /** Members that refuse the user look like members that are down. */
-  static ClusterStatus requireRights(ClusterStatus status, List<ClientOptions> targets) {
-    if (status.members().stream().noneMatch(MemberStatus::isReachable)) {
-      ToolRights.STATUS.require(targets);
-    }
-    return status;
-  }
-
   /** Shows the nodes of a local cluster. */
-  static int show(ClusterFiles files, boolean isJson) {
-    ClusterReports sight = AdminPorts.of(files, StatusSource.environmentToken()).look();
-    ClusterStatus status = ClusterStatus.ask(files.clients(), files.numbers(), sight);
+  static int show(ClusterFiles files, StatusOptions options) {
+    Survey survey = AdminPorts.survey(files, options.timeout());
+    ClusterStatus status = survey.status(files.clients(), files.numbers());
     String arguments = "--dir " + ShellWord.of(files.directory());
-    return show(requireRights(status, files.clients()), files.clients(), arguments, isJson);
+    return show(survey, status, files.clients(), arguments, options);
   }
 
   private static int show(
-      ClusterStatus status, List<ClientOptions> nodes, String arguments, boolean isJson) {
-    List<OpenFlush> flushes = FlushLines.find(status, nodes);
-    PlainAddresses plain = status.plainAddresses(nodes);
-    if (isJson) {
+      Survey survey,
+      ClusterStatus status,
+      List<ClientOptions> nodes,
+      String arguments,
+      StatusOptions options) {
+    PlainAddresses plain = survey.plainAddresses(status.reachable(nodes));
+    List<Map<String, String>> histories = survey.histories(nodes);
+    List<OpenFlush> flushes = FlushLines.find(status, histories);
+    if (options.isJson()) {
       Stdio.out().println(status.json(plain, flushes));
     } else {
       plain.lines().forEach(Stdio.out()::println);
@@ -155,16 +148,16 @@ public final class StatusCommand implements Callable<Integer> {
       if (!status.advice().isEmpty()) {
         Stdio.out().println(status.advice());
       }
-      if (status.isHealthy()) { // Otherwise a silent member could cost another timeout.
-        HistoryLines.reach(nodes).ifPresent(Stdio.out()::println);
+      if (status.isHealthy()) {
+        HistoryLines.reach(histories).ifPresent(Stdio.out()::println);
       }
       status.reports().warningLines().forEach(Stdio.out()::println);
       if (status.reports().warnings().stream()
           .anyMatch(each -> each.name().equals("HistoryShort"))) {
-        HistoryLines.writers(nodes).ifPresent(Stdio.out()::println);
+        HistoryLines.writers(histories).ifPresent(Stdio.out()::println);
       }
       status.infoWarnings().forEach(each -> Stdio.out().println("Warning: " + each.text()));
-      if (status.members().stream().noneMatch(MemberStatus::isReachable)) {
+      if (!status.hasReachableMember()) {
         heldNodeWarning().lines().forEach(Stdio.out()::println);
       }
       status.unknownWarningLines().forEach(Stdio.out()::println);

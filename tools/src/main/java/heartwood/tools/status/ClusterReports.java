@@ -44,7 +44,13 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
    * @param problem why there is no report; empty if there is one
    */
   public record NodeSight(
-      String node, String address, @Nullable NodeReport report, String problem) {}
+      String node, String address, @Nullable NodeReport report, String problem) {
+    /** The host of the address, without the brackets of IPv6. */
+    public String host() {
+      String host = address.substring(0, address.lastIndexOf(':'));
+      return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    }
+  }
 
   /** The reports of the members that answered. */
   public List<NodeReport> reports() {

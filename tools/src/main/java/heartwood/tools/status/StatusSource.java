@@ -32,12 +32,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the admin ports of all members for their status, all at once. It begins with the addresses
- * that it is given, and follows the members that they name. Confined to one thread.
+ * that it is given, and follows the members that they name. Confined to one thread, except {@link
+ * #ask}.
  */
 public final class StatusSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -66,7 +69,7 @@ public final class StatusSource {
    * The names of the members by their addresses. The address is used as the name until the name is
    * known.
    */
-  private Map<String, String> members = new LinkedHashMap<>();
+  private Map<String, String> members;
 
   /**
    * @param addresses of one or more admin ports, as HOST:PORT
@@ -78,11 +81,17 @@ public final class StatusSource {
 
   /** Like the other constructor, but asks by HTTPS unless {@code tls} is null. */
   public StatusSource(List<String> addresses, String token, @Nullable ClientTls tls) {
+    this(addresses, token, tls, tls == null ? TIMEOUT : TLS_TIMEOUT);
+  }
+
+  /** Like the other constructors, but waits this long for each response. */
+  public StatusSource(
+      List<String> addresses, String token, @Nullable ClientTls tls, Duration timeout) {
     scheme = tls == null ? "http://" : "https://";
-    timeout = tls == null ? TIMEOUT : TLS_TIMEOUT;
+    this.timeout = timeout;
     HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(timeout);
     http = (tls == null ? client : client.sslContext(tls.context())).build();
-    addresses.forEach(address -> members.put(address, address));
+    members = unnamed(addresses);
     if (!token.strip().matches("[\\t -~\\x80-\\xff]*")) {
       throw Failure.usage("the admin-token has characters that HTTP cannot send");
     }
@@ -99,15 +108,37 @@ public final class StatusSource {
     return this;
   }
 
+  /** The admin ports that the next {@link #look()} begins with. */
+  public List<String> addresses() {
+    return List.copyOf(members.keySet());
+  }
+
   public ClusterReports look() {
+    return look(members, this::ask, named -> members = named);
+  }
+
+  /**
+   * Looks once from other addresses, and does not remember the members.
+   *
+   * @param answers stands in for {@link #ask}, which the caller may have called earlier
+   */
+  public ClusterReports look(
+      List<String> addresses, Function<String, CompletableFuture<NodeSight>> answers) {
+    return look(unnamed(addresses), answers, named -> {});
+  }
+
+  private static ClusterReports look(
+      Map<String, String> known,
+      Function<String, CompletableFuture<NodeSight>> answers,
+      Consumer<Map<String, String>> onNewMembers) {
     long atMillis = System.currentTimeMillis();
-    List<NodeSight> nodes = askAll();
-    ClusterReports sight = new ClusterReports(atMillis, nodes);
-    NodeReport main = sight.main();
-    if (main != null && follow(main, nodes)) {
-      return new ClusterReports(atMillis, askAll()); // Ask again with the updated members.
+    ClusterReports sight = new ClusterReports(atMillis, askAll(known, answers));
+    Map<String, String> named = membersIn(sight);
+    if (named.isEmpty() || named.equals(known)) {
+      return sight;
     }
-    return sight;
+    onNewMembers.accept(named);
+    return new ClusterReports(atMillis, askAll(named, answers));
   }
 
   /** Returns any page of one admin port. */
@@ -128,20 +159,36 @@ public final class StatusSource {
     return Objects.requireNonNullElse(System.getenv("HEARTWOOD_ADMIN_TOKEN"), "");
   }
 
-  private List<NodeSight> askAll() {
-    List<CompletableFuture<NodeSight>> answers = new ArrayList<>();
-    members.forEach((address, node) -> answers.add(ask(address, node)));
-    return answers.stream().map(CompletableFuture::join).toList();
+  private static Map<String, String> unnamed(List<String> addresses) {
+    Map<String, String> members = new LinkedHashMap<>();
+    addresses.forEach(address -> members.put(address, address));
+    return members;
   }
 
-  private CompletableFuture<NodeSight> ask(String address, String node) {
+  private static List<NodeSight> askAll(
+      Map<String, String> members, Function<String, CompletableFuture<NodeSight>> answers) {
+    List<CompletableFuture<NodeSight>> asked = new ArrayList<>();
+    members.forEach(
+        (address, node) ->
+            asked.add(answers.apply(address).thenApply(sight -> named(sight, node))));
+    return asked.stream().map(CompletableFuture::join).toList();
+  }
+
+  private static NodeSight named(NodeSight sight, String node) {
+    return sight.report() == null
+        ? new NodeSight(node, sight.address(), null, sight.problem())
+        : sight;
+  }
+
+  /** Asks one admin port. Without a report, the address stands for the member's name. */
+  public CompletableFuture<NodeSight> ask(String address) {
     String known = accepted.get(address);
     return send(address, "/v1/status", known == null ? credentials : List.of(known))
         .handle(
             (response, failure) ->
                 failure == null
-                    ? read(address, node, response)
-                    : new NodeSight(node, address, null, problem(failure)));
+                    ? read(address, response)
+                    : new NodeSight(address, address, null, problem(failure)));
   }
 
   private CompletableFuture<HttpResponse<String>> send(
@@ -163,11 +210,11 @@ public final class StatusSource {
             });
   }
 
-  private static NodeSight read(String address, String node, HttpResponse<String> response) {
+  private static NodeSight read(String address, HttpResponse<String> response) {
     if (response.statusCode() != 200) {
-      return new NodeSight(node, address, null, response.body().strip());
+      return new NodeSight(address, address, null, response.body().strip());
     }
-    return parse(address, node, response.body());
+    return parse(address, address, response.body());
   }
 
   /** Reads the text of {@code /v1/status}. */
@@ -197,19 +244,16 @@ public final class StatusSource {
     return cause instanceof IOException fault ? FileFault.describe(fault) : String.valueOf(cause);
   }
 
-  /** Adopts the member list of a report. Returns whether names or addresses are new. */
-  private boolean follow(NodeReport main, List<NodeSight> asked) {
+  /** The names of the members in the main report, by their addresses. */
+  private static Map<String, String> membersIn(ClusterReports sight) {
     Map<String, String> named = new LinkedHashMap<>();
-    for (Member member : main.members()) {
+    NodeReport main = sight.main();
+    for (Member member : main == null ? List.<Member>of() : main.members()) {
       if (member.adminPort() != 0) {
-        named.put(address(member, asked), member.node());
+        named.put(address(member, sight.nodes()), member.node());
       }
     }
-    if (named.isEmpty() || named.equals(members)) {
-      return false;
-    }
-    members = named;
-    return true;
+    return named;
   }
 
   /**
@@ -222,6 +266,11 @@ public final class StatusSource {
         return node.address();
       }
     }
+    return adminAddress(member);
+  }
+
+  /** The address of a member's admin port, as the cluster lists it. */
+  public static String adminAddress(Member member) {
     String host = member.host().isEmpty() ? "127.0.0.1" : member.host();
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + member.adminPort();
   }

@@ -13,8 +13,9 @@ import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
-import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -39,13 +41,40 @@ class StatusCommandTest {
   void withoutAnAddressItTriesTheDefaultPorts() throws Exception {
     int silent = FreeBasePort.find(2) + 2;
     try (ServerNode node = node()) {
-      awaitStatus(ExitCode.OK, List.of(silent, node.port()));
+      assertThat(status(List.of(silent, node.port()))).isEqualTo(ExitCode.OK);
     }
 
     assertThatThrownBy(() -> new StatusCommand(List.of(silent, silent)).call())
         .isInstanceOfSatisfying(
             Failure.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.UNHEALTHY))
         .hasMessageContaining("Use --dir DIR or -p [HOST:]PORT to name one");
+  }
+
+  @Test
+  @Tag("long")
+  void silentDefaultPortDoesNotHideTheNextOne() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        ServerNode node = node()) {
+      StatusCommand command = new StatusCommand(List.of(silent.getLocalPort(), node.port()));
+
+      assertThat(command.call()).isEqualTo(ExitCode.OK);
+    }
+  }
+
+  @Test
+  void closedPortFailsWithoutWaitingForTheTimeout() {
+    ToolRun run = ToolRun.of("status", "-p", FreeBasePort.find(1) + 1, "--timeout", "1h");
+
+    assertThat(run.requireExit(ExitCode.UNHEALTHY)).contains("down: 0 of 1 members reply");
+  }
+
+  @Test
+  void timeoutHasLimits() {
+    for (String timeout : List.of("0s", "30d")) {
+      ToolRun run = ToolRun.of("status", "-p", FreeBasePort.find(1) + 1, "--timeout", timeout);
+
+      assertThat(run.requireExit(ExitCode.USAGE)).contains("expected: 1ms..1h");
+    }
   }
 
   @Test
@@ -74,29 +103,24 @@ class StatusCommandTest {
     try (ServerNode node = node()) {
       List<ClientOptions> seeds = List.of(ClientOptions.of("127.0.0.1", node.port()));
 
-      Await.until(
-          "the URL",
-          PATIENCE,
-          () -> {
-            ClusterStatus status =
-                ClusterStatus.ask(seeds, Map.of(), new StatusSource(List.of(), "").look());
-            return status.hasNoAdminPort()
-                && status
-                    .plainAddresses(seeds)
-                    .lines()
-                    .equals(List.of("Connect to redis://127.0.0.1:" + node.port()));
-          });
+      Survey survey = survey();
+
+      ClusterStatus status = survey.status(seeds, Map.of());
+
+      assertThat(status.hasNoAdminPort()).isTrue();
+      assertThat(survey.plainAddresses(status.reachable(seeds)).lines())
+          .containsExactly("Connect to redis://127.0.0.1:" + node.port());
     }
   }
 
   @Test
   void aMissingPasswordIsNotReportedAsAMissingLeader() throws Exception {
     try (ServerNode node = node("--requirepass", "secret")) {
-      awaitStatus(ExitCode.FAILED, List.of(node.port()));
-      awaitStatus(ExitCode.OK, List.of(node.port()), "-a", "secret");
-      awaitSentence("unknown: .*requires a password.*", node, "");
-      awaitSentence(".*rejected the given password.*", node, "wrong");
-      awaitSentence("healthy: .*", node, "secret");
+      assertThat(status(List.of(node.port()))).isEqualTo(ExitCode.FAILED);
+      assertThat(status(List.of(node.port()), "-a", "secret")).isEqualTo(ExitCode.OK);
+      assertThat(sentence(node, "")).matches("unknown: .*requires a password.*");
+      assertThat(sentence(node, "wrong")).matches(".*rejected the given password.*");
+      assertThat(sentence(node, "secret")).matches("healthy: .*");
     }
   }
 
@@ -104,7 +128,7 @@ class StatusCommandTest {
   void aWrongKindOfPortIsNotReportedAsAClusterThatIsDown() throws Exception {
     int adminPort = FreeBasePort.find(1) + 1;
     try (ServerNode node = node("--admin-port", String.valueOf(adminPort))) {
-      awaitStatus(ExitCode.FAILED, List.of(node.adminPort()));
+      assertThat(status(List.of(node.adminPort()))).isEqualTo(ExitCode.FAILED);
     }
   }
 
@@ -137,7 +161,7 @@ class StatusCommandTest {
           "the line",
           PATIENCE,
           () ->
-              HistoryLines.reach(List.of(user))
+              HistoryLines.reach(List.of(HistoryLines.ask(user)))
                   .orElse("")
                   .endsWith("Z (limit: history-max-bytes)."));
     }
@@ -158,23 +182,24 @@ class StatusCommandTest {
           .hasValue("The keys that write most: private (3 MB), app:flags (1 MB).");
       assertThat(awaitWriters(stranger.withLogin("app", "x")))
           .hasValue("The keys that write most: app:flags (1 MB).");
-      assertThat(HistoryLines.writers(List.of(stranger))).isEmpty();
+      assertThat(HistoryLines.writers(List.of(HistoryLines.ask(stranger)))).isEmpty();
     }
   }
 
-  /** A node that replies later than the command waits gives no line, so this asks again. */
   private static Optional<String> awaitWriters(ClientOptions user) {
     return Await.value(
-        "the keys", PATIENCE, () -> HistoryLines.writers(List.of(user)), Optional::isPresent);
+        "the keys",
+        PATIENCE,
+        () -> HistoryLines.writers(List.of(HistoryLines.ask(user))),
+        Optional::isPresent);
   }
 
   private static void awaitReport(ClientOptions options, String adminAddress) {
-    StatusSource source = new StatusSource(List.of(adminAddress), "");
     ClusterStatus status =
         Await.value(
             "a healthy cluster",
             PATIENCE,
-            () -> ClusterStatus.ask(List.of(options), Map.of(), source.look()),
+            () -> survey(adminAddress).status(List.of(options), Map.of()),
             ClusterStatus::isHealthy);
     assertThat(status.sentence())
         .isEqualTo(
@@ -183,26 +208,19 @@ class StatusCommandTest {
         .contains("\"title\":\"Healthy. n1 leads.\"", "\"node\":1,");
   }
 
-  /** On a busy machine the node may reply later than the command waits, so this asks again. */
-  private static void awaitStatus(int expected, List<Integer> ports, String... arguments) {
-    Await.value(
-        "exit code " + expected,
-        PATIENCE,
-        () -> status(ports, arguments),
-        code -> code == expected);
-  }
-
-  private static void awaitSentence(String pattern, ServerNode node, String password) {
-    Await.value(pattern, PATIENCE, () -> sentence(node, password), text -> text.matches(pattern));
+  private static Survey survey(String... adminAddresses) {
+    return new Survey(new StatusSource(List.of(adminAddresses), "", null, PATIENCE), PATIENCE);
   }
 
   private static String sentence(ServerNode node, String password) {
     ClientOptions options = ClientOptions.of("127.0.0.1", node.port()).withLogin("", password);
-    return ClusterStatus.ask(List.of(options), Map.of(), ClusterReports.NOTHING).sentence();
+    return survey().status(List.of(options), Map.of()).sentence();
   }
 
   private static int status(List<Integer> ports, String... arguments) {
-    return new CommandLine(new StatusCommand(ports)).execute(arguments);
+    List<String> words = new ArrayList<>(List.of("--timeout", "1m"));
+    words.addAll(List.of(arguments));
+    return new CommandLine(new StatusCommand(ports)).execute(words.toArray(String[]::new));
   }
 
   private ServerNode node(String... flags) throws Exception {
