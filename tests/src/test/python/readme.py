@@ -27,7 +27,7 @@ def readme(rig: Rig) -> None:
 
 def follow(rig: Rig, folder: Path, cluster: Path) -> None:
     base = rig.base_port()
-    [transcript] = blocks("../README.md", "Lose the leader, undo a bad write", "console")
+    [transcript] = blocks("../README.md", "Quick start", "console")
     transcript = re.sub(r"\b7\d0\d\b", lambda port: str(int(port[0]) - README_BASE_PORT + base), transcript)
     transcript = transcript.replace("cluster start", f"cluster start --base-port {base}").replace("/tmp/hw", shlex.quote(str(cluster)))
     rig.callback(lambda: cluster.exists() and run("./heartwood", "cluster", "stop", "--dir", cluster, cwd=folder))
