@@ -32,7 +32,8 @@ import heartwood.tools.history.UsageCommand;
 import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.init.InitCommand;
 import heartwood.tools.node.DemoCommand;
-import heartwood.tools.node.LogSettings;
+import heartwood.tools.node.Jvm;
+import heartwood.tools.node.OwnJvm;
 import heartwood.tools.node.RedisServerCommand;
 import heartwood.tools.node.ServerCommand;
 import heartwood.tools.node.VerifyCommand;
@@ -49,6 +50,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IFactory;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -95,9 +97,10 @@ public final class Main implements Runnable {
   @Spec private @Nullable CommandSpec spec;
 
   public static void main(String[] arguments) {
+    Jvm jvm = new OwnJvm();
     boolean isServer = arguments.length > 0 && arguments[0].matches("(redis-)?server");
     if (arguments.length > 0 && WITHOUT_LOG.contains(arguments[0])) {
-      LogSettings.silence();
+      jvm.silenceLog();
     }
     int undecoded = Escapes.firstUndecoded(arguments);
     if (undecoded > 0) {
@@ -115,45 +118,59 @@ public final class Main implements Runnable {
     }
     System.exit(
         isServer
-            ? serve(arguments[0], List.of(arguments).subList(1, arguments.length))
-            : execute(arguments));
+            ? serve(jvm, arguments[0], List.of(arguments).subList(1, arguments.length))
+            : commandLineFor(jvm, arguments).execute(arguments));
   }
 
-  /** Runs a subcommand with the streams of {@link Stdio}, and returns its exit code. */
+  /**
+   * Runs a subcommand with the streams of {@link Stdio}, and returns its exit code. It changes no
+   * setting of the JVM.
+   */
   public static int execute(String... arguments) {
-    return commandLineFor(arguments).execute(arguments);
+    return commandLineFor(Jvm.SHARED, arguments).execute(arguments);
   }
 
   /**
    * Describing all subcommands takes picocli about half a second of CPU time, and tools often share
    * the processors with a busy node. So most subcommands do without the others.
    */
-  static CommandLine commandLineFor(String... arguments) {
+  static CommandLine commandLineFor(Jvm jvm, String... arguments) {
     for (Class<?> subcommand : Main.class.getAnnotation(Command.class).subcommands()) {
       String name = subcommand.getAnnotation(Command.class).name();
       if (arguments.length > 0 && arguments[0].equals(name)) {
-        return alone(subcommand);
+        return alone(jvm, subcommand);
       }
     }
-    return commandLine();
+    return commandLine(jvm);
   }
 
-  private static CommandLine alone(Class<?> subcommand) {
+  private static CommandLine alone(Jvm jvm, Class<?> subcommand) {
     CommandSpec main = CommandSpec.create().name("heartwood");
-    return withHandlers(new CommandLine(main).addSubcommand(subcommand));
+    return withHandlers(new CommandLine(main, factory(jvm)).addSubcommand(subcommand));
+  }
+
+  private static IFactory factory(Jvm jvm) {
+    return new IFactory() {
+      @Override
+      public <K> K create(Class<K> type) throws Exception {
+        return type == DemoCommand.class
+            ? type.cast(new DemoCommand(jvm))
+            : CommandLine.defaultFactory().create(type);
+      }
+    };
   }
 
   /**
    * Runs a node without picocli, which does not parse directives anyway, and would take a sixth of
    * the CPU time of a node's start.
    */
-  private static int serve(String name, List<String> arguments) {
+  private static int serve(Jvm jvm, String name, List<String> arguments) {
     boolean isRedis = name.equals("redis-server");
     if (isRedis && !arguments.isEmpty() && arguments.get(0).matches("-v|--version")) {
-      return commandLine().execute("--version");
+      return commandLine(jvm).execute("--version");
     }
     try {
-      return (isRedis ? new RedisServerCommand(arguments) : new ServerCommand(arguments))
+      return (isRedis ? new RedisServerCommand(jvm, arguments) : new ServerCommand(jvm, arguments))
           .runAsProcess();
     } catch (OutOfMemoryError e) { // Also thrown at a limit on threads.
       Stdio.err().println("heartwood: " + FileFault.describe(e));
@@ -163,15 +180,19 @@ public final class Main implements Runnable {
     }
   }
 
-  static CommandLine commandLine() {
-    return commandLine(ServiceLoader.load(Subcommand.class));
+  static CommandLine commandLine(Jvm jvm) {
+    return commandLine(jvm, ServiceLoader.load(Subcommand.class));
   }
 
   /** The command with the subcommands of this module, and the given ones. */
   public static CommandLine commandLine(Iterable<Subcommand> others) {
-    CommandLine main = new CommandLine(new Main());
-    main.addSubcommand("server", server(new ServerCommand()));
-    main.addSubcommand("redis-server", server(new RedisServerCommand(List.of())));
+    return commandLine(Jvm.SHARED, others);
+  }
+
+  private static CommandLine commandLine(Jvm jvm, Iterable<Subcommand> others) {
+    CommandLine main = new CommandLine(new Main(), factory(jvm));
+    main.addSubcommand("server", server(new ServerCommand(jvm, List.of())));
+    main.addSubcommand("redis-server", server(new RedisServerCommand(jvm, List.of())));
     main.addSubcommand("verify", server(new VerifyCommand()));
     main.addSubcommand("cli", cli());
     others.forEach(main::addSubcommand);

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.BuildInfo;
+import heartwood.testsupport.NewThread;
 import heartwood.testsupport.Printed;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Stdio;
+import heartwood.tools.node.Jvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,11 +22,9 @@ import java.util.concurrent.Phaser;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-@Isolated("sets the log level of the process")
 class MainTest {
   private final Path directory;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -55,7 +55,7 @@ class MainTest {
           return help.toString();
         };
 
-    CompletableFuture<String> server = CompletableFuture.supplyAsync(() -> helpOf.apply("server"));
+    CompletableFuture<String> server = NewThread.supply(() -> helpOf.apply("server"));
 
     assertThat(helpOf.apply("archive"))
         .startsWith("Usage: heartwood archive")
@@ -91,7 +91,7 @@ class MainTest {
 
     String help = out.toString(UTF_8);
     assertThat(help).containsSubsequence("Every day:", "  status ", "Run nodes:", "  server ");
-    assertThat(Main.commandLine().getSubcommands().keySet())
+    assertThat(Main.commandLine(Jvm.SHARED).getSubcommands().keySet())
         .allSatisfy(name -> assertThat(help).containsOnlyOnce("\n  " + name + " "));
   }
 
@@ -224,10 +224,10 @@ class MainTest {
     Stdio.redirect(
         out,
         () -> {
-          CommandLine all = Main.commandLine();
+          CommandLine all = Main.commandLine(Jvm.SHARED);
           for (Class<?> type : Main.class.getAnnotation(Command.class).subcommands()) {
             String name = type.getAnnotation(Command.class).name();
-            CommandLine alone = Main.commandLineFor(name);
+            CommandLine alone = Main.commandLineFor(Jvm.SHARED, name);
 
             assertThat(alone.getSubcommands()).containsOnlyKeys(name);
             for (String option : List.of("-h", "--version", "--wrong")) {

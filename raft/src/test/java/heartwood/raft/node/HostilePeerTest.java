@@ -3,8 +3,6 @@ package heartwood.raft.node;
 import static heartwood.raft.node.NodeRig.runAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import heartwood.raft.core.InvariantViolation;
 import heartwood.raft.core.MembershipChange;
 import heartwood.raft.core.RaftCore;
@@ -14,16 +12,14 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
 import heartwood.raft.node.NodeRig.TestChange;
 import heartwood.raft.node.NodeRig.TestRead;
+import heartwood.testsupport.QuietNodes;
 import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * A faulty peer cannot stop other nodes (redisraft#643, #645 to #648, #650, #651: crashes by
@@ -40,19 +36,8 @@ class HostilePeerTest {
           + "|the conflicting entry \\d+ is not committed"
           + "|differs from that of a majority";
 
-  private static final Logger LOGGER = (Logger) LoggerFactory.getLogger("heartwood.raft.node");
-  private static @Nullable Level before;
-
-  @BeforeAll
-  static void hush() { // Hundreds of nodes stop and log errors.
-    before = LOGGER.getLevel();
-    LOGGER.setLevel(Level.OFF);
-  }
-
-  @AfterAll
-  static void speak() {
-    LOGGER.setLevel(before);
-  }
+  /** Hundreds of nodes stop and log errors. */
+  @AutoClose private final QuietNodes quiet = new QuietNodes();
 
   @ParameterizedTest
   @EnumSource(Role.class)

@@ -16,7 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
-import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -140,13 +140,13 @@ final class PortCheck {
     return host.equals(other) || host.equals(ALL_ADDRESSES) || other.equals(ALL_ADDRESSES);
   }
 
+  /** Does not listen: a child that this JVM is starting would hold the port for a moment. */
   private static @Nullable IOException tryToBind(String host, int port) {
     try {
       InetAddress address = InetAddress.getByName(host);
       boolean isIpv6 = address instanceof Inet6Address;
-      try (ServerSocketChannel socket =
-          ServerSocketChannel.open(
-              isIpv6 ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET)) {
+      try (SocketChannel socket =
+          SocketChannel.open(isIpv6 ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET)) {
         socket.setOption(StandardSocketOptions.SO_REUSEADDR, true);
         socket.bind(new InetSocketAddress(address, port));
       }

@@ -17,10 +17,10 @@ import heartwood.storage.snapshot.StagedSnapshot;
 import heartwood.storage.snapshot.StateCopy;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.NewThread;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +38,7 @@ class StateFilesTest {
   void sizeIsAvailableWhileFilesAreCopiedOrReplaced() throws Exception {
     try (StateFiles files = open()) {
       synchronized (files) { // As staging and replacing do.
-        assertThat(CompletableFuture.supplyAsync(files::usedBytes).get(60, SECONDS)).isPositive();
+        assertThat(NewThread.supply(files::usedBytes).get(60, SECONDS)).isPositive();
       }
     }
   }
@@ -65,7 +65,7 @@ class StateFilesTest {
       VersionedStore store = files.store();
       store.applied(new Applied(8, 2, 0, 0, 0, new byte[0]));
 
-      var stream = CompletableFuture.supplyAsync(() -> files.copy(() -> Long.MAX_VALUE));
+      var stream = NewThread.supply(() -> files.copy(() -> Long.MAX_VALUE));
       while (!stream.isDone()) {
         store.refresh();
         Thread.onSpinWait();

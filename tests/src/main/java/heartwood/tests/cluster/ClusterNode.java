@@ -2,7 +2,6 @@ package heartwood.tests.cluster;
 
 import heartwood.raft.message.NodeId;
 import heartwood.server.NodeControl;
-import heartwood.server.threads.Stall;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +84,6 @@ sealed interface ClusterNode permits JvmNode, NodeProcess {
             node.raftLoop()
                 .execute(() -> LoggerFactory.getLogger(ClusterNode.class).error("planted error"));
         case "gossip" -> node.sendGossip();
-        case "stall" -> Stall.valueOf(words[1]).setMillis(Long.parseLong(words[2]));
         default -> throw new IllegalArgumentException(request);
       }
     } catch (RejectedExecutionException e) {

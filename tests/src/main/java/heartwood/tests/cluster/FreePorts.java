@@ -1,14 +1,17 @@
 package heartwood.tests.cluster;
 
+import heartwood.testsupport.TestLog;
 import heartwood.testsupport.Unchecked;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.ArrayDeque;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +32,7 @@ public final class FreePorts {
   /** The number of blocks that can be reserved at the same time. */
   private static final int MAX_GUARDS = BLOCKS / 2;
 
-  private static final Queue<ServerSocket> GUARDS = new ArrayDeque<>();
+  private static final Guards GUARDS = new Guards(MAX_GUARDS);
 
   private FreePorts() {}
 
@@ -41,7 +44,7 @@ public final class FreePorts {
       int first = FIRST + BLOCK * ThreadLocalRandom.current().nextInt(BLOCKS);
       ServerSocket guard = listen(first);
       if (guard != null) {
-        keep(guard);
+        GUARDS.keep(guard);
         List<Integer> found = freeBetween(first + 1, first + BLOCK);
         if (found.size() >= count) {
           return found.subList(0, count);
@@ -51,21 +54,10 @@ public final class FreePorts {
     throw new IllegalStateException("no " + count + " free ports from " + FIRST);
   }
 
-  private static void keep(ServerSocket guard) {
-    synchronized (GUARDS) {
-      GUARDS.add(guard);
-      if (GUARDS.size() > MAX_GUARDS) {
-        close(GUARDS.remove());
-      }
-    }
-  }
-
   private static List<Integer> freeBetween(int first, int end) {
     List<Integer> free = new ArrayList<>();
     for (int port = first; port < end; port++) {
-      ServerSocket socket = listen(port);
-      if (socket != null) {
-        close(socket);
+      if (isFree(port)) {
         free.add(port);
       }
     }
@@ -80,7 +72,46 @@ public final class FreePorts {
     }
   }
 
-  private static void close(ServerSocket socket) {
-    Unchecked.run(socket::close);
+  /** Does not listen: a process that another test is starting would hold the port for a moment. */
+  private static boolean isFree(int port) {
+    try (Socket socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** The sockets that reserve blocks. Thread-safe. */
+  static final class Guards {
+    private record Guard(ServerSocket socket, TestLog owner) {}
+
+    private final List<Guard> guards = new ArrayList<>();
+    private final int maxCount;
+
+    Guards(int maxCount) {
+      this.maxCount = maxCount;
+    }
+
+    /** Takes no block from another test that is running, because its node may be restarting. */
+    synchronized void keep(ServerSocket socket) {
+      TestLog caller = TestLog.current();
+      if (guards.size() >= maxCount) {
+        oldest(owner -> !owner.isRunning())
+            .or(() -> oldest(caller::equals))
+            .ifPresent(this::release);
+      }
+      guards.add(new Guard(socket, caller));
+    }
+
+    private Optional<Guard> oldest(Predicate<TestLog> isOwner) {
+      return guards.stream().filter(guard -> isOwner.test(guard.owner())).findFirst();
+    }
+
+    private void release(Guard guard) {
+      guards.remove(guard);
+      Unchecked.run(guard.socket()::close);
+    }
   }
 }

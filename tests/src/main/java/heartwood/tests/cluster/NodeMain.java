@@ -47,13 +47,20 @@ public final class NodeMain {
     try {
       new BufferedReader(new InputStreamReader(System.in, UTF_8))
           .lines()
-          .forEach(
-              request ->
-                  answers.println(
-                      ANSWER + ClusterNode.answer(NodeControl.OF_PROCESS.get(), request)));
+          .forEach(request -> answers.println(ANSWER + answer(request)));
     } finally {
       Runtime.getRuntime().halt(ORPHANED);
     }
+  }
+
+  /** A stall delays all nodes of a JVM, so only a node that has a process can get one. */
+  private static String answer(String request) {
+    String[] words = request.split(" ", -1);
+    if (words[0].equals("stall")) {
+      Stall.valueOf(words[1]).setMillis(Long.parseLong(words[2]));
+      return "";
+    }
+    return ClusterNode.answer(NodeControl.OF_PROCESS.get(), request);
   }
 
   private static final class StallingOutput extends PrintStream {

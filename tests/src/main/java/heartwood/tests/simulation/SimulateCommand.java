@@ -5,6 +5,7 @@ import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
 import heartwood.tests.simulation.founding.FoundingSimulation;
 import heartwood.tests.simulation.mutation.MutantsCommand;
+import heartwood.testsupport.QuietNodes;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Subcommand;

@@ -366,22 +366,90 @@ class ArchitectureTest {
         .check(classes);
   }
 
-  /** All tests share the streams of {@code System}, and picocli's writers get only its help. */
+  // ---- What a JVM shares ----
+
   @Test
-  void noTestReplacesAStandardStream() throws IOException {
-    List<Path> found = new ArrayList<>();
-    for (String module : List.of("tools", "tools/dist", "tests")) {
-      try (Stream<Path> files = Files.walk(DocPages.root().resolve(module + "/src/test/java"))) {
-        for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-          String text = Files.readString(file);
-          if (Stream.of("In(", "Out(", "Err(").anyMatch(end -> text.contains(".set" + end))) {
-            found.add(file);
-          }
+  void onlyEntryPointsChangeTheJvm() {
+    Set<String> exempt =
+        Set.of(
+            // A native library loads once for each JVM, and takes its options only as properties.
+            "NativeLibrary",
+            "UnsafeAccess",
+            // These set up a JVM for tests, before its first test.
+            "NodeLogs",
+            "BufferTracking",
+            // Their filters and appenders act only on the threads of their caller.
+            "LogLines",
+            "QuietNodes");
+
+    assertThat(SharedState.changesOutsideOfEntryPoints(classes))
+        .filteredOn(access -> !exempt.contains(access.getOriginOwner().getSimpleName()))
+        .extracting(JavaAccess::getDescription)
+        .as("ask the command's Jvm")
+        .isEmpty();
+  }
+
+  @Test
+  void staticFieldsChangeOnlyIfTheyDescribeTheProcess() {
+    assertThat(SharedState.mutableStatics(classes))
+        .extracting(field -> field.getOwner().getSimpleName() + "." + field.getName())
+        .as("give the state to an object")
+        .containsExactlyInAnyOrder(
+            // Only an entry point sets these.
+            "Browser.world",
+            "LogOutput.source",
+            "NodeControl.OF_PROCESS",
+            "Stall.DELAY_NANOS",
+            // All nodes of a process draw on the same descriptors, disks, file locks and ports.
+            "OpenFiles.capacity",
+            "OpenFiles.connections",
+            "OpenFiles.dueNanos",
+            "DiskAccount.reservations",
+            "DirectoryLock.HELD",
+            "FreeBasePort.BASES",
+            "FreeBasePort.RESERVED",
+            // These are loaded once, and are the same for each caller.
+            "CommandTable.FILES",
+            "NativeLibrary.isLoaded");
+  }
+
+  /**
+   * Reads sources, because this module has neither the tests of the others, nor embedded and dist.
+   * A program is exempt, because it has a JVM of its own.
+   */
+  @Test
+  void noTestOrEmbeddedClusterChangesTheJvm() throws IOException {
+    List<String> folders =
+        new ArrayList<>(List.of("server/embedded/src/main", "tools/dist/src/main"));
+    Pattern.compile("<module>(.*)</module>")
+        .matcher(Files.readString(DocPages.root().resolve("pom.xml")))
+        .results()
+        .forEach(module -> folders.add(module.group(1) + "/src/test/java"));
+
+    List<String> found = new ArrayList<>();
+    for (String folder : folders) {
+      for (Path file : sourcesIn(folder)) {
+        String text = Files.readString(file);
+        boolean isProgram =
+            text.contains("static void main(") && !text.contains("org.junit.jupiter");
+        if (!isProgram && !file.getParent().endsWith("architecture")) {
+          SharedState.SETTERS_IN_TEXT
+              .matcher(text)
+              .results()
+              .forEach(match -> found.add(file.getFileName() + ": " + match.group()));
         }
       }
     }
 
-    assertThat(found).as("use Stdio.redirect").isEmpty();
+    assertThat(found)
+        .as("use Stdio.redirect, LogLines or QuietNodes, or start a process")
+        .isEmpty();
+  }
+
+  private static List<Path> sourcesIn(String folder) throws IOException {
+    try (Stream<Path> files = Files.walk(DocPages.root().resolve(folder))) {
+      return files.filter(each -> each.toString().endsWith(".java")).toList();
+    }
   }
 
   // ---- Libraries ----

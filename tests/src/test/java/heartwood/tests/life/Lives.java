@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Draws lives and runs them, for {@code tests/check life} and {@link LifeTest}. It has a JVM of its
- * own, because the commands use the standard streams and set the level of the log.
+ * own, because it prints only the logs of failed lives.
  */
 public final class Lives {
   private static final int THREADS = Integer.getInteger("life.threads", 3);

@@ -10,6 +10,7 @@ import heartwood.testsupport.ProcessRun;
 import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
 import heartwood.tools.console.Stdio;
+import heartwood.tools.node.Jvm;
 import heartwood.tools.node.RedisServerCommand;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
@@ -86,7 +87,7 @@ final class Service {
     List<String> arguments = List.of(config(node, directory).toString());
     for (int tries = 1; ; tries++) {
       try {
-        return Unchecked.get(() -> new RedisServerCommand(arguments).startInThisJvm());
+        return Unchecked.get(() -> new RedisServerCommand(Jvm.SHARED, arguments).startInThisJvm());
       } catch (StartException e) {
         if (tries == MAX_BIND_TRIES || !e.toString().contains("another process is listening")) {
           throw e;

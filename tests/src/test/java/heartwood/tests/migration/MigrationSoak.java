@@ -7,6 +7,7 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.NewThread;
 import heartwood.testsupport.ProcessRun;
 import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
@@ -103,7 +104,7 @@ class MigrationSoak {
       String port = "" + cluster.address(leader).proxyPort();
       AtomicBoolean isStopped = new AtomicBoolean();
       CompletableFuture<Long> writes =
-          CompletableFuture.supplyAsync(() -> writeUntil(isStopped, source.client.port));
+          NewThread.supply(() -> writeUntil(isStopped, source.client.port));
       long began = System.nanoTime();
       try (Client observer = new Client(cluster.address(observed).proxyPort())) {
         Process first = tool("import", source.url(), "-p", port, "--follow");

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.NewThread;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ class StopWithSlowLogTest {
       cluster.call(leader, "INCR", "counter");
       Await.until("the state is ahead", () -> cluster.raft(follower, "applied_index") >= dropped);
 
-      assertThat(CompletableFuture.runAsync(() -> cluster.stop(follower))).succeedsWithin(BOUND);
+      assertThat(NewThread.run(() -> cluster.stop(follower))).succeedsWithin(BOUND);
 
       cluster.start(follower);
       cluster.awaitEqualStates();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.simulation.Coverage;
 import heartwood.tests.simulation.founding.FoundingSimulation;
+import heartwood.testsupport.QuietNodes;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;

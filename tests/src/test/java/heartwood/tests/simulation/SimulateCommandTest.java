@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
 import heartwood.testsupport.Printed;
+import heartwood.testsupport.QuietNodes;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Stdio;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.simulation.Coverage;
 import heartwood.simulation.Simulation;
+import heartwood.testsupport.QuietNodes;
 import heartwood.testsupport.Sizes;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

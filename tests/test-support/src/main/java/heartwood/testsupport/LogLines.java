@@ -3,11 +3,15 @@ package heartwood.testsupport;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.spi.FilterReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 
 /**
  * Collects the messages of a logger until it is closed, but none of other test classes.
@@ -16,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger;
   private final TestLog owner = TestLog.current();
-  private Runnable restoreLevel = () -> {};
+  private final TurboFilter infoFilter = new InfoFilter();
   private final List<String> lines = new ArrayList<>();
 
   public LogLines(Class<?> source) {
@@ -31,9 +35,7 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
 
   /** Also collects the level INFO, which some modules' tests turn off. */
   public LogLines withInfo() {
-    Level former = logger.getLevel();
-    restoreLevel = () -> logger.setLevel(former);
-    logger.setLevel(Level.INFO);
+    logger.getLoggerContext().addTurboFilter(infoFilter);
     return this;
   }
 
@@ -59,6 +61,24 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
   @Override
   public void close() {
     logger.detachAppender(this);
-    restoreLevel.run();
+    logger.getLoggerContext().getTurboFilterList().remove(infoFilter);
+  }
+
+  /** Unlike a level, it applies only to the threads of the owner. */
+  private final class InfoFilter extends TurboFilter {
+    @Override
+    public FilterReply decide(
+        @Nullable Marker marker,
+        Logger source,
+        Level level,
+        @Nullable String format,
+        Object @Nullable [] arguments,
+        @Nullable Throwable failure) {
+      boolean isWanted =
+          Level.INFO.equals(level)
+              && (source.getName() + ".").startsWith(logger.getName() + ".")
+              && owner.equals(TestLog.ofThread());
+      return isWanted ? FilterReply.ACCEPT : FilterReply.NEUTRAL;
+    }
   }
 }

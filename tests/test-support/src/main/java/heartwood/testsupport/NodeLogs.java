@@ -10,9 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +22,14 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.opentest4j.TestAbortedException;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gives each test class a {@link TestLog}, and each test that runs beside others of its class.
  * Fails a test whose nodes have logged an error, and prints the log of a test that has failed.
- * Fails a class that has {@link OpenBuffers leaked a buffer}. Restores the log levels after an
- * isolated test. JUnit finds this extension by itself. Thread-safe.
+ * Fails a class that has {@link OpenBuffers leaked a buffer}. JUnit finds this extension by itself.
+ * Thread-safe.
  *
  * <p>Maven sets the system property {@code heartwood.node.logs}. The whole JVM then logs to a file
  * in that directory, and not to the console.
@@ -65,11 +62,9 @@ public final class NodeLogs
     ToTestLog toTestLog = new ToTestLog(encoder(logback));
     toTestLog.setContext(logback);
     toTestLog.start();
-    // Not the root logger, whose appenders are replaced by the tests of the server's command.
+    // Not the root logger, whose appenders are replaced below.
     List.of("heartwood", "io.netty")
         .forEach(name -> logback.getLogger(name).addAppender(toTestLog));
-    // A first import raises the root's level, which must not hide the lines of other tests.
-    logback.getLogger("heartwood").setLevel(logback.getLogger("heartwood").getEffectiveLevel());
     if (!logback.getLogger(NODE).isInfoEnabled()) {
       logback.getLogger(NODE).setLevel(Level.INFO);
     }
@@ -151,12 +146,10 @@ public final class NodeLogs
     store.put(TestLog.class, log);
     TestLog former = TestLog.makeCurrent(log);
     log.buffers.begin(nameOf(context));
-    boolean isAlone =
-        context.getTestClass().filter(type -> type.isAnnotationPresent(Isolated.class)).isPresent();
-    Runnable restoreLevels = isAlone ? lendLevels() : () -> {};
+    log.isRunning = true;
     AutoCloseable end =
         () -> {
-          restoreLevels.run();
+          log.isRunning = log == shared;
           TestLog.makeCurrent(former);
           TestLog.Report report = log.endTest();
           log.buffers.begin(nameOf(context.getParent().orElse(context)));
@@ -167,18 +160,6 @@ public final class NodeLogs
           }
         };
     store.put(context.getUniqueId(), end);
-  }
-
-  /**
-   * Lets the root's level apply, and returns what restores the levels of all loggers. A level that
-   * stayed would hide later lines.
-   */
-  private static Runnable lendLevels() {
-    LoggerContext logback = (LoggerContext) LoggerFactory.getILoggerFactory();
-    Map<Logger, @Nullable Level> levels = new HashMap<>();
-    logback.getLoggerList().forEach(logger -> levels.put(logger, logger.getLevel()));
-    logback.getLogger("heartwood").setLevel(null);
-    return () -> logback.getLoggerList().forEach(logger -> logger.setLevel(levels.get(logger)));
   }
 
   private static String nameOf(ExtensionContext context) {

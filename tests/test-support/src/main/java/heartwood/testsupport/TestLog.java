@@ -47,6 +47,8 @@ public final class TestLog {
 
   final OpenBuffers buffers = new OpenBuffers();
 
+  volatile boolean isRunning;
+
   /**
    * The log of one test.
    *
@@ -72,6 +74,11 @@ public final class TestLog {
     TestLog former = CURRENT.get();
     CURRENT.set(log);
     return former;
+  }
+
+  /** Whether the class or test that owns this log has begun and not yet ended. */
+  public boolean isRunning() {
+    return isRunning;
   }
 
   /** From now on, a logged error fails a test of this class. The start of any node calls this. */

@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -57,13 +55,6 @@ class NodeLogsTest {
         .singleElement()
         .extracting(Failure::getException, InstanceOfAssertFactories.THROWABLE)
         .hasMessageStartingWith("Netty buffers never released: 1");
-  }
-
-  @Test
-  void logLevelOfAnIsolatedTestEndsWithIt() {
-    assertThat(failuresOf(SilencingSample.class)).isEmpty();
-
-    assertThat(LoggerFactory.getLogger(SilencingSample.class).isErrorEnabled()).isTrue();
   }
 
   private static List<String> failedTestsOf(Class<?> sample) {
@@ -119,14 +110,6 @@ class NodeLogsTest {
     void dropsABuffer() {
       OpenBuffers.track(new Object());
       logger.error("command failed");
-    }
-  }
-
-  @Isolated
-  static class SilencingSample {
-    @Test
-    void silencesALogger() {
-      ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger(getClass())).setLevel(Level.OFF);
     }
   }
 

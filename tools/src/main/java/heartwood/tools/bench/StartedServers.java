@@ -1,5 +1,6 @@
 package heartwood.tools.bench;
 
+import heartwood.server.threads.Daemons;
 import heartwood.storage.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class StartedServers implements AutoCloseable {
   private final Path directory;
   private final List<StartedServer> servers = new ArrayList<>();
+  private final Thread atExit = new Thread(this::close, "bench-stop");
 
   /**
    * @param parent where to create the directory; null for the system's temporary directory
@@ -26,7 +28,7 @@ final class StartedServers implements AutoCloseable {
         parent == null
             ? Files.createTempDirectory(prefix)
             : Files.createTempDirectory(Files.createDirectories(parent), prefix);
-    Runtime.getRuntime().addShutdownHook(new Thread(this::close, "bench-stop"));
+    Runtime.getRuntime().addShutdownHook(atExit);
   }
 
   /**
@@ -45,5 +47,6 @@ final class StartedServers implements AutoCloseable {
     servers.forEach(StartedServer::close);
     servers.clear();
     Directories.delete(directory);
+    Daemons.tryRemoveHook(atExit);
   }
 }

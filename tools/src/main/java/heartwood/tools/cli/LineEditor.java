@@ -44,8 +44,6 @@ public final class LineEditor {
   }
 
   int run() throws IOException {
-    // Otherwise JLine reports each Ctrl-C at the prompt twice: as a key and as a signal.
-    System.setProperty(TerminalBuilder.PROP_SOFTWARE_SIGNALS, "false");
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       LineReader reader = reader(terminal);
       PrintStream out = new PrintStream(terminal.output(), false, UTF_8);

@@ -28,10 +28,15 @@ public final class FreeBasePort {
   private static final int MAX_RESERVED = 30;
   private static final Queue<ServerSocket> RESERVED = new ArrayDeque<>();
 
+  /** Tried in turn, so a base that is no longer reserved is the last that this process reuses. */
+  private static final Queue<Integer> BASES = new ArrayDeque<>(shuffledBases());
+
   private FreeBasePort() {}
 
   public static synchronized int find(int nodeCount) {
-    for (int basePort : shuffledBases()) {
+    for (int i = 0; i < BASES.size(); i++) {
+      int basePort = BASES.remove();
+      BASES.add(basePort);
       if (reserve(basePort) && ClusterFiles.hasFreePorts(nodeCount, basePort)) {
         return basePort;
       }

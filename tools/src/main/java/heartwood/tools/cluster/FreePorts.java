@@ -5,7 +5,8 @@ import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Proxy;
+import java.net.Socket;
 import java.util.List;
 
 /** Checks that ports are free. Stateless. */
@@ -34,9 +35,9 @@ final class FreePorts {
         member.redirectPort(), member.proxyPort(), member.peerPort(), member.adminPort());
   }
 
-  /** Whether the member could listen on a port. */
+  /** Whether the member could listen on a port. A child could inherit a probe that listens. */
   static boolean isFree(MemberAddress member, int port) {
-    try (ServerSocket socket = new ServerSocket()) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getByName(member.host()), port));
       return true;

@@ -36,6 +36,7 @@ final class DemoCluster implements AutoCloseable {
   private static final int MAX_OFFSET_MILLIS = 1000;
   private static final int POLL_MILLIS = 20;
 
+  private final Jvm jvm;
   private final Path directory;
   private final boolean isTemporary;
   private final boolean isDev;
@@ -49,7 +50,8 @@ final class DemoCluster implements AutoCloseable {
   /**
    * @param isDev whether users may inject faults through the admin ports
    */
-  DemoCluster(Path directory, boolean isTemporary, boolean isDev) {
+  DemoCluster(Jvm jvm, Path directory, boolean isTemporary, boolean isDev) {
+    this.jvm = jvm;
     this.directory = directory;
     this.isTemporary = isTemporary;
     this.isDev = isDev;
@@ -99,7 +101,7 @@ final class DemoCluster implements AutoCloseable {
   private ServerNode start(ServerConfig config, NodeFiles files, Clock clock) {
     Sizing.of(config).log();
     ServerNode started = ServerNode.start(config, files.config(), clock);
-    started.onConfigChange(LogSettings::applyLevel);
+    started.onConfigChange(jvm::applyLogLevel);
     started.offerFaults(Map.of("kill", this::kill, "restart", this::restart));
     return started;
   }
@@ -186,7 +188,7 @@ final class DemoCluster implements AutoCloseable {
     }
     isClosed = true;
     nodes.forEach(DemoCluster::close);
-    LogSettings.silence(); // A later line would create the log file again.
+    jvm.silenceLog(); // A later line would create the log file again.
     LogSettings.flush();
     if (isTemporary) {
       delete(directory);

@@ -2,7 +2,6 @@ package heartwood.tools.node;
 
 import heartwood.server.AdjustableClock;
 import heartwood.server.ServerNode;
-import heartwood.server.config.ServerConfig;
 import heartwood.server.threads.Daemons;
 import heartwood.tools.cli.LineEditor;
 import heartwood.tools.cli.PipedCommands;
@@ -75,6 +74,12 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Let the dashboard inject faults: kill, restart, partition or slow down nodes.")
   private boolean isDev;
 
+  private final Jvm jvm;
+
+  public DemoCommand(Jvm jvm) {
+    this.jvm = jvm;
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean isTemporary = givenDirectory == null;
@@ -83,18 +88,23 @@ public final class DemoCommand implements Callable<Integer> {
     }
     Path directory =
         givenDirectory == null ? Files.createTempDirectory("heartwood-demo-") : givenDirectory;
-    DemoCluster cluster = new DemoCluster(directory, isTemporary, isDev);
-    // The hook handles all ways to end: the end of the shell, a signal, and a failure.
-    Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "shutdown"));
+    try (DemoCluster cluster = new DemoCluster(jvm, directory, isTemporary, isDev)) {
+      jvm.atExit(cluster::close); // For a signal.
+      return run(cluster, directory, isTemporary);
+    }
+  }
+
+  private int run(DemoCluster cluster, Path directory, boolean isTemporary)
+      throws IOException, InterruptedException {
     boolean isNew = !ClusterFiles.exists(directory);
     ClusterFiles files =
         isNew ? ClusterFiles.create(directory, nodeCount, basePort) : ClusterFiles.open(directory);
-    LogSettings.toFile(directory.resolve("demo.log"), ServerConfig.defaults());
+    jvm.logToFile(directory.resolve("demo.log"));
     // The clock begins in the past, so that the sample data has a history of some minutes at once.
     AdjustableClock clock = new AdjustableClock();
     clock.set(isNew ? SampleData.AGE.negated() : Duration.ZERO);
     cluster.start(files, clock);
-    HeapTrimmer.start(
+    jvm.trimHeap(
         () -> cluster.nodes().stream().allMatch(ServerNode::isAtRest),
         () -> cluster.nodes().stream().mapToLong(ServerNode::vectorCopyBytes).sum());
     int proxyPort = cluster.nodes().get(0).proxyPort();

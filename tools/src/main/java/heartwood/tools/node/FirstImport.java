@@ -57,11 +57,13 @@ import org.slf4j.LoggerFactory;
 final class FirstImport {
   private static final Logger logger = LoggerFactory.getLogger(FirstImport.class);
 
+  private final Jvm jvm;
   private final RedisCommandLine redis;
   private final RedisVolume volume;
   private final Path directory;
 
-  FirstImport(RedisCommandLine redis) {
+  FirstImport(Jvm jvm, RedisCommandLine redis) {
+    this.jvm = jvm;
     this.redis = redis;
     volume = new RedisVolume(redis);
     directory = redis.directory();
@@ -199,7 +201,7 @@ final class FirstImport {
     List<String> fingerprints = fingerprints();
     Path kept;
     // An operator, or a script that waits for "ready", would take a private node for the real one.
-    LogSettings.onlyWarningsExcept(logger);
+    jvm.logOnlyWarningsExcept(logger);
     try (Replacement next = new Replacement(directory, kind)) {
       boolean hasOldData = NodeFile.LOG.isIn(directory) || NodeFile.STATE.isIn(directory);
       if (hasOldData || isLoad) {
@@ -221,7 +223,7 @@ final class FirstImport {
       }
       kept = next.commit();
     } finally {
-      LogSettings.applyLevel(config);
+      jvm.applyLogLevel(config);
     }
     logger.info("import finished file=\"{}\"", source);
     System.gc(); // Collects the private node now, while no client waits.

@@ -22,8 +22,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Sets what is logged, where, and in which format. Stateless. */
-public final class LogSettings {
+/** Sets what is logged, where, and in which format. Commands ask their {@link Jvm}. Stateless. */
+final class LogSettings {
   private LogSettings() {}
 
   /** Applies the directives for the log. */
@@ -83,7 +83,7 @@ public final class LogSettings {
   }
 
   /** Logs nothing until the next {@link #applyLevel}. */
-  public static void silence() {
+  static void silence() {
     root().setLevel(Level.OFF);
     setUnhidden(null);
   }

@@ -43,8 +43,8 @@ public final class RedisServerCommand extends ServerCommand {
 
   private @Nullable RedisCommandLine redis;
 
-  public RedisServerCommand(List<String> arguments) {
-    super(arguments);
+  public RedisServerCommand(Jvm jvm, List<String> arguments) {
+    super(jvm, arguments);
   }
 
   @Override
@@ -60,7 +60,7 @@ public final class RedisServerCommand extends ServerCommand {
 
   @Override
   void prepareData() throws IOException {
-    new FirstImport(requireNonNull(redis)).run();
+    new FirstImport(jvm, requireNonNull(redis)).run();
   }
 
   @Override

@@ -29,7 +29,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,14 +65,13 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
   @Parameters(arity = "0..*")
   private List<String> arguments;
 
-  public ServerCommand() {
-    this(List.of());
-  }
+  final Jvm jvm;
 
   /**
    * @param arguments of the command line, after the word {@code server}
    */
-  public ServerCommand(List<String> arguments) {
+  public ServerCommand(Jvm jvm, List<String> arguments) {
+    this.jvm = jvm;
     this.arguments = arguments;
   }
 
@@ -84,9 +82,8 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
 
   /** Like {@link #call}, but halts the JVM if it is still there long after a failure. */
   public int runAsProcess() throws IOException, InterruptedException {
-    Runtime runtime = Runtime.getRuntime();
     Runnable beginDeadline =
-        StopDeadline.prepare(MAX_FAILED_STOP_MILLIS, () -> runtime.halt(ExitCode.FAILED));
+        StopDeadline.prepare(MAX_FAILED_STOP_MILLIS, () -> jvm.halt(ExitCode.FAILED));
     try {
       return run(beginDeadline);
     } finally {
@@ -100,14 +97,11 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
       printHelp();
       return ExitCode.OK;
     }
-    Signals.register("HUP", () -> {}); // The JVM would exit.
-    DnsCache.shorten();
-    // The JDK's TLS refuses a client that asks for a name such as redis_1. A node has one
-    // certificate for all names, so it need not read them.
-    System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
+    jvm.onHangUp(() -> {}); // The JVM would exit.
+    jvm.prepareNetwork();
     List<String> remarks = new ArrayList<>();
     ServerConfig config = config(remarks);
-    LogSettings.apply(config);
+    jvm.configureLog(config);
     remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
     Sizing.of(config).log();
     List<SmallLimit> limits = SmallLimit.detect();
@@ -115,7 +109,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
       logger.warn("limit is small text=\"{}\" remedy=\"{}\"", limit.text(), limit.remedy());
     }
     prepare();
-    WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
+    WarmUp.before(jvm, config, Path.of(System.getProperty("java.io.tmpdir")));
     SystemdNotifier systemd =
         SystemdNotifier.of(config.get(Directives.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
     if (systemd.isOn() && ListenAddress.hasPeers(config)) {
@@ -125,10 +119,10 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
       }
     }
     CompletableFuture<Runnable> onSignal = new CompletableFuture<>();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> runWhenKnown(onSignal), "shutdown"));
+    jvm.atExit(() -> runWhenKnown(onSignal));
     ServerNode node;
     try {
-      node = start(config, configFile(), beforeFailedStop);
+      node = start(config, beforeFailedStop);
     } catch (RuntimeException | Error e) {
       onSignal.complete(() -> {});
       throw e;
@@ -138,20 +132,19 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
           .warnings()
           .put(limit.name(), limit.severity(), limit.text(), limit.remedy());
     }
-    Signals.register(
-        "HUP",
+    jvm.onHangUp(
         () -> {
           logger.info("SIGHUP received, reloading any TLS files");
           node.reloadCertificates();
         });
     ProcessFaults.offerOn(node);
-    Runnable endTracing = maybeTrace(node, config);
+    Runnable endTracing = maybeTrace(jvm, node, config);
     PidFile pidFile = new PidFile(config.get(Directives.PIDFILE));
     pidFile.write(); // Only now: a second start that fails must not replace the first one's id.
     onSignal.complete(() -> stop(node, pidFile, systemd, endTracing));
     systemd.ready();
-    NodeControl.OF_PROCESS.set(new NodeControl(node));
-    HeapTrimmer.start(node::isAtRest, node::vectorCopyBytes);
+    jvm.setNode(node);
+    jvm.trimHeap(node::isAtRest, node::vectorCopyBytes);
     node.awaitEnd();
     return node.hasFailed() || new NodeControl(node).hasShutdownSaveFailed()
         ? ExitCode.FAILED
@@ -165,7 +158,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
   public ServerNode startInThisJvm() throws IOException {
     ServerConfig config = config(new ArrayList<>());
     prepare();
-    return start(config, configFile());
+    return start(config, () -> {});
   }
 
   private void prepare() throws IOException {
@@ -204,16 +197,11 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
   /**
    * Starts a node with the log settings of its configuration, including later changes of the level.
    */
-  static ServerNode start(ServerConfig config, @Nullable Path configFile) {
-    return start(config, configFile, () -> {});
-  }
-
-  private static ServerNode start(
-      ServerConfig config, @Nullable Path configFile, Runnable beforeFailedStop) {
-    LogSettings.apply(config);
+  private ServerNode start(ServerConfig config, Runnable beforeFailedStop) {
+    jvm.configureLog(config);
     try {
-      ServerNode node = ServerNode.start(config, configFile, Clock.systemUTC(), beforeFailedStop);
-      node.onConfigChange(LogSettings::applyLevel);
+      ServerNode node = ServerNode.start(config, configFile(), Clock.systemUTC(), beforeFailedStop);
+      node.onConfigChange(jvm::applyLogLevel);
       return node;
     } finally {
       LogSettings.flush(); // The reason for a refused start must come after the log lines.
@@ -221,11 +209,12 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
   }
 
   /** Starts to export spans if an endpoint is set. The result sends the last ones. */
-  static Runnable maybeTrace(ServerNode node, ServerConfig config) {
+  static Runnable maybeTrace(Jvm jvm, ServerNode node, ServerConfig config) {
     String endpoint = config.get(Directives.TRACE_OTLP_ENDPOINT);
     if (endpoint.isEmpty()) {
       return () -> {};
     }
+    jvm.silenceOpenTelemetry();
     OtlpExporter exporter =
         OtlpExporter.start(endpoint, config.get(Directives.CLUSTER_ID), node.name());
     node.traceTo(exporter);
@@ -265,7 +254,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
   /**
    * Stops the node. An orderly stop after a signal exits with 0, where the JVM would exit with 143.
    */
-  private static void stop(
+  private void stop(
       ServerNode node, PidFile pidFile, SystemdNotifier systemd, Runnable endTracing) {
     boolean wasFailing = node.hasFailed();
     systemd.stopping();
@@ -274,8 +263,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     pidFile.delete();
     LogSettings.flush();
     if (!wasFailing) {
-      Runtime.getRuntime()
-          .halt(new NodeControl(node).hasShutdownSaveFailed() ? ExitCode.FAILED : ExitCode.OK);
+      jvm.halt(new NodeControl(node).hasShutdownSaveFailed() ? ExitCode.FAILED : ExitCode.OK);
     }
   }
 

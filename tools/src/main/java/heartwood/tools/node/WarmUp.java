@@ -32,7 +32,7 @@ final class WarmUp {
    *
    * @param parent where the temporary clusters keep their files
    */
-  static void before(ServerConfig config, Path parent) {
+  static void before(Jvm jvm, ServerConfig config, Path parent) {
     int seconds = config.get(Directives.WARM_UP_SECONDS);
     if (seconds == 0) {
       return;
@@ -40,7 +40,7 @@ final class WarmUp {
     ServerNode.requireStartable(config); // Reports the usual mistakes before the long wait.
     logger.info("warming up before the node starts seconds={}", seconds);
     try {
-      long commands = runSilently(config, Duration.ofSeconds(seconds), parent);
+      long commands = runSilently(jvm, config, Duration.ofSeconds(seconds), parent);
       logger.info("warm-up has finished commands={}", commands);
     } catch (IOException | RuntimeException e) {
       logger.warn("warm-up has failed, starting without it error=\"{}\"", FileFault.describe(e));
@@ -49,13 +49,13 @@ final class WarmUp {
   }
 
   /** The temporary nodes do not log, because an operator would take them for the real ones. */
-  private static long runSilently(ServerConfig config, Duration time, Path parent)
+  private static long runSilently(Jvm jvm, ServerConfig config, Duration time, Path parent)
       throws IOException {
-    LogSettings.silence();
+    jvm.silenceLog();
     try {
-      return run(config, parent, () -> after(time.dividedBy(CLUSTERS)));
+      return run(jvm, config, parent, () -> after(time.dividedBy(CLUSTERS)));
     } finally {
-      LogSettings.applyLevel(config);
+      jvm.applyLogLevel(config);
     }
   }
 
@@ -69,11 +69,11 @@ final class WarmUp {
    *
    * @param ends makes the end of each cluster's {@link WarmUpLoad} when the cluster has started
    */
-  static long run(ServerConfig config, Path parent, Supplier<LongPredicate> ends)
+  static long run(Jvm jvm, ServerConfig config, Path parent, Supplier<LongPredicate> ends)
       throws IOException {
     long commands = 0;
     for (int i = 0; i < CLUSTERS; i++) {
-      try (WarmUpCluster cluster = new WarmUpCluster(config, parent)) {
+      try (WarmUpCluster cluster = new WarmUpCluster(jvm, config, parent)) {
         cluster.start();
         commands += new WarmUpLoad(cluster, ends.get()).run();
       }

@@ -41,6 +41,7 @@ final class WarmUpCluster implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  private final Jvm jvm;
   private final ServerConfig real;
   private final Path directory;
   private final String password = UUID.randomUUID().toString();
@@ -51,7 +52,8 @@ final class WarmUpCluster implements AutoCloseable {
    * @param real the real node's configuration. Only settings that decide which code runs, or that
    *     suit the machine, are copied
    */
-  WarmUpCluster(ServerConfig real, Path parent) throws IOException {
+  WarmUpCluster(Jvm jvm, ServerConfig real, Path parent) throws IOException {
+    this.jvm = jvm;
     this.real = real;
     directory = Files.createTempDirectory(parent, prefixOf(real));
     Runtime.getRuntime().addShutdownHook(atExit);
@@ -136,7 +138,7 @@ final class WarmUpCluster implements AutoCloseable {
   /** Ends the process while it holds the monitor, so that the real node does not begin to start. */
   private synchronized void deleteAndExit() {
     delete();
-    Runtime.getRuntime().halt(ExitCode.OK);
+    jvm.halt(ExitCode.OK);
   }
 
   private synchronized void delete() {

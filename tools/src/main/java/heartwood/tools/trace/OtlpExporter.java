@@ -30,13 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class OtlpExporter implements SpanSink, AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(OtlpExporter.class);
 
-  /**
-   * The library warns on standard error, in another shape. A logger that is not held forgets its
-   * level.
-   */
-  private static final java.util.logging.Logger ofTheLibrary =
-      java.util.logging.Logger.getLogger("io.opentelemetry");
-
   private static final int MAX_QUEUED_SPANS = 16_384;
   private static final int MAX_REQUEST_SPANS = 1024;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -67,7 +60,6 @@ public final class OtlpExporter implements SpanSink, AutoCloseable {
    * @param cluster the name of the cluster; may be empty
    */
   public static OtlpExporter start(String endpoint, String cluster, String node) {
-    ofTheLibrary.setLevel(java.util.logging.Level.OFF);
     SpanExporter collector =
         OtlpHttpSpanExporter.builder()
             .setEndpoint(endpoint)

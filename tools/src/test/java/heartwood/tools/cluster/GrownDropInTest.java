@@ -11,6 +11,7 @@ import heartwood.tools.backup.ToolRun;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.Words;
+import heartwood.tools.node.Jvm;
 import heartwood.tools.node.RedisServerCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,11 +22,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** A drop-in becomes a member without an admin port, and then a single node again. */
 @Tag("slow")
-@Isolated("changes the log's settings")
 class GrownDropInTest {
   private static final Duration BOUND = Duration.ofMinutes(1);
 
@@ -140,6 +139,6 @@ class GrownDropInTest {
     List<String> flags = new ArrayList<>(List.of(more));
     flags.addAll(
         List.of("--bind", "127.0.0.1", "--port", "" + port, "--dir", directory.toString()));
-    return new RedisServerCommand(flags).startInThisJvm();
+    return new RedisServerCommand(Jvm.SHARED, flags).startInThisJvm();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.storage.Directories;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.NewThread;
 import heartwood.tools.Main;
 import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;
@@ -129,7 +130,7 @@ class ProcessClusterTest {
     int late = leaving % 3 + 1;
     cluster.kill(late);
 
-    CompletableFuture<Void> removal = CompletableFuture.runAsync(() -> cluster.remove(leaving));
+    CompletableFuture<Void> removal = NewThread.run(() -> cluster.remove(leaving));
     // Not restart, which keeps reading the files that the removal moves away.
     NodeProcess.start(files, files.node(late), false);
     removal.join();

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FirstImportTest {
   /** An RDB file without a checksum, in which k is "dump". */
-  private static final String DUMP = "REDIS0009\0\1k\4dump\377\0\0\0\0\0\0\0\0";
+  static final String DUMP = "REDIS0009\0\1k\4dump\377\0\0\0\0\0\0\0\0";
 
   private static final String APPEND = "*3\r\n$6\r\nAPPEND\r\n$1\r\nk\r\n$1\r\nx\r\n";
 
@@ -486,7 +486,7 @@ class FirstImportTest {
     List<String> flags = SingleNode.flags(directory, more);
     flags.addAll(List.of("--unixsocket", "s")); // With port 0, there is no TCP.
     RedisCommandLine redis = new RedisCommandLine(flags, environment, remark -> {});
-    new FirstImport(redis).run();
+    new FirstImport(Jvm.SHARED, redis).run();
     return redis.config();
   }
 

@@ -1,81 +1,94 @@
 package heartwood.tools.node;
 
-import static heartwood.testsupport.Await.BOUND;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
-import heartwood.resp.Reply;
-import heartwood.server.ServerNode;
-import heartwood.server.config.ConfigReader;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.testsupport.Await;
+import heartwood.testsupport.ProcessRun;
+import heartwood.testsupport.SingleNode;
+import heartwood.testsupport.Unchecked;
+import heartwood.tools.Main;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.RespConnection;
-import java.nio.charset.StandardCharsets;
+import heartwood.tools.client.RedisClient;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-@Isolated("changes the log level of the process")
+/** What a node logs. The level belongs to the JVM, so each node runs as a process. */
+@Tag("slow")
 class ServerCommandTest {
-  private static final Logger ofTheServer = LoggerFactory.getLogger(ServerNode.class);
+  private final int port = FreePorts.find(1).get(0);
+  private final Path data;
+  private final Path log;
 
-  @Test
-  void configSetChangesWhatIsLoggedWhileTheNodeRuns(@TempDir Path directory) throws Exception {
-    List<String> flags =
-        List.of("--port", "0", "--loglevel", "warning", "--dir", directory.toString());
-    try (ServerNode node = ServerCommand.start(ConfigReader.read(flags), null);
-        RespConnection client =
-            RespConnection.open(ClientOptions.of("127.0.0.1", node.port()).withTimeout(BOUND))) {
-      assertThat(ofTheServer.isInfoEnabled()).isFalse();
-
-      assertThat(call(client, "CONFIG", "SET", "loglevel", "debug"))
-          .isEqualTo(new Reply.SimpleString("OK"));
-
-      assertThat(ofTheServer.isDebugEnabled()).isTrue();
-      assertThat(call(client, "CONFIG", "GET", "loglevel").toString()).contains("debug");
-
-      call(client, "CONFIG", "SET", "loglevel", "warning");
-      assertThat(ofTheServer.isInfoEnabled()).isFalse();
-    }
+  ServerCommandTest(@TempDir Path data, @TempDir Path logs) {
+    this.data = data;
+    log = logs.resolve("node.log");
   }
 
   @Test
-  void auditLinesAppearAtEveryLevel(@TempDir Path directory) throws Exception {
-    List<String> flags =
-        List.of("--port", "0", "--loglevel", "warning", "--dir", directory.toString());
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.list = new CopyOnWriteArrayList<>();
-    lines.start();
-    try (ServerNode node = ServerCommand.start(ConfigReader.read(flags), null);
-        RespConnection client =
-            RespConnection.open(ClientOptions.of("127.0.0.1", node.port()).withTimeout(BOUND))) {
-      LogSettings.root().addAppender(lines);
-      call(client, "FLUSHALL");
-      for (String level : List.of("debug", "verbose", "notice", "warning")) {
-        call(client, "CONFIG", "SET", "loglevel", level);
-        call(client, "FLUSHALL");
-      }
+  void configSetChangesWhatIsLoggedButHidesNoAuditLine() throws Exception {
+    List<String> lines =
+        logOf(
+            "server",
+            "warning",
+            client -> {
+              call(client, "FLUSHALL");
+              for (String level : List.of("debug", "verbose", "notice", "warning")) {
+                call(client, "CONFIG", "SET", "loglevel", level);
+                call(client, "EVAL", "redis.log(redis.LOG_DEBUG, 'debug at " + level + "')", "0");
+                call(client, "EVAL", "redis.log(redis.LOG_NOTICE, 'info at " + level + "')", "0");
+                call(client, "FLUSHALL");
+              }
+            });
+
+    assertThat(lines).filteredOn(line -> line.contains("audit command=\"FLUSHALL")).hasSize(5);
+    assertThat(String.join("\n", lines))
+        .contains("debug at debug", "info at debug", "info at verbose", "info at notice")
+        .doesNotContain("ready to accept", "debug at verbose", "debug at notice", "at warning");
+  }
+
+  @Test
+  void privateNodeOfAnImportIsNotInTheLog() throws Exception {
+    Files.writeString(data.resolve("dump.rdb"), FirstImportTest.DUMP, ISO_8859_1);
+
+    List<String> lines = logOf("redis-server", "notice", client -> call(client, "FLUSHALL"));
+
+    assertThat(String.join("\n", lines))
+        .containsSubsequence("Imported 1 key", "import finished", "ready to accept", "FLUSHALL")
+        .containsOnlyOnce("ready to accept")
+        .containsOnlyOnce("audit command");
+  }
+
+  /** Runs a node until the client is done, and stops it by a signal. */
+  private List<String> logOf(String command, String level, Consumer<RedisClient> use)
+      throws IOException, InterruptedException {
+    Path pidFile = log.resolveSibling("pid");
+    ProcessBuilder builder =
+        ProcessRun.java(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"), Main.class, command);
+    builder.command().addAll(SingleNode.flags(data, "--bind", "127.0.0.1", "--port", "" + port));
+    builder.command().addAll(List.of("--loglevel", level, "--pidfile", pidFile.toString()));
+    Process node = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try (RedisClient client =
+        new RedisClient(ClientOptions.of("127.0.0.1", port).withTimeout(Await.BOUND))) {
+      Await.until("the start", () -> Files.exists(pidFile) || !node.isAlive());
+      assertThat(node.isAlive()).as(Files.readString(log)).isTrue();
+      use.accept(client);
+      node.destroy();
+      assertThat(node.waitFor()).isZero();
     } finally {
-      LogSettings.root().detachAppender(lines);
+      node.destroyForcibly().waitFor();
     }
-
-    assertThat(lines.list)
-        .filteredOn(line -> line.getFormattedMessage().startsWith("audit command=\"FLUSHALL"))
-        .hasSize(5);
+    return Files.readAllLines(log);
   }
 
-  private static Reply call(RespConnection client, String... words) throws Exception {
-    List<byte[]> request = new ArrayList<>();
-    for (String word : words) {
-      request.add(word.getBytes(StandardCharsets.UTF_8));
-    }
-    client.send(request);
-    return client.read();
+  private static void call(RedisClient client, String... words) {
+    Unchecked.run(() -> client.call(words));
   }
 }

@@ -133,7 +133,7 @@ class TracingTest {
       ServerConfig config = ConfigReader.read(flags);
       ServerNode node = ServerNode.start(config, null);
       nodes.add(node);
-      endings.add(0, ServerCommand.maybeTrace(node, config));
+      endings.add(0, ServerCommand.maybeTrace(Jvm.SHARED, node, config));
     }
   }
 }

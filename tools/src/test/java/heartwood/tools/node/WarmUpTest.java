@@ -13,16 +13,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
 @Tag("slow")
-@Isolated("changes the log level of the process")
 class WarmUpTest {
 
   private final Path data;
@@ -42,7 +40,7 @@ class WarmUpTest {
             .with(Directives.ELECTION_TIMEOUT_MS, 1500);
     Files.createDirectory(temporary.resolve(WarmUpCluster.prefixOf(config) + "crashed"));
 
-    long commands = WarmUp.run(config, temporary, () -> successes -> successes >= 3000);
+    long commands = WarmUp.run(Jvm.SHARED, config, temporary, () -> successes -> successes >= 3000);
 
     assertThat(commands).isGreaterThanOrEqualTo(3000);
     assertThat(temporary).isEmptyDirectory();
@@ -58,15 +56,30 @@ class WarmUpTest {
 
   @Test
   void aFailedWarmUpLetsTheNodeStartAndLog(@TempDir Path temporary) {
-    WarmUp.before(onPort(0).with(Directives.LOGLEVEL, "warning"), temporary.resolve("missing"));
+    List<String> levels = new ArrayList<>();
+    Jvm recording =
+        new Jvm() {
+          @Override
+          public void silenceLog() {
+            levels.add("off");
+          }
 
-    assertThat(LoggerFactory.getLogger(WarmUp.class).isWarnEnabled()).isTrue();
+          @Override
+          public void applyLogLevel(ServerConfig config) {
+            levels.add(config.get(Directives.LOGLEVEL));
+          }
+        };
+
+    WarmUp.before(
+        recording, onPort(0).with(Directives.LOGLEVEL, "warning"), temporary.resolve("missing"));
+
+    assertThat(levels).containsExactly("off", "warning");
   }
 
   @Test
   void aPortInUseIsReportedBeforeTheWarmUp(@TempDir Path temporary) throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      assertThatThrownBy(() -> WarmUp.before(onPort(taken.getLocalPort()), temporary))
+      assertThatThrownBy(() -> WarmUp.before(Jvm.SHARED, onPort(taken.getLocalPort()), temporary))
           .isInstanceOf(StartException.class)
           .hasMessageContaining("cannot be bound");
     }
@@ -77,7 +90,9 @@ class WarmUpTest {
       throws IOException {
     Path belowFile = Files.createFile(data.resolve("file")).resolve("data");
     assertThatThrownBy(
-            () -> WarmUp.before(onPort(0).with(Directives.DIR, belowFile.toString()), temporary))
+            () ->
+                WarmUp.before(
+                    Jvm.SHARED, onPort(0).with(Directives.DIR, belowFile.toString()), temporary))
         .isInstanceOf(StartException.class)
         .hasMessageEndingWith("file: is a file, not a directory");
   }
@@ -86,7 +101,7 @@ class WarmUpTest {
   void aDirectoryInUseIsReportedBeforeTheWarmUp(@TempDir Path temporary) throws IOException {
     DirectoryLock lock = DirectoryLock.acquire(Files.createDirectory(data.resolve("log")));
     try {
-      assertThatThrownBy(() -> WarmUp.before(onPort(0), temporary))
+      assertThatThrownBy(() -> WarmUp.before(Jvm.SHARED, onPort(0), temporary))
           .isInstanceOf(StartException.class)
           .hasMessageContaining("in use by another node");
     } finally {

@@ -3,6 +3,7 @@ package heartwood.tests.process.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.testsupport.NewThread;
 import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
@@ -22,7 +23,7 @@ class ClusterDefragTest {
       Printed output = new Printed();
 
       CompletableFuture<Integer> exitCode =
-          CompletableFuture.supplyAsync(
+          NewThread.supply(
               () -> Stdio.redirect(output, () -> Main.execute("defrag", "-p", port, "--cluster")));
       int keys = 0;
       while (!exitCode.isDone()) {

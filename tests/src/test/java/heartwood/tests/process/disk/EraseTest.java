@@ -8,6 +8,7 @@ import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.NewThread;
 import heartwood.testsupport.Printed;
 import heartwood.testsupport.Seeds;
 import heartwood.testsupport.commands.RemovedMarkers;
@@ -63,8 +64,7 @@ class EraseTest {
       NODES.forEach(node -> assertThat(filesWithMarker(cluster.directory(node))).isNotEmpty());
 
       CompletableFuture<Integer> exitCode =
-          CompletableFuture.supplyAsync(
-              () -> run(cluster, "erase", "--match", "person:*", "--all", "--yes"));
+          NewThread.supply(() -> run(cluster, "erase", "--match", "person:*", "--all", "--yes"));
       int victim = cluster.follower();
       int writer = victim % 3 + 1;
       boolean isKilled = false;
@@ -132,7 +132,7 @@ class EraseTest {
       cluster.call(1, "DEL", "k");
 
       CompletableFuture<Integer> exitCode =
-          CompletableFuture.supplyAsync(() -> run(cluster, "erase", "k", "--yes"));
+          NewThread.supply(() -> run(cluster, "erase", "k", "--yes"));
       Await.until("the log's turn", () -> output.toString().contains("rewriting the log"));
       cluster.awaitTicks(1, 100);
       assertThat(exitCode).isNotDone();

@@ -19,6 +19,7 @@ import heartwood.testsupport.Printed;
 import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
 import heartwood.tools.console.Stdio;
+import heartwood.tools.node.Jvm;
 import heartwood.tools.node.RedisServerCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -519,7 +520,7 @@ class ReplacedFilesTest {
     List<String> flags = new ArrayList<>(List.of(more));
     Collections.addAll(
         flags, "--dir", "" + target, "--port", "" + LoopbackPorts.reserve(), "--bind", "127.0.0.1");
-    new RedisServerCommand(flags).startInThisJvm().close();
+    new RedisServerCommand(Jvm.SHARED, flags).startInThisJvm().close();
   }
 
   private static void assertOwnedByTheOtherUser(Path copy) throws IOException {

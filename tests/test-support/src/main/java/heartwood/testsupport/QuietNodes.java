@@ -1,4 +1,4 @@
-package heartwood.tests.simulation;
+package heartwood.testsupport;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -16,13 +16,13 @@ import org.slf4j.Marker;
  * <p>It silences only the thread that creates it, and the threads which that one creates. Real
  * nodes of other tests in the same JVM go on logging.
  */
-final class QuietNodes extends TurboFilter implements AutoCloseable {
+public final class QuietNodes extends TurboFilter implements AutoCloseable {
   private final LoggerContext logback = (LoggerContext) LoggerFactory.getILoggerFactory();
 
   @SuppressWarnings("ThreadLocalUsage") // Each instance has its own threads, and ends on its own.
   private final InheritableThreadLocal<@Nullable Boolean> isQuiet = new InheritableThreadLocal<>();
 
-  QuietNodes() {
+  public QuietNodes() {
     isQuiet.set(true);
     logback.addTurboFilter(this);
   }
