@@ -382,7 +382,7 @@ class ArchitectureTest {
             "LogLines",
             "QuietNodes");
 
-    assertThat(SharedState.changesOutsideOfEntryPoints(classes))
+    assertThat(JvmChanges.changesOutsideOfEntryPoints(classes))
         .filteredOn(access -> !exempt.contains(access.getOriginOwner().getSimpleName()))
         .extracting(JavaAccess::getDescription)
         .as("ask the command's Jvm")
@@ -391,7 +391,7 @@ class ArchitectureTest {
 
   @Test
   void staticFieldsChangeOnlyIfTheyDescribeTheProcess() {
-    assertThat(SharedState.mutableStatics(classes))
+    assertThat(JvmChanges.mutableStatics(classes))
         .extracting(field -> field.getOwner().getSimpleName() + "." + field.getName())
         .as("give the state to an object")
         .containsExactlyInAnyOrder(
@@ -433,7 +433,7 @@ class ArchitectureTest {
         boolean isProgram =
             text.contains("static void main(") && !text.contains("org.junit.jupiter");
         if (!isProgram && !file.getParent().endsWith("architecture")) {
-          SharedState.SETTERS_IN_TEXT
+          JvmChanges.SETTERS_IN_TEXT
               .matcher(text)
               .results()
               .forEach(match -> found.add(file.getFileName() + ": " + match.group()));

@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaStaticInitializer;
 import heartwood.tools.node.OwnJvm;
+import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the code that changes what all threads of a JVM share. Stateless. */
-final class SharedState {
+final class JvmChanges {
   /** Each is a class, a dot and a method. */
   private static final Pattern SETTERS =
       Pattern.compile(
@@ -55,7 +56,7 @@ final class SharedState {
   private static final Pattern MUTATORS =
       Pattern.compile("(add|put|remove|compute|replace|retain|offer|poll).*|set|merge|clear");
 
-  private SharedState() {}
+  private JvmChanges() {}
 
   /** The calls that change a setting of the JVM, and that more than an entry point can reach. */
   static Stream<JavaAccess<?>> changesOutsideOfEntryPoints(JavaClasses classes) {
@@ -63,7 +64,7 @@ final class SharedState {
         .flatMap(type -> type.getAccessesFromSelf().stream())
         .filter(access -> SETTERS.matcher(targetOf(access)).matches())
         .filter(access -> !isHookThatIsRemoved(access))
-        .filter(access -> !runsOnlyIn(SharedState::isEntry, access.getOrigin(), new HashSet<>()));
+        .filter(access -> !runsOnlyIn(JvmChanges::isEntry, access.getOrigin(), new HashSet<>()));
   }
 
   private static String targetOf(JavaAccess<?> access) {
@@ -87,7 +88,7 @@ final class SharedState {
     return classes.stream()
         .flatMap(type -> type.getFields().stream())
         .filter(field -> field.getModifiers().contains(JavaModifier.STATIC))
-        .filter(SharedState::isMutable);
+        .filter(JvmChanges::isMutable);
   }
 
   private static boolean isMutable(JavaField field) {
@@ -98,13 +99,29 @@ final class SharedState {
     }
     return (type.isAssignableTo(Collection.class) || type.isAssignableTo(Map.class))
         && field.getAccessesToSelf().stream()
-            .filter(SharedState::callsAMutator)
+            .filter(JvmChanges::callsAMutator)
             .anyMatch(
                 access ->
                     !runsOnlyIn(
                         JavaStaticInitializer.class::isInstance,
                         access.getOrigin(),
-                        new HashSet<>()));
+                        new HashSet<>()))
+        && !holdsAConstant(field);
+  }
+
+  /** Such a field may be the argument of a mutator. */
+  private static boolean holdsAConstant(JavaField field) {
+    Field constant = field.reflect();
+    constant.setAccessible(true);
+    try {
+      return constant
+          .get(null)
+          .getClass()
+          .getName()
+          .matches(".*(Immutable|Unmodifiable|EnumSet).*");
+    } catch (IllegalAccessException e) {
+      throw new AssertionError(e);
+    }
   }
 
   /** Class files do not link a call to its receiver, so this goes by the line and the type. */
