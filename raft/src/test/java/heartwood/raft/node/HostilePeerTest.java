@@ -16,7 +16,7 @@ import heartwood.testsupport.QuietNodes;
 import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,7 +37,12 @@ class HostilePeerTest {
           + "|differs from that of a majority";
 
   /** Hundreds of nodes stop and log errors. */
-  @AutoClose private final QuietNodes quiet = new QuietNodes();
+  private static final QuietNodes QUIET = new QuietNodes();
+
+  @AfterAll
+  static void speak() {
+    QUIET.close();
+  }
 
   @ParameterizedTest
   @EnumSource(Role.class)
