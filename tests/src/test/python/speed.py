@@ -46,7 +46,7 @@ def speed(rig: Rig) -> None:
     gigabytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     print(f"Release {version(*rig.heartwood)} on {len(os.sched_getaffinity(0))} cores of"
           f" {cpu[1] if cpu else os.uname().machine} with {gigabytes:.0f} GB, beside {peers}:\n")
-    print("| command | clients | replies/s | p99 in ms | × Redis | × Redis with replicas | × etcd |\n" + "|---" * 7 + "|")
+    print("| command | clients | replies/s | p99 in ms | rate × Redis | rate × Redis with replicas | rate × etcd |\n" + "|---" * 7 + "|")
     for command in options.commands:
         for clients in options.clients:
             row = redis[command, clients]
