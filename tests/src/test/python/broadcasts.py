@@ -2,6 +2,7 @@
 import contextlib
 import itertools
 import os
+import shutil
 import signal
 import socket
 import statistics
@@ -9,10 +10,11 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
-from rig import ROOT, Rig, Skipped, require, require_linux, run
+from rig import ROOT, Rig, require_linux, run
+from rig.builds import LAST_RELEASE, launcher_of
 from rig.cluster import Cluster, three_members
 from rig.pubsub import Publisher, Subscribers
-from rig.servers import Member, Node, Server, allow_files, encode, start_server
+from rig.servers import Member, Node, Server, allow_files, cluster_version_of, encode, start_server
 
 SUBSCRIBE = "SUBSCRIBE", "news"
 # Subscribers, messages, bytes of each, and whether they are in a transaction.
@@ -41,7 +43,7 @@ def cluster(rig: Rig, name: str, memory: str, processors: int) -> Iterator[tuple
 
 
 def total(nodes: Sequence[Server], fields: Sequence[str]) -> int:
-    return sum(node.call("INFO", "stats").get(field, 0) for node in nodes for field in fields)
+    return sum(node.info(field) for node in nodes for field in fields)
 
 
 def await_subscribers(node: Server, count: int) -> None:
@@ -87,9 +89,9 @@ def all_bursts(source: Server, target: Server) -> Iterator[tuple[str, int]]:
 def judge_bursts(rig: Rig, name: str, source: Server, target: Server) -> None:
     losses = [f"{name}, {burst}: {lost} disconnected" for burst, lost in all_bursts(source, target) if lost]
     rig.verdict.failures += losses
-    require("node")
-    if not (ROOT / "tests/src/test/js/node_modules/socket.io").exists():
-        raise Skipped("it needs Socket.IO: run npm ci in tests/src/test/js")
+    if not shutil.which("node") or not (ROOT / "tests/src/test/js/node_modules/socket.io").exists():
+        rig.verdict.lacks.append(f"{name}: it needs Node.js and Socket.IO: run npm ci in tests/src/test/js")
+        return
     heard = run("node", ROOT / "tests/src/test/js/socket-io-burst.mjs", source.port, target.port).strip()
     rig.verdict.expect(heard == "500 500", f"{name}: of 500 messages, the Socket.IO servers got from and to {heard}")
     print(f"{name}: {len(losses)} bursts lost subscribers; 100 Socket.IO servers got {heard.replace(' ', ' to ')} of 500 messages")
@@ -144,8 +146,8 @@ def flood(rig: Rig) -> None:
             first, second = max(sizes[:len(sizes) // 2]), max(sizes[len(sizes) // 2:])
             print(f"{node.name}: at most {first} MB in the first half, and {second} MB in the second")
             rig.verdict.expect(second <= MAX_GROWTH * first, f"{node.name} grew from {first} to {second} MB")
-        lost, half_rate, _ = flood_once(nodes, leader, follower, seconds // 2, rate / 2)
-        print(f"half of that rate: {half_rate:,.0f} a second; {lost} were disconnected")
+        lost, half_rate, _ = flood_once(nodes, follower, follower, seconds // 2, rate / 2)
+        print(f"half of that rate, published at the follower: {half_rate:,.0f} a second; {lost} were disconnected")
         rig.verdict.expect(not lost, f"{lost} subscribers were lost at half of their rate")
         rig.verdict.expect(not total(nodes, LOSSES), "INFO counts lost messages")
 
@@ -225,6 +227,11 @@ def crowds_at(node: Server) -> Iterator[tuple[str, int]]:
         node, node, 20, [["SUBSCRIBE", "__keyevent@0__:set"]], ["MSET", *itertools.chain.from_iterable((key, 1) for key in keys)],
         b"".join(encode(["message", "__keyevent@0__:set", key]) for key in keys))
     node.call("CONFIG", "SET", "notify-keyspace-events", "")
+    publisher = Publisher(node, 200)
+    with Subscribers(node, 200, SUBSCRIBE) as subscribers:
+        subscribers.expect(publisher.cycle)
+        subscribers.read(publisher.repeat(10, after(5), is_in_multi=True))
+        yield f"200 subscribers, {publisher.sent_count:,} messages in transactions of ten", subscribers.lost_count
     yield "2,000 subscribers, 1 MB", burst_of_messages(node, node, 2000, 1, 1_000_000)
     node.connections.close()
 
@@ -239,7 +246,21 @@ def crowds(rig: Rig) -> None:
                 rig.verdict.expect(not failed_count, f"{load}, at the {place}: {failed_count} clients failed")
 
 
-PARTS = {"bursts": bursts, "flood": flood, "bystanders": bystanders, "crowds": crowds}
+def mixed(rig: Rig) -> None:
+    """The last release knows nothing of a node that is behind. Its messages and answers must still pass."""
+    with rig.part("mixed") as part:
+        nodes = three_members(part, "--cluster-version-max", cluster_version_of(part, launcher_of(LAST_RELEASE)))
+        old, new, busy = nodes
+        old.program = [*launcher_of(LAST_RELEASE), "server"]
+        nodes.start()
+        for leader, other in (new, old), (old, new):
+            nodes.make_leader(leader)
+            lost = burst_of_messages(other, busy, 200, 3000, 1000) + burst_of_messages(busy, old, 5, 100, 1000)
+            print(f"under a leader of {'the last release' if leader is old else 'this build'}: {lost} were disconnected")
+            rig.verdict.expect(not lost, "a cluster of two releases has disconnected subscribers")
+
+
+PARTS = {"bursts": bursts, "flood": flood, "bystanders": bystanders, "crowds": crowds, "mixed": mixed}
 
 
 def broadcasts(rig: Rig) -> None:

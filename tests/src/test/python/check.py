@@ -105,7 +105,7 @@ CHECKS = {
                          "--parts short-keys"),
         "large-replies": Case("large_replies", "16 clients each ask for 120 MB from nodes of 512 MB", "--cases mget write --clients 8"),
         "broadcasts": Case("broadcasts", "bursts and floods of messages must reach each subscriber that reads, on small nodes",
-                           "--memory 384m --processors 8 --seconds 10"),
+                           "--parts bursts bystanders --memory 384m --processors 8"),
         "reconnects": Case("crowds", "10,000 clients connect at once, beside Redis and with TLS", "--clients 2000"),
         "runaway": Case("runaway", "endless scripts must not stop other clients, and can be killed",
                         "--cases kills crowd routine same-calls rewrites times"),

@@ -272,7 +272,7 @@ final class Metrics {
         pushes.missedMessages());
     text.counter(
         "unsent_messages_total",
-        "Published messages that this node, as leader, has not sent to a slow peer",
+        "Published messages that this node, as leader, could not send to a slow or unreachable peer",
         pushes.unsentMessages());
     text.counter(
         "rate_limited_commands_total",

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * order in which they came. Confined to an event loop.
  *
  * <p>A held command stays in its client's input buffer, so it takes no memory from pending writes.
- * A timer runs only while clients wait. It is simpler than wake-ups from each loop and each peer,
- * and the queued messages keep the subscribers busy in the meantime.
+ * A forwarded one stays in its link's queue, which the follower's own window bounds. A timer runs
+ * only while clients wait. It is simpler than wake-ups from each loop and each peer, and the queued
+ * messages keep the subscribers busy in the meantime.
  */
 final class PublisherQueue {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);

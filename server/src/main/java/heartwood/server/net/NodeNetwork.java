@@ -428,7 +428,7 @@ public final class NodeNetwork {
   private boolean isIdle() {
     for (Map.Entry<EventExecutor, LoopContext> each : contexts.entrySet()) {
       try {
-        if (!each.getKey().submit(each.getValue().dispatcher()::isIdle).get()) {
+        if (!each.getKey().submit(each.getValue()::isIdle).get()) {
           return false;
         }
       } catch (ExecutionException | RejectedExecutionException e) {

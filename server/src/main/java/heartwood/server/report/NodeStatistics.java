@@ -224,7 +224,7 @@ public interface NodeStatistics {
    * @param disconnections clients that were disconnected at one of the node's own limits
    * @param delayedPublishers how often a publisher has waited for the subscribers' nodes
    * @param missedMessages messages that this node has dropped, or has never got
-   * @param unsentMessages messages that this node, as leader, has not sent to a slow peer
+   * @param unsentMessages messages that this node, as leader, could not send to a peer
    */
   record PushCounts(
       long pendingBytes,

@@ -91,7 +91,8 @@ class BroadcastModelTest {
       assertThat(each.connection.heard.compareTo(each.expected)).as("all bytes arrive").isZero();
     }
     assertThat(rig.pushMemory.bytes()).isZero();
-    assertThat(rig.engine.exchange().pace().isOpen()).isTrue();
+    rig.engine.exchange().pace().limitTo(1);
+    assertThat(rig.engine.exchange().pace().isOpen()).as("no message still counts").isTrue();
   }
 
   private void step(Random random) {

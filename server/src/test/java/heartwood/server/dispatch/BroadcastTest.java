@@ -85,8 +85,8 @@ class BroadcastTest {
 
     publisher.runWords("PUBLISH", "news", MEGABYTE.repeat(4));
 
-    // Each full socket keeps one chunk too, until chunks take a quarter of the limit.
-    assertThat(rig.pushMemory.bytes()).isBetween(4L << 20, 9L << 20);
+    // Each full socket keeps one chunk too, and these get smaller.
+    assertThat(rig.pushMemory.bytes()).isBetween(4L << 20, 6L << 20);
     subscribers.forEach(each -> each.socket.setWindow(Long.MAX_VALUE));
     rig.drainLoop();
     assertThat(subscribers).allMatch(each -> each.heard.length() > 4 << 20);
@@ -126,7 +126,7 @@ class BroadcastTest {
   }
 
   @Test
-  void writesDoNotWaitForAStuckLoopButItsSubscribersLearnOfTheLoss() {
+  void aWriteThatPublishesMoreThanTheLimitRunsAndItsSubscribersLearnOfTheLoss() {
     Listener subscriber = listeners(1, "SUBSCRIBE", "news").get(0);
     String script = "for i = 1, 30 do redis.call('PUBLISH', 'news', ARGV[1]) end return 1";
 

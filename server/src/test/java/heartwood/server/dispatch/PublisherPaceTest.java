@@ -25,6 +25,7 @@ class PublisherPaceTest {
   private final MessageExchange follower =
       new MessageExchange(
           () -> 0, new KeptMemory(Long.MAX_VALUE), () -> false, () -> rig.monotonicNanos);
+  private final MessagePace.Backlog followerLoop = follower.pace().newBacklog();
 
   PublisherPaceTest() {
     pace.limitTo(WINDOW_BYTES);
@@ -55,20 +56,49 @@ class PublisherPaceTest {
     rig.endPause();
     assertThat(publisher.heard).hasSize(1);
     assertThat(rig.client().ask("PUBSUB NUMSUB ~")).isEqualTo("*2 $1 ~ :0");
-    follower.pace().onTaken(WINDOW_BYTES);
+    followerLoop.onTaken(WINDOW_BYTES);
     rig.drainLoop();
 
     assertThat(publisher.heard).hasSize(2);
   }
 
   @Test
-  void aFollowerWhoseLoopIsStuckIsNotAwaited() {
+  void aFollowerWhoseLoopIsStuckIsNotAwaitedUntilItWorksAgain() {
     ScriptedClient publisher = publisherAfterFollowerFellBehind();
 
     rig.advance(5000);
     rig.drainLoop();
-
     assertThat(publisher.heard).hasSize(2);
+
+    followerLoop.onProgress();
+    assertThat(publisher.run("PUBLISH news 3").run("PUBLISH news 4").heard).hasSize(3);
+  }
+
+  @Test
+  void aLoopThatNeedsManySecondsForOneMessageIsAwaited() {
+    for (int i = 0; i < 10; i++) {
+      new Listener(rig).after("SUBSCRIBE", "news").writeNanos = 1_000_000_000;
+    }
+    ScriptedClient publisher = rig.client().run(PUBLISH_WINDOW).run("PUBLISH news next");
+
+    for (int i = 0; i < 7; i++) {
+      rig.endPause();
+    }
+
+    assertThat(publisher.heard).hasSize(1);
+  }
+
+  @Test
+  void aFormerLeaderForgetsItsManySubscribers() {
+    for (int i = 0; i < 80; i++) {
+      new Listener(rig).after("SUBSCRIBE", "news");
+    }
+    rig.client().run("PUBLISH news 1");
+    assertThat(pace.fitsHalfWindow(WINDOW_BYTES / 4)).isFalse();
+
+    rig.follow();
+
+    assertThat(pace.fitsHalfWindow(WINDOW_BYTES / 4)).isTrue();
   }
 
   @Test
@@ -129,7 +159,7 @@ class PublisherPaceTest {
 
   private ScriptedClient publisherAfterFollowerFellBehind() {
     attachFollower();
-    follower.pace().onQueued(WINDOW_BYTES);
+    followerLoop.onQueued(WINDOW_BYTES);
     return rig.client().run("PUBLISH news 1").run("PUBLISH news 2");
   }
 

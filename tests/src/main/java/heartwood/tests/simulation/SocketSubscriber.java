@@ -20,6 +20,7 @@ final class SocketSubscriber implements MemorySocket.Peer {
 
   private final Simulation simulation;
   private final KeyspaceProcess process;
+  private final MessagePace.Backlog backlog;
 
   /** The bytes that the node has delivered, and that have not arrived yet. */
   private final StringBuilder owed = new StringBuilder();
@@ -27,6 +28,7 @@ final class SocketSubscriber implements MemorySocket.Peer {
   SocketSubscriber(Simulation simulation, KeyspaceProcess process) {
     this.simulation = simulation;
     this.process = process;
+    backlog = process.engine().exchange().pace().newBacklog();
   }
 
   void subscribe() {
@@ -52,11 +54,11 @@ final class SocketSubscriber implements MemorySocket.Peer {
 
   /** Simulated writes take no time. This stands for the writes to many more subscribers. */
   void keepNodeBehind() {
-    MessagePace pace = process.engine().exchange().pace();
-    pace.onQueued(1);
+    backlog.onProgress();
+    backlog.onQueued(1);
     simulation
         .events()
-        .schedule(simulation.random().below(MAX_FAN_OUT_MICROS), () -> pace.onTaken(1));
+        .schedule(simulation.random().below(MAX_FAN_OUT_MICROS), () -> backlog.onTaken(1));
   }
 
   boolean isWaiting() {

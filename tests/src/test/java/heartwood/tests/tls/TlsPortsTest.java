@@ -3,6 +3,7 @@ package heartwood.tests.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigException;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -264,6 +266,25 @@ class TlsPortsTest {
         .mapToLong(line -> Long.parseLong(line.replaceAll(".* omem=(\\d+) .*", "$1")))
         .max()
         .orElseThrow();
+  }
+
+  @Test
+  void messagesWaitForASubscriberThatReadsLateAndThenArriveWhole() throws IOException {
+    TlsCalls node = new TlsCalls(start("--tls-clients", "allow").port(), null);
+    try (RawConnection late = Certificates.connect(node.port(), tls)) {
+      late.call("SUBSCRIBE", "news");
+      for (int i = 0; i < 20; i++) {
+        node.call("PUBLISH", "news", MEGABYTE);
+      }
+
+      Reply message =
+          new Reply.Array(
+              Stream.of("message", "news", MEGABYTE).<Reply>map(Reply.BulkString::utf8).toList());
+      for (int i = 0; i < 20; i++) {
+        assertThat(late.receive().equals(message)).isTrue();
+      }
+    }
+    Await.until("free memory", () -> node.info("push_pending_bytes").equals("0"));
   }
 
   @Test

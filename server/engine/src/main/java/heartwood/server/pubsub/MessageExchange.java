@@ -60,7 +60,7 @@ public final class MessageExchange {
     this.uncertain = new UncertainMessages(repliesZero);
     this.registry = SubscriberRegistry.within(kept);
     this.inbox = new MessageInbox(registry, clockNanos);
-    this.pace = new MessagePace(clockNanos);
+    this.pace = new MessagePace(clockNanos, () -> leaderTerm.getAsLong() > 0);
     this.leaderTerm = leaderTerm;
   }
 

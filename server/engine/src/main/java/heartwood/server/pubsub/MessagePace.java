@@ -1,7 +1,10 @@
 package heartwood.server.pubsub;
 
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,7 +16,7 @@ import java.util.function.LongSupplier;
  * <ol>
  *   <li>The node's unanswered messages fill its <i>window</i>. That bounds what is in flight to
  *       other nodes, and what can still arrive after a node has said that it is behind.
- *   <li>Its event loops are behind.
+ *   <li>One of its event loops is behind.
  *   <li>Another node has said that it is behind: see {@link MessageExchange}.
  * </ol>
  *
@@ -39,26 +42,54 @@ public final class MessagePace {
   /** Each answer lowers the estimate of subscribers by this fraction. */
   private static final int DECAY_SHARE = 16;
 
-  /** Loops that take no message for so long are stuck. They are not awaited until they catch up. */
-  private static final long MAX_BEHIND_NANOS = TimeUnit.SECONDS.toNanos(5);
+  /** A loop that does no work on its messages for so long is stuck, and is not awaited. */
+  private static final long MAX_STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** The messages that one event loop has not taken for all its subscribers. Thread-safe. */
+  public final class Backlog {
+    private final AtomicLong weight = new AtomicLong();
+
+    /** When the loop last worked on its messages, or began to have any. */
+    private volatile long progressNanos;
+
+    public void onQueued(long messageWeight) {
+      if (weight.get() == 0) {
+        progressNanos = clockNanos.getAsLong();
+      }
+      weight.addAndGet(messageWeight);
+    }
+
+    /** The loop serves its subscribers. One message can take many seconds of that. */
+    public void onProgress() {
+      progressNanos = clockNanos.getAsLong();
+    }
+
+    public void onTaken(long messageWeight) {
+      weight.addAndGet(-messageWeight);
+    }
+
+    private boolean isBehind() {
+      return weight.get() > windowWeight / 2
+          && clockNanos.getAsLong() - progressNanos < MAX_STUCK_NANOS;
+    }
+  }
 
   private final LongSupplier clockNanos;
+  private final BooleanSupplier isLeader;
+  private final List<Backlog> backlogs = new CopyOnWriteArrayList<>();
   private final AtomicLong unansweredWeight = new AtomicLong();
-  private final AtomicLong queuedWeight = new AtomicLong();
   private final AtomicLong delayedCount = new AtomicLong();
 
   private volatile long windowWeight =
       Math.min(MAX_WINDOW_BYTES, Runtime.getRuntime().maxMemory() / WINDOW_SHARE);
-
-  /** When {@link #queuedWeight} rose above its limit, or a loop last took a message since. */
-  private volatile long behindSinceNanos;
 
   /** The most subscribers of a recent message. Only the apply thread writes it. */
   private volatile long recentReceiverCount;
 
   private volatile boolean areOthersBehind;
 
-  MessagePace(LongSupplier clockNanos) {
+  MessagePace(LongSupplier clockNanos, BooleanSupplier isLeader) {
+    this.isLeader = isLeader;
     this.clockNanos = clockNanos;
   }
 
@@ -80,14 +111,19 @@ public final class MessagePace {
 
   /** Whether a message fits into the first half of the window. */
   public boolean fitsHalfWindow(long bytes) {
-    return unansweredWeight.get() + weightOf(bytes, recentReceiverCount) <= windowWeight / 2;
+    return unansweredWeight.get() + expectedWeightOf(bytes) <= windowWeight / 2;
   }
 
   /** Counts a message until its answer. Returns the weight to pass to {@link #onAnswered}. */
   public long onSent(long bytes) {
-    long weight = weightOf(bytes, recentReceiverCount);
+    long weight = expectedWeightOf(bytes);
     unansweredWeight.addAndGet(weight);
     return weight;
+  }
+
+  /** Only a leader sees the counts of subscribers, so a former leader's estimate is outdated. */
+  private long expectedWeightOf(long bytes) {
+    return weightOf(bytes, isLeader.getAsBoolean() ? recentReceiverCount : 0);
   }
 
   public void onAnswered(long weight) {
@@ -105,27 +141,20 @@ public final class MessagePace {
 
   // ---- This node's event loops ----
 
-  /** A message waits for an event loop. Apply thread. */
-  public void onQueued(long weight) {
-    long limit = windowWeight / 2;
-    long before = queuedWeight.get();
-    if (before <= limit && before + weight > limit) {
-      behindSinceNanos = clockNanos.getAsLong();
-    }
-    queuedWeight.addAndGet(weight);
-  }
-
-  /** The loop has taken the message for all its subscribers. */
-  public void onTaken(long weight) {
-    if (isBehind()) {
-      behindSinceNanos = clockNanos.getAsLong();
-    }
-    queuedWeight.addAndGet(-weight);
+  /** Each event loop calls it once. */
+  public Backlog newBacklog() {
+    Backlog backlog = new Backlog();
+    backlogs.add(backlog);
+    return backlog;
   }
 
   boolean isBehind() {
-    return queuedWeight.get() > windowWeight / 2
-        && clockNanos.getAsLong() - behindSinceNanos < MAX_BEHIND_NANOS;
+    for (Backlog backlog : backlogs) {
+      if (backlog.isBehind()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   // ---- Answers, on the apply thread ----

@@ -120,7 +120,7 @@ final class ClientDeadlines {
   void beginToLeave(long nowMillis) {
     isLeaving = true;
     lastTakenMillis = nowMillis;
-    takenBytesWhileLeaving = client.account().takenBytes();
+    takenBytesWhileLeaving = client.takenBytes();
   }
 
   /**
@@ -132,7 +132,7 @@ final class ClientDeadlines {
         client.replyBytes() == 0
             && !client.isSilent()
             && client.context().forwarder().mayAwaitLongRead(client);
-    if (client.account().takenBytes() != takenBytesWhileLeaving) {
+    if (client.takenBytes() != takenBytesWhileLeaving) {
       beginToLeave(nowMillis);
     } else if (nowMillis - lastTakenMillis
         > (readsAtLeader ? MAX_LEAVING_READER_MILLIS : MAX_LEAVING_MILLIS)) {

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * loop, except where a method says any thread.
  *
  * <p>A push waits here as a reference to bytes that all its clients share. It is copied only when
- * the socket is ready for it, in one chunk with its neighbours. So a thousand clients that are
- * behind by the same messages take little more memory than one. A reply goes straight to the
- * socket, unless a push waits before it.
+ * the socket is ready for it, in one chunk with its neighbours. So a client that is behind takes
+ * one chunk, and 8 bytes for each push. A reply goes straight to the socket, unless a push waits
+ * before it.
  */
 final class ClientOutput {
   /** The heap that a place in the queue takes. */

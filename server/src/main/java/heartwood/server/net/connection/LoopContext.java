@@ -96,6 +96,11 @@ public final class LoopContext {
     return dispatcher;
   }
 
+  /** Whether all commands are answered, and all pushes were offered to their sockets. */
+  public boolean isIdle() {
+    return dispatcher.isIdle() && pushes.isIdle();
+  }
+
   /** Closes a connection after a fault, and reports that. A lack of memory is no bug. */
   void fail(String address, Throwable fault, Runnable closing) {
     if (fault instanceof OutOfMemoryError) {

@@ -83,8 +83,9 @@ final class PushFeed {
         last = null;
       }
       queue.memory().add(-push.release() - feedBytes);
+      queue.onTaken(push);
       if (isPaced()) {
-        queue.pace().onTaken(weight());
+        queue.backlog().onTaken(weight());
       }
     }
 
@@ -139,7 +140,7 @@ final class PushFeed {
     }
     queue.memory().add(push.hold() + item.feedBytes);
     if (item.isPaced()) {
-      queue.pace().onQueued(item.weight());
+      queue.backlog().onQueued(item.weight());
     }
     queue.add(item);
   }

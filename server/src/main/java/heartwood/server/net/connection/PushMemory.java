@@ -23,6 +23,9 @@ public final class PushMemory {
   private static final int CHUNK_BYTES = 128 << 10;
 
   /** The same while many sockets are full, because each of those keeps its own copy of a chunk. */
+  private static final int MEDIUM_CHUNK_BYTES = 16 << 10;
+
+  /** The same while thousands are. Such writes cost much more CPU time for their bytes. */
   private static final int SMALL_CHUNK_BYTES = 4 << 10;
 
   private final long limitBytes;
@@ -59,11 +62,16 @@ public final class PushMemory {
   }
 
   int maxChunkBytes() {
-    return chunkBytes.get() > limitBytes / 4 ? SMALL_CHUNK_BYTES : CHUNK_BYTES;
+    long kept = chunkBytes.get();
+    if (kept <= limitBytes / 16) {
+      return CHUNK_BYTES;
+    }
+    return kept <= limitBytes / 2 ? MEDIUM_CHUNK_BYTES : SMALL_CHUNK_BYTES;
   }
 
-  boolean isHalfFull() {
-    return bytes() > limitBytes / 2;
+  /** Whether so many bytes are a notable part of the limit. */
+  boolean isMuch(long someBytes) {
+    return someBytes > limitBytes / 8;
   }
 
   /** Whether the event loops have not freed memory in time, so that no push may be added. */

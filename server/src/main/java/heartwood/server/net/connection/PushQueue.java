@@ -23,7 +23,7 @@ final class PushQueue {
 
   private final LoopContext context;
   private final PushMemory memory;
-  private final MessagePace pace;
+  private final MessagePace.Backlog backlog;
   private final PushEncoder encoder = new PushEncoder();
   private final Queue<PushFeed.Item> arriving = new ConcurrentLinkedQueue<>();
 
@@ -35,10 +35,13 @@ final class PushQueue {
 
   private long lastNumber;
 
+  /** The memory of the pushes that have arrived, and that some client has not taken. */
+  private long untakenBytes;
+
   PushQueue(LoopContext context, PushMemory memory, MessagePace pace) {
     this.context = context;
     this.memory = memory;
-    this.pace = pace;
+    backlog = pace.newBacklog();
   }
 
   /** Any thread. */
@@ -47,8 +50,8 @@ final class PushQueue {
   }
 
   /** Any thread. */
-  MessagePace pace() {
-    return pace;
+  MessagePace.Backlog backlog() {
+    return backlog;
   }
 
   PushEncoder encoder() {
@@ -70,8 +73,19 @@ final class PushQueue {
   /** Links the pushes that other threads have added to their feeds. */
   void receive() {
     for (PushFeed.Item item = arriving.poll(); item != null; item = arriving.poll()) {
+      untakenBytes += item.push.queuedBytes();
       item.onArrived(++lastNumber);
     }
+  }
+
+  /** All clients have taken this push. */
+  void onTaken(SharedPush push) {
+    untakenBytes -= push.queuedBytes();
+  }
+
+  /** Whether all pushes are in their sockets, or wait only for a full one. */
+  boolean isIdle() {
+    return !isWoken.get();
   }
 
   private void wake() {
@@ -81,20 +95,35 @@ final class PushQueue {
   }
 
   private void runSlice(long sliceNanos) {
+    boolean isPaused = false;
+    try {
+      isPaused = !serveFor(sliceNanos);
+    } finally {
+      if (isPaused) {
+        pause(context.loop());
+      } else {
+        isWoken.set(false);
+        if (!arriving.isEmpty() || !due.isEmpty()) {
+          wake();
+        }
+      }
+    }
+  }
+
+  /** Returns false if the time has run out before all clients were served. */
+  private boolean serveFor(long sliceNanos) {
     Loop loop = context.loop();
-    long endNanos = loop.nowNanos() + (memory.isHalfFull() ? MAX_SLICE_NANOS : sliceNanos);
+    backlog.onProgress();
     receive();
+    // Writes do not wait for their pushes, so a long queue needs more of the loop's time.
+    long endNanos = loop.nowNanos() + (memory.isMuch(untakenBytes) ? MAX_SLICE_NANOS : sliceNanos);
     while (!due.isEmpty()) {
       due.removeFirst().serve();
       if (!due.isEmpty() && loop.nowNanos() - endNanos >= 0 && !loop.isStopping()) {
-        pause(loop);
-        return;
+        return false;
       }
     }
-    isWoken.set(false);
-    if (!arriving.isEmpty()) {
-      wake();
-    }
+    return true;
   }
 
   /** The next slice is as long as the pause, so that pushes get half of a busy loop's time. */

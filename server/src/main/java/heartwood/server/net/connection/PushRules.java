@@ -9,7 +9,6 @@ import heartwood.server.push.Push;
 import heartwood.server.report.Monitors.Monitor;
 import heartwood.server.report.Refusal;
 import heartwood.server.tracking.Invalidation;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,9 +19,6 @@ import org.slf4j.LoggerFactory;
 final class PushRules implements Monitor {
   private static final Logger logger = LoggerFactory.getLogger(PushRules.class);
 
-  /** About what the objects of a queued line take. */
-  private static final int LINE_BYTES = 64;
-
   private record Line(String text) implements Push {
     @Override
     public void writeTo(ReplySink sink) {
@@ -31,7 +27,7 @@ final class PushRules implements Monitor {
 
     @Override
     public int bytes() {
-      return LINE_BYTES + text.length();
+      return text.length();
     }
   }
 
@@ -54,9 +50,6 @@ final class PushRules implements Monitor {
   private final ClientState state;
   private final Connections server;
   private final HeldPushes held;
-
-  /** The size of the lines of MONITOR that the loop has not taken. */
-  private final AtomicLong queuedLineBytes = new AtomicLong();
 
   PushRules(SocketClient client, Connections server) {
     this.client = client;
@@ -82,8 +75,8 @@ final class PushRules implements Monitor {
       sendInvalidation(push, true);
     } else if (content instanceof Invalidation invalidation) {
       held.take(invalidation, push.bytes(), () -> tell(push));
-    } else {
-      sendLine(push);
+    } else if (state.isMonitoring()) {
+      client.send(push);
     }
   }
 
@@ -129,19 +122,10 @@ final class PushRules implements Monitor {
 
   @Override
   public void show(String text, long maxUnreadBytes) {
-    if (queuedLineBytes.get() + client.replyBytes() > maxUnreadBytes) {
+    if (client.replyBytes() > maxUnreadBytes) {
       dropMonitor();
     } else {
-      Line line = new Line(text);
-      queuedLineBytes.addAndGet(line.bytes());
-      client.pushes().push(line);
-    }
-  }
-
-  private void sendLine(SharedPush line) {
-    queuedLineBytes.addAndGet(-line.bytes());
-    if (state.isMonitoring()) {
-      client.send(line);
+      client.pushes().push(new Line(text));
     }
   }
 

@@ -203,7 +203,7 @@ final class RequestReader implements ClientSocket.Listener {
   }
 
   private void flushAndClose() {
-    socket.flush();
+    client.flushLast();
     socket.close();
   }
 
@@ -256,7 +256,11 @@ final class RequestReader implements ClientSocket.Listener {
 
   /** Disconnects the client if it holds memory that others need, and makes no progress. */
   void requireProgress() {
-    if (unread == null || !memory.isNeeded() || client.state().isNoEvict()) {
+    // A held publisher gets its turn, however long the messages before it take.
+    if (unread == null
+        || !memory.isNeeded()
+        || client.state().isNoEvict()
+        || hold == Outcome.AWAITS_PUSHES) {
       return;
     }
     adjustReading(); // Its wait for memory may just have ended.

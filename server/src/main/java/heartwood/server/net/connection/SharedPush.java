@@ -37,6 +37,11 @@ final class SharedPush {
     return bytes;
   }
 
+  /** About the memory that it takes in a queue. */
+  long queuedBytes() {
+    return (long) OBJECT_BYTES + bytes;
+  }
+
   /** Notes that a feed has queued it. Returns the bytes to add to {@link PushMemory}. */
   long hold() {
     if (holderCount.getAndIncrement() > 0) {

@@ -31,7 +31,7 @@ final class SlowReaders {
     }
     SocketClient slowest = null;
     for (SocketClient client : clients) {
-      long taken = client.account().takenBytes();
+      long taken = client.takenBytes();
       Seen before = seen.getOrDefault(client, new Seen(taken, -1));
       int checks = before.takenBytes() == taken ? before.checks() + 1 : 0;
       seen.put(client, new Seen(taken, checks));

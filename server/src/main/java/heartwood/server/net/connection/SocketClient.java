@@ -54,6 +54,9 @@ final class SocketClient extends LoopClient implements Connection {
   private volatile boolean isDropReported;
   private boolean isFlushListed;
 
+  /** The bytes of all pushes that were written to the socket. Only the loop writes it. */
+  private volatile long sentPushBytes;
+
   private boolean isClosing;
   private volatile boolean isTakenOver;
 
@@ -266,6 +269,8 @@ final class SocketClient extends LoopClient implements Connection {
     boolean wasFull = output.isFullOfReplies();
     int pushedBytes = output.flush();
     if (pushedBytes > 0) {
+      long before = sentPushBytes;
+      sentPushBytes = before + pushedBytes;
       countBytes(pushedBytes);
       onDrained();
     }
@@ -283,6 +288,18 @@ final class SocketClient extends LoopClient implements Connection {
     } else if (waiting > 0) {
       deadlines.limitBeforeLogin(waiting);
     }
+  }
+
+  /** Writes as much as the socket takes, because it is about to close. */
+  void flushLast() {
+    do {
+      output.flush();
+    } while (output.canSend());
+  }
+
+  /** A count that changes whenever the client has taken replies or pushes. Any thread. */
+  long takenBytes() {
+    return account().takenBytes() + sentPushBytes;
   }
 
   /** Disconnects the client because its requests use memory that other clients need. */
@@ -320,7 +337,7 @@ final class SocketClient extends LoopClient implements Connection {
   void leaveIsolatedNode(boolean includesAll) {
     boolean isDependent = hasUsedCluster || state.subscriptions().isAny();
     if ((includesAll || isDependent) && !(state.frozenAt() instanceof Moment.Resolved)) {
-      socket.flush();
+      flushLast();
       cut("this node reaches no leader");
     }
   }

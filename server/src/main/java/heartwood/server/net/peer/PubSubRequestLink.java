@@ -8,7 +8,6 @@ import io.netty.channel.EventLoop;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +38,10 @@ final class PubSubRequestLink extends PeerLink {
   private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
 
   private long deferredBytes;
+
+  /** Invariant: while it is true, all unanswered questions are given up. */
   private boolean isSlow;
+
   private boolean isLosing;
 
   /** A question that is still waiting for answers. */
@@ -47,7 +49,7 @@ final class PubSubRequestLink extends PeerLink {
     /** The peer's answer, or an empty one if it gives none. Called once for each peer. */
     void answered(SubscriberCounts answer);
 
-    /** The peer is connected, but the question is dropped. An empty answer follows. */
+    /** The question cannot be sent. An empty answer follows. */
     void onDropped();
   }
 
@@ -89,9 +91,7 @@ final class PubSubRequestLink extends PeerLink {
       return;
     }
     if (isRenewing() || !tryPost(PeerFrames.QUESTION, PeerFrames.QUESTION_PROTOCOL, question)) {
-      if (isReady()) {
-        waiting.onDropped();
-      }
+      waiting.onDropped();
       if (isReady() && !isLosing) {
         isLosing = true;
         logger.warn("peer is too slow, dropping published messages peer={}", peer().id());
@@ -123,24 +123,24 @@ final class PubSubRequestLink extends PeerLink {
     } catch (BufferUnderflowException e) {
       throw new MalformedException("answer is too short");
     }
-    isSlow = System.nanoTime() - first.atNanos > patienceNanos;
     SubscriberCounts answer = PubSubRequestFormat.decodeAnswer(body);
     unanswered.removeFirst().end(answer);
+    setSlow(System.nanoTime() - first.atNanos > patienceNanos);
   }
 
   /** Stops waiting for answers that take too long. To be called regularly. */
   void tick(long nowNanos) {
-    Iterator<Sent> oldest = unanswered.iterator();
-    while (oldest.hasNext()) {
-      Sent sent = oldest.next();
-      if (nowNanos - sent.atNanos <= patienceNanos) {
-        return;
-      }
-      if (!isSlow) {
-        isSlow = true;
-        unanswered.forEach(each -> each.end(new SubscriberCounts()));
-        return;
-      }
+    Sent oldest = unanswered.peekFirst();
+    if (oldest != null && nowNanos - oldest.atNanos > patienceNanos) {
+      setSlow(true);
+    }
+  }
+
+  private void setSlow(boolean isNowSlow) {
+    boolean wasSlow = isSlow;
+    isSlow = isNowSlow;
+    if (isNowSlow && !wasSlow) {
+      unanswered.forEach(each -> each.end(new SubscriberCounts()));
     }
   }
 

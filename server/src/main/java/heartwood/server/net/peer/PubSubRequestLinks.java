@@ -66,7 +66,7 @@ public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
     }
   }
 
-  /** How often a message was dropped because its peer was too slow. Any thread. */
+  /** How often a message was dropped because its peer was too slow or down. Any thread. */
   public long unsentCount() {
     return unsentCount.get();
   }
