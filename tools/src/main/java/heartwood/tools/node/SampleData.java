@@ -19,6 +19,7 @@ final class SampleData {
           "AT -10m GET greeting",
           "SET greeting \"written on a majority of disks\"",
           "HISTORY greeting",
+          "REWIND greeting TO ~1",
           "HGETALL user:1",
           "KEYS user:*",
           "INFO raft");
