@@ -128,7 +128,7 @@ def flood_once(nodes: Sequence[Node], source: Server, target: Node, seconds: int
     await_subscribers(target, 0)
     with Subscribers(target, FLOOD_SUBSCRIBERS, SUBSCRIBE) as subscribers:
         subscribers.expect(publisher.cycle)
-        subscribers.read(publisher.repeat(10 if per_second else 1000, after(seconds), per_second), sample)
+        subscribers.read(publisher.repeat(100 if per_second else 1000, after(seconds), per_second), sample)
         rate = subscribers.read_bytes / publisher.message_bytes / FLOOD_SUBSCRIBERS / (time.monotonic() - began)
         return subscribers.lost_count, rate, samples
 
@@ -148,6 +148,7 @@ def flood(rig: Rig) -> None:
             rig.verdict.expect(second <= MAX_GROWTH * first, f"{node.name} grew from {first} to {second} MB")
         lost, half_rate, _ = flood_once(nodes, follower, follower, seconds // 2, rate / 2)
         print(f"half of that rate, published at the follower: {half_rate:,.0f} a second; {lost} were disconnected")
+        rig.verdict.expect_in_time(half_rate > 0.45 * rate, "the publisher did not reach half of the rate")
         rig.verdict.expect(not lost, f"{lost} subscribers were lost at half of their rate")
         rig.verdict.expect(not total(nodes, LOSSES), "INFO counts lost messages")
 

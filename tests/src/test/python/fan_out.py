@@ -18,7 +18,8 @@ DEPTHS = 1, 16
 # For each number of subscribers: the messages of one turn, and the target as a multiple of Redis' CPU time.
 AUDIENCES = {10: (1600, 2.0), 1000: (48, 1.0)}
 SINGLE_MESSAGES = 3200
-WARM_UP_TURNS = 3
+WARM_UP_TURNS = 2
+WARM_UP_MESSAGES = 8000  # For each turn of a new node's first loads. The JIT compiler needs tens of thousands.
 
 
 def micros(nodes: Sequence[Node], count: int, size: int, depth: int, messages: int, turns: int) -> list[float]:
@@ -45,11 +46,13 @@ def name_of(count: int, size: int, depth: int) -> str:
 
 
 def fan_out(rig: Rig) -> None:
-    rig.option("--turns", 3, "of each load in a round")
+    rig.option("--turns", 5, "of each load in a round")
     costs = Costs(rig)
     allow_files(3 * max(AUDIENCES))
     rows: dict[tuple[int, int, int], list[list[float]]] = collections.defaultdict(list)
     for nodes in costs.rounds("--busy-poll-us", 0, peer=[peer("redis", "redis-server"), "--save", ""]):
+        for size, depth in zip(SIZES, DEPTHS):
+            micros(nodes, 1, size, depth, WARM_UP_MESSAGES, 2)
         for size, depth in itertools.product(SIZES, DEPTHS):
             costs.add(name_of(1, size, depth), micros(nodes, 1, size, depth, SINGLE_MESSAGES, costs.options.turns))
         for count, size, depth in itertools.product(AUDIENCES, SIZES, DEPTHS):
