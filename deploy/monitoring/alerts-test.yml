@@ -358,15 +358,18 @@ tests:
         exp_samples:
           - { labels: '{alertname="HeartwoodArchiveBehind", severity="warning", cluster="a"}', value: 1 }
 
-  - name: a rival cluster is critical at once
+  - name: a rival cluster is critical at once, and a foreign voter is a warning
     interval: 1m
     input_series:
       - { series: 'heartwood_rival_cluster{instance="a1"}', values: 0 1 }
       - { series: 'heartwood_rival_cluster{instance="a2"}', values: 1 0 }
+      - { series: 'heartwood_foreign_voter{instance="a1"}', values: 1 0 }
+      - { series: 'heartwood_foreign_voter{instance="a2"}', values: 0 1 }
     promql_expr_test:
       - eval_time: 1m
         expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing", instance=~"a."})
         exp_samples:
+          - { labels: '{alertname="HeartwoodForeignVoter", severity="warning", instance="a2"}', value: 1 }
           - { labels: '{alertname="HeartwoodRivalCluster", severity="critical", instance="a1"}', value: 1 }
 
   - name: a rescue password or a hidden feed that stays is a warning

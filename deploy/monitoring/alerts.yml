@@ -97,13 +97,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a stalled disk or thread, or lacks data or a link, so it is neither ready nor spare."
           action: "Run heartwood status for the cause. Stop no other node meanwhile."
-      # The metric spans the retries of a client, so the alert needs no "for".
       - alert: HeartwoodRivalCluster
         expr: heartwood_rival_cluster == 1
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has found another cluster that claims the same nodes. Both may accept writes."
           action: "heartwood status and the node's log describe both clusters, with the steps to keep either one."
+      - alert: HeartwoodForeignVoter
+        expr: heartwood_foreign_voter == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found another cluster at the address of a voter. Both may accept writes."
+          action: "Run heartwood status. Stop one of the clusters, or remove the voter if its address was only reused."
+      # The metric spans the retries of a client, so the alert needs no "for".
       - alert: HeartwoodNodeBlocked
         expr: heartwood_node_blocked_seconds > 15
         labels: { severity: critical }

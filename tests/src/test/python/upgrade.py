@@ -188,5 +188,6 @@ def upgrade(rig: Rig, release: str = LAST_RELEASE, must_rise: bool = False) -> N
     rollout.end_load()
     rollout.edit_password()
     for node in rollout.nodes:
-        assert b'Rival' not in node.process.log.read_bytes(), f'{node.name} took a member for a rival'
+        log = node.process.log.read_bytes()
+        assert b'Rival' not in log and b'ForeignVoter' not in log, f'{node.name} took a member for another cluster'
     data.require_in(rollout.nodes)

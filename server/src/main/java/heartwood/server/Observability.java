@@ -110,7 +110,7 @@ final class Observability {
     NodeIdentity identity =
         new NodeIdentity(
             ClusterState.redisId(clusterId, core.self.id().toString()),
-            ClusterState.redisId(clusterId, "shard"),
+            clusterState.shardId(),
             UUID.randomUUID().toString().replace("-", "") + "00000000",
             BuildInfo.CURRENT.version(),
             core.clock.millis());

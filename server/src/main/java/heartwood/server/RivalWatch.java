@@ -35,13 +35,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the rounds of {@link Rivals} in a server: one at the start, and then one a second while a
- * member or peer is missing. It opens the client ports, and keeps the warnings current.
+ * Runs the rounds of {@link Rivals} in a server: one or two at the start, and then one a second
+ * while a member or peer is missing. It opens the client ports, and keeps the warnings current.
  * Thread-safe. Only one round runs at a time.
  */
 final class RivalWatch {
   private static final Logger logger = LoggerFactory.getLogger(RivalWatch.class);
   private static final String POSSIBLE_RIVAL = "PossibleRival";
+  private static final Probe SURVEY = new Probe.Survey(Directives.AUTO);
   private static final long REMINDER_MILLIS = 30_000;
 
   private final NodeCore core;
@@ -93,7 +94,8 @@ final class RivalWatch {
       // A copy that runs elsewhere still lists itself at the address of its source.
       PeerAddress address = MemberAddress.of(id.equals(core.self.id()) ? core.self : listed).peer();
       members.add(address);
-      if (configuration.isVoter(id)) {
+      // A joint configuration needs a majority of these. One of all its voters would prove nothing.
+      if (configuration.voters().contains(id)) {
         voters.add(address);
       }
       if (!id.equals(core.self.id()) && core.contacts.isConnected(id)) {
@@ -124,11 +126,14 @@ final class RivalWatch {
   }
 
   /**
-   * Runs the first round, when the peer port listens. Returns whether the client ports are open.
+   * Runs the first rounds, when the peer port listens. Returns whether the client ports are open.
    */
   boolean start() {
     try {
-      onAnswers(ProbeClient.askBriefly(toAsk(), new Probe.Survey(Directives.AUTO), tls()));
+      if (onAnswers(ProbeClient.askBriefly(toAsk(), SURVEY, tls()))) {
+        logger.info("start waits for a silent peer whose port is open node={}", core.self.id());
+        onAnswers(ProbeClient.ask(toAsk(), SURVEY, tls()));
+      }
       return isServing;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -152,7 +157,7 @@ final class RivalWatch {
 
   private void runRound() {
     try {
-      onAnswers(ProbeClient.ask(toAsk(), new Probe.Survey(Directives.AUTO), tls()));
+      onAnswers(ProbeClient.ask(toAsk(), SURVEY, tls()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (UncheckedIOException e) { // A client port was taken during the wait.
@@ -166,9 +171,10 @@ final class RivalWatch {
     return new ProbeTls(core.config.current());
   }
 
-  private synchronized void onAnswers(Map<PeerAddress, Answer> answers) {
+  /** Returns whether a longer round must follow. */
+  private synchronized boolean onAnswers(Map<PeerAddress, Answer> answers) {
     if (isClosed) {
-      return;
+      return false;
     }
     long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     Rivals.Verdict verdict = rivals.onRound(own(side()), answers, nowMillis);
@@ -176,9 +182,22 @@ final class RivalWatch {
       isServing = true;
       openClientPorts.run();
     }
-    hasWarning = verdict.split() != null || !verdict.doubtful().isEmpty();
+    hasWarning =
+        verdict.split() != null
+            || !verdict.doubtful().isEmpty()
+            || !verdict.foreignVoters().isEmpty();
     report(verdict.split(), nowMillis);
-    reportDoubtful(verdict.doubtful());
+    warnOf(
+        verdict.doubtful(),
+        POSSIBLE_RIVAL,
+        "Another cluster with this name runs an older release on %s. Both may accept writes.",
+        "If the same clients can reach both clusters, stop one. Otherwise remove those addresses from this cluster's members and cluster-peers.");
+    warnOf(
+        verdict.foreignVoters(),
+        Warning.FOREIGN_VOTER,
+        "Another cluster answers at the address of a voter: %s. Both may accept writes.",
+        "If a recovery or a restore has founded one from the other, stop all nodes of the one that you give up. If the address was only reused, remove that voter with RAFT REMOVE.");
+    return verdict.needsLongerRound();
   }
 
   private void report(@Nullable Split split, long nowMillis) {
@@ -205,20 +224,16 @@ final class RivalWatch {
     }
   }
 
-  private void reportDoubtful(List<PeerAddress> nodes) {
+  /**
+   * @param text has a %s for the nodes. Without nodes, the warning ends
+   */
+  private void warnOf(List<PeerAddress> nodes, String name, String text, String remedy) {
     if (nodes.isEmpty()) {
-      core.data.warnings().remove(POSSIBLE_RIVAL);
+      core.data.warnings().remove(name);
       return;
     }
-    core.data
-        .warnings()
-        .put(
-            POSSIBLE_RIVAL,
-            Severity.WARNING,
-            "Another cluster with this name runs an older release on "
-                + nodes.stream().map(PeerAddress::toString).collect(Collectors.joining(" and "))
-                + ". Both may accept writes.",
-            "If the same clients can reach both clusters, stop one. Otherwise remove those addresses from this cluster's members and cluster-peers.");
+    String names = nodes.stream().map(PeerAddress::toString).collect(Collectors.joining(" and "));
+    core.data.warnings().put(name, Severity.WARNING, text.replace("%s", names), remedy);
   }
 
   /** No port opens after this. Probes in flight end by their timeouts. */

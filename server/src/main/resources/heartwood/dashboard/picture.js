@@ -33,8 +33,9 @@ export function pictureOf(cluster, now) {
   const members = (teller ?? lastHeard(cluster))?.report.members ?? [];
   const nodes = members.map(member => nodeOf(member, cluster.view(member.node), teller, leader, now));
   const cutOff = leader ? nodes.filter(node => isCutOff(node, leader, now)).map(node => node.name) : [];
-  const warnings = teller ? warningsOf(nodes, teller) : [];
-  const told = teller ? health(nodes, teller, leader, cutOff) : silence(cluster);
+  const mixed = mixedVoters(live.map(([, view]) => view.report));
+  const warnings = teller ? warningsOf(nodes, mixed ? live.map(([, view]) => view) : [teller]) : [];
+  const told = mixed ?? (teller ? health(nodes, teller, leader, cutOff) : silence(cluster));
   const crashes = (cluster.events ?? []).filter(({ kind, atMillis }) => kind === 'crash' && teller?.report.atMillis - atMillis < CRASH_MILLIS);
   return { health: withCrashes(withWarnings(told, warnings, nodes.length > 1 ? leader : null), crashes), teller, leader, nodes, cutOff, warnings };
 }
@@ -123,8 +124,8 @@ function isCutOff(node, leader, now) {
 }
 
 /** The nodes' warnings, each once, and a notice for each node whose warnings are unknown. */
-function warningsOf(nodes, teller) {
-  const reports = [teller, ...nodes.map(node => node.view).filter(view => view.isLive)].map(view => view.report);
+function warningsOf(nodes, tellers) {
+  const reports = [...tellers, ...nodes.map(node => node.view).filter(view => view.isLive)].map(view => view.report);
   const told = reports.flatMap(report => report.warnings ?? []);
   const distinct = told.filter((one, position) => position === told.findIndex(other => other.name === one.name && other.node === one.node));
   return [...distinct, ...nodes.filter(node => node.isRunning).flatMap(gapOf)]
@@ -183,6 +184,24 @@ function silence(cluster) {
   return said(`${cluster.home}, which serves this page, is silent.`,
     `The page hears ${list(unheard)} only through ${cluster.home}, and has had no news since ${clock(last.receivedAt)}. The cluster may be working.`,
     'Open the page of another node, or run heartwood status.');
+}
+
+/**
+ * The health if the voters belong to different clusters, otherwise null. A promoted standby does not count
+ * while its old cluster lists it as a learner.
+ */
+function mixedVoters(reports) {
+  const nonVoters = reports.flatMap(({ members }) => members).filter(({ vote }) => vote === 'learner' || vote === 'none');
+  const voters = reports.filter(({ node, replicationId }) => replicationId && !nonVoters.some(member => member.node === node));
+  const clusters = [...new Set(voters.map(({ replicationId }) => replicationId))]
+    .map(id => list(voters.filter(({ replicationId }) => replicationId === id).map(({ node }) => node).sort()));
+  return clusters.length < 2 ? null : {
+    state: 'attention',
+    title: 'The voters belong to different clusters.',
+    cause: `One cluster runs on ${clusters.sort().join(', another on ')}.`,
+    advice: 'Keep one of them, and stop the other nodes.',
+    mayFail: 0
+  };
 }
 
 /** The leader's health summary, unless the other nodes' reports contradict it. */

@@ -64,6 +64,10 @@ final class Metrics {
         "rival_cluster",
         "1 while another cluster claims the same nodes",
         warningCount(report, Warning.RIVAL_CLUSTER));
+    text.gauge(
+        "foreign_voter",
+        "1 while another cluster answers at a voter's address",
+        warningCount(report, Warning.FOREIGN_VOTER));
     ProcessMetrics.write(text);
     return text.toString();
   }

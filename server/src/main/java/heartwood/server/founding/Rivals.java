@@ -26,6 +26,8 @@ public final class Rivals {
    * its client ports. Each listened before it asked, so the later asker got the other's answer, and
    * did not open. If each gets the other's answer, neither opens, and the operator chooses.
    *
+   * A rival that cannot have a majority takes no writes, so it does not count as a side here.
+   *
    * A partition defeats this, because a node must start without its peers. The later rounds then
    * report the split. They close no port: a stray node must not be able to stop a cluster.
    */
@@ -38,14 +40,24 @@ public final class Rivals {
   /** The nodes of rivals, and those that may be, by the address that was asked. */
   private final Map<PeerAddress, Sighting> sightings = new LinkedHashMap<>();
 
+  private boolean isFirstRound = true;
+
   /**
    * The result of a round.
    *
+   * @param needsLongerRound whether only a silent peer keeps the node from serving. Only the first
+   *     round, which may be brief, has this result, so that a frozen peer cannot stop a start
    * @param split null without a rival
    * @param doubtful the nodes of another cluster with this name, whose release reports no {@link
    *     Side}
+   * @param foreignVoters the addresses of voters at which any further cluster answers
    */
-  public record Verdict(boolean mayServe, @Nullable Split split, List<PeerAddress> doubtful) {}
+  public record Verdict(
+      boolean mayServe,
+      boolean needsLongerRound,
+      @Nullable Split split,
+      List<PeerAddress> doubtful,
+      List<PeerAddress> foreignVoters) {}
 
   /** The addresses for the next round. A complete cluster that serves has none. */
   public static List<PeerAddress> toAsk(Running own) {
@@ -61,7 +73,8 @@ public final class Rivals {
    * @param nowMillis of a monotonic clock
    */
   public Verdict onRound(Running own, Map<PeerAddress, Answer> answers, long nowMillis) {
-    boolean isServing = requireNonNull(own.side()).isServing();
+    Side side = requireNonNull(own.side());
+    List<PeerAddress> foreignVoters = new ArrayList<>();
     List<Running> ours = new ArrayList<>(List.of(own));
     sightings.keySet().retainAll(answers.keySet());
     answers.forEach(
@@ -72,33 +85,63 @@ public final class Rivals {
               ours.add(node);
             } else if (mayBeRival(own, node)) {
               sightings.put(asked, new Sighting(node, nowMillis));
+            } else if (side.voters().contains(asked)) {
+              foreignVoters.add(asked);
             }
           } else if (last != null && answer instanceof Failed failed) {
             // A rival that is paused or partitioned has not stopped.
-            if (!isServing && failed.port() != Failed.Port.CLOSED) {
+            if (!side.isServing() && failed.port() != Failed.Port.CLOSED) {
               sightings.put(asked, new Sighting(last.node(), nowMillis));
             } else if (nowMillis - last.atMillis() < GRACE_MILLIS) {
               sightings.put(asked, last);
             }
           }
         });
-    return verdict(ours);
+    boolean mayHaveMissedRival =
+        isFirstRound && answers.values().stream().anyMatch(Rivals::isSilentAtOpenPort);
+    isFirstRound = false;
+    return verdict(ours, mayHaveMissedRival, foreignVoters);
   }
 
-  private Verdict verdict(List<Running> ours) {
-    List<Running> theirs = new ArrayList<>();
+  private static boolean isSilentAtOpenPort(Answer answer) {
+    return answer instanceof Failed failed && failed.port() == Failed.Port.OPEN;
+  }
+
+  private Verdict verdict(
+      List<Running> ours, boolean mayHaveMissedRival, List<PeerAddress> foreignVoters) {
+    List<Running> rivals = new ArrayList<>();
     List<PeerAddress> doubtful = new ArrayList<>();
     for (Sighting each : sightings.values()) {
       if (each.node().side() == null) {
         doubtful.add(each.node().address().peer());
-      } else if (theirs.isEmpty() || isSameCluster(theirs.get(0), each.node())) {
-        theirs.add(each.node()); // A third cluster is reported when the second has gone.
+      } else {
+        rivals.add(each.node());
       }
     }
+    List<Running> theirs = worstCluster(rivals, ours);
+    boolean isClusterServing = ours.stream().anyMatch(Running::isServing);
+    boolean isHeld = !isClusterServing && Split.mayHaveMajority(theirs, ours);
+    boolean needsLongerRound = !isClusterServing && !isHeld && mayHaveMissedRival;
     return new Verdict(
-        theirs.isEmpty() || ours.stream().anyMatch(Running::isServing),
+        !isHeld && !needsLongerRound,
+        needsLongerRound,
         theirs.isEmpty() ? null : new Split(ours, theirs),
-        doubtful);
+        doubtful,
+        foreignVoters);
+  }
+
+  /**
+   * The nodes of one rival, which may have a majority if any rival may. A third cluster is reported
+   * when the second has gone.
+   */
+  private static List<Running> worstCluster(List<Running> rivals, List<Running> ours) {
+    List<Running> worst = List.of();
+    for (Running node : rivals) {
+      if (worst.isEmpty() || !Split.mayHaveMajority(worst, ours)) {
+        worst = rivals.stream().filter(each -> isSameCluster(node, each)).toList();
+      }
+    }
+    return worst;
   }
 
   /** Before 0.9.0, two recoveries under one name got the same id. */

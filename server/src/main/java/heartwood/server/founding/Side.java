@@ -1,6 +1,7 @@
 package heartwood.server.founding;
 
 import heartwood.server.config.PeerAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
  * rival}. Immutable.
  *
  * @param members the addresses in its Raft configuration
+ * @param voters those of its voters; during a change of members, those of the new voters
  * @param peers its {@code cluster-peers}
  * @param linked its own address, and those of the members that it is connected to
  * @param incarnations of the members that it has met, and its own, by node number; empty without
@@ -45,6 +47,17 @@ public record Side(
   /** The claimed addresses at which it has found no node of its own. */
   public List<PeerAddress> missing() {
     return claimed().stream().filter(address -> !linked.contains(address)).toList();
+  }
+
+  /**
+   * Whether a majority of its voters is left if another cluster has these addresses. A node that
+   * knows no voters yet proves nothing.
+   */
+  boolean mayHaveMajorityWithout(Collection<PeerAddress> taken) {
+    // A node and its replacement may both be listed, at one address.
+    List<PeerAddress> addresses = voters.stream().distinct().toList();
+    return addresses.isEmpty()
+        || 2 * addresses.stream().filter(taken::contains).count() < addresses.size();
   }
 
   /**

@@ -7,6 +7,7 @@ import heartwood.server.config.PeerAddress;
 import heartwood.server.founding.Answer.Running;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
  * one with the lowest address, so that the nodes of both use the same letters. Immutable.
  */
 public final class Split {
-  private record Cluster(long id, Side side, List<PeerAddress> nodes, boolean isServing) {}
+  private record Cluster(long id, Side side, List<PeerAddress> nodes, String state) {}
 
   private final Cluster first;
   private final Cluster second;
@@ -43,10 +44,29 @@ public final class Split {
     others.forEach(other -> nodes.remove(other.address().peer()));
     answers.forEach(node -> nodes.add(node.address().peer()));
     return new Cluster(
-        answers.get(0).clusterId(),
-        side,
-        List.copyOf(nodes),
-        answers.stream().anyMatch(Running::isServing));
+        answers.get(0).clusterId(), side, List.copyOf(nodes), state(answers, others));
+  }
+
+  private static String state(List<Running> answers, List<Running> others) {
+    if (!mayHaveMajority(answers, others)) {
+      return "has lost its majority";
+    }
+    return answers.stream().anyMatch(Running::isServing)
+        ? "accepts clients"
+        : "holds its clients back";
+  }
+
+  /**
+   * Whether a cluster may have a majority without the addresses at which the other one has a node
+   * that answers or is linked. One node's list of voters may be stale, so any answer is enough.
+   */
+  static boolean mayHaveMajority(List<Running> answers, List<Running> others) {
+    Set<PeerAddress> taken = new HashSet<>(requireNonNull(others.get(0).side()).linked());
+    others.forEach(other -> taken.add(other.address().peer()));
+    answers.forEach(node -> taken.remove(node.address().peer()));
+    return answers.stream()
+        .map(Running::side)
+        .anyMatch(side -> side == null || side.mayHaveMajorityWithout(taken));
   }
 
   public String text() {
@@ -69,7 +89,7 @@ public final class Split {
         .formatted(
             letter,
             names(cluster),
-            cluster.isServing() ? "accepts clients" : "holds its clients back",
+            cluster.state(),
             cluster.side().keyCount(),
             millis == 0 ? "none" : Instant.ofEpochSecond(millis / 1000),
             ClusterIds.text(cluster.id()));
@@ -80,9 +100,7 @@ public final class Split {
     String steps =
         "To keep cluster %s, stop %s, %s, and "
             .formatted(letter, names(dropped), emptying(dropped));
-    List<PeerAddress> voters = kept.side().voters();
-    if (!voters.isEmpty()
-        && 2 * voters.stream().filter(dropped.nodes()::contains).count() >= voters.size()) {
+    if (!kept.side().mayHaveMajorityWithout(dropped.nodes())) {
       return steps
           + "stop cluster %s too, because it has lost its majority. Then run heartwood recover --new-cluster-id NEW-NAME with the settings of %s, and follow its steps."
               .formatted(letter, kept.nodes().size() == 1 ? names(kept) : "one of its nodes");

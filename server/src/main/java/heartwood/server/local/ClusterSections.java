@@ -134,7 +134,9 @@ final class ClusterSections {
           "raft_member" + i,
           member(member, topology.isSelf(member) ? raft.role() : role)
               + ",node=n"
-              + member.number());
+              + member.number()
+              + ",vote="
+              + member.vote().word());
     }
   }
 

@@ -92,12 +92,9 @@ public final class OtherPeers {
     Probe survey = new Probe.Survey(Directives.AUTO);
     ProbeTls tls = new ProbeTls(config);
     if (self != null
-        && ProbeClient.askBriefly(List.of(self), survey, tls).get(self)
-            instanceof Answer.Running own
+        && ProbeClient.ask(List.of(self), survey, tls).get(self) instanceof Answer.Running own
         && own.side() != null) {
-      return new Rivals()
-          .onRound(own, ProbeClient.askBriefly(Rivals.toAsk(own), survey, tls), 0)
-          .split();
+      return new Rivals().onRound(own, ProbeClient.ask(Rivals.toAsk(own), survey, tls), 0).split();
     }
     return null;
   }

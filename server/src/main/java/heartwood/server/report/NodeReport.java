@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param atMillis the time of the report
  * @param node the node that reports
  * @param cluster the cluster's configured name; empty if it has none
+ * @param replicationId the same on all members of one cluster, as {@code master_replid} in INFO;
+ *     null from nodes up to release 0.9.0
  * @param members all members in the order of their numbers, including the node itself
  * @param upkeep null from nodes before release 0.3.0
  * @param warnings what an operator should do, the most urgent first. Null means unknown: in the
@@ -25,6 +27,7 @@ public record NodeReport(
     long atMillis,
     String node,
     String cluster,
+    @Nullable String replicationId,
     String version,
     Health health,
     Raft raft,
@@ -284,6 +287,9 @@ public record NodeReport(
 
     /** Another cluster claims the same nodes. This makes a cluster unhealthy too. */
     public static final String RIVAL_CLUSTER = "RivalCluster";
+
+    /** Another cluster answers at a voter's address, but does not claim this cluster's nodes. */
+    public static final String FOREIGN_VOTER = "ForeignVoter";
 
     /** From the most urgent to the least. */
     public enum Severity {

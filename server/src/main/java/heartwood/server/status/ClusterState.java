@@ -100,6 +100,11 @@ public final class ClusterState implements ClusterView {
     return HexFormat.of().formatHex(Sha1.of(text, 0, text.length));
   }
 
+  /** The same on all members of the cluster, and on no other node. */
+  public String shardId() {
+    return redisId(clusterId, "shard");
+  }
+
   private RaftStatus.Reads reads() {
     ReadCounters reads = node.readCounters();
     return new RaftStatus.Reads(

@@ -78,6 +78,17 @@ final class HealthSummary {
         health.mayFail());
   }
 
+  /** Likewise, the missing voter cannot simply be started again. */
+  Health besideForeignVoter() {
+    Health health = health();
+    return new Health(
+        health.state() == State.WAITING ? State.WAITING : State.ATTENTION,
+        "The voters belong to different clusters.",
+        "Another cluster answers at the address of a voter.",
+        "Follow the warning.",
+        health.mayFail());
+  }
+
   private Health ofMember() {
     Set<NodeId> voters = diagnosis.voters();
     Set<NodeId> silent = diagnosis.silent();

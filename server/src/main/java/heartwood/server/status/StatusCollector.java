@@ -203,7 +203,8 @@ public final class StatusCollector implements NodeReporter {
 
   /** The rules may be five seconds old, but a standing warning shows at once. */
   private @Nullable List<NodeReport.Warning> allWarnings() {
-    List<NodeReport.Warning> found = warnings == null && hasRival() ? List.of() : warnings;
+    List<NodeReport.Warning> found =
+        warnings == null && isStanding(NodeReport.Warning.RIVAL_CLUSTER) ? List.of() : warnings;
     return found == null
         ? null
         : Stream.concat(standing.stream(), found.stream())
@@ -211,14 +212,17 @@ public final class StatusCollector implements NodeReporter {
             .toList();
   }
 
-  private boolean hasRival() {
-    return standing.stream().anyMatch(each -> each.name().equals(NodeReport.Warning.RIVAL_CLUSTER));
+  private boolean isStanding(String warning) {
+    return standing.stream().anyMatch(each -> each.name().equals(warning));
   }
 
   private NodeReport.Health health() {
     HealthSummary summary = new HealthSummary(clusterState.diagnosis());
-    if (hasRival()) {
+    if (isStanding(NodeReport.Warning.RIVAL_CLUSTER)) {
       return summary.besideRival(isServing);
+    }
+    if (isStanding(NodeReport.Warning.FOREIGN_VOTER) && statistics.blockedMillis() == 0) {
+      return summary.besideForeignVoter();
     }
     return statistics.blockedMillis() > 0 ? summary.whileBlocked() : summary.health();
   }
@@ -327,6 +331,7 @@ public final class StatusCollector implements NodeReporter {
         clock.millis(),
         self.toString(),
         cluster,
+        clusterState.shardId(),
         version,
         health(),
         raft(raft, present),

@@ -22,6 +22,7 @@ final class FakeReporter implements NodeReporter {
         lastIndex,
         "n1",
         "",
+        null,
         "0.1.0",
         new NodeReport.Health(NodeReport.Health.State.HEALTHY, "Healthy.", "", "", 0),
         new NodeReport.Raft("leader", 1, "n1", "n1", 0, 0, 300, "none"),

@@ -20,14 +20,15 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A seeded model of two clusters on the same peers. Nodes start in any order, and each survey and
- * each decision is a step of its own. Answers pass through {@link ProbeFormat}. {@code
+ * each decision is a step of its own. The old cluster may have lost its majority to the new one,
+ * and some nodes are too slow for a brief survey. Answers pass through {@link ProbeFormat}. {@code
  * -Drivals.seeds} sets the number of runs.
  */
 class RivalsModelTest {
   private static final int STEPS = 200;
 
   @Test
-  void atMostOneSideServesAndEitherCanBeKept() {
+  void atMostOneSideCanTakeWritesAndEitherCanBeKept() {
     Set<Long> outcomes = new HashSet<>();
     seeds()
         .forEach(
@@ -36,14 +37,33 @@ class RivalsModelTest {
               for (int step = 0; step < STEPS; step++) {
                 model.step();
                 model.maybeRestart();
-                assertThat(model.servingSides()).as("seed %d", seed).isLessThan(2);
+                assertThat(model.writingSides()).as("seed %d", seed).isLessThan(2);
               }
               model.settle();
-              outcomes.add(model.servingSides());
+              outcomes.add(model.writingSides());
               model.requireReportAndWayOut();
             });
 
     assertThat(outcomes).containsExactlyInAnyOrder(0L, 1L);
+  }
+
+  @Test
+  void clusterWithoutACapableRivalServes() {
+    List<Model> models =
+        seeds().mapToObj(Model::new).filter(model -> !model.hasOldMajority()).toList();
+
+    for (Model model : models) {
+      for (int step = 0; step < STEPS; step++) {
+        model.step();
+        model.maybeRestart();
+      }
+      model.settle();
+
+      assertThat(model.nodes)
+          .as("seed %d", model.seed)
+          .allMatch(node -> (node.isServing || !node.isNew) && node.split() != null);
+    }
+    assertThat(models).isNotEmpty();
   }
 
   @Test
@@ -140,6 +160,19 @@ class RivalsModelTest {
           .count();
     }
 
+    /** The new cluster always has a majority, because only its own nodes vote. */
+    boolean hasOldMajority() {
+      return 2 * addresses(node -> !node.isNew).size() > nodes.size();
+    }
+
+    long writingSides() {
+      return nodes.stream()
+          .filter(node -> node.isServing && (node.isNew || hasOldMajority()))
+          .map(node -> node.isNew)
+          .distinct()
+          .count();
+    }
+
     void requireReportAndWayOut() {
       assertThat(
               nodes.stream()
@@ -172,6 +205,7 @@ class RivalsModelTest {
     private final class Node {
       final MemberAddress address;
       final boolean isNew;
+      final boolean isSlow = random.nextInt(3) == 0;
       final Map<PeerAddress, Answer> answers = new LinkedHashMap<>();
       Rivals rivals = new Rivals();
       Rivals.@Nullable Verdict verdict;
@@ -204,6 +238,9 @@ class RivalsModelTest {
       Answer ask(Node other) {
         if (isPartitioned && other.isNew != isNew) {
           return new Answer.Failed("timed out");
+        }
+        if (other.isListening && other.isSlow && verdict == null) {
+          return new Answer.Failed("timed out", Answer.Failed.Port.OPEN);
         }
         return other.isListening
             ? ProbeFormat.decodeAnswer(ProbeFormat.encode(other.own()))

@@ -70,6 +70,7 @@ class WarningsTest {
               NOW,
               name,
               "",
+              null,
               "0.3.0",
               new Health(Health.State.HEALTHY, "", "", "", 0),
               new NodeReport.Raft("leader", 1, "n1", "n1", 0, 0, electionTimeoutMillis, "none"),

@@ -151,7 +151,23 @@ class OverviewTest {
     assertThat(shown).isEqualTo("follower,unknown,unknown");
   }
 
-  /** Evaluates an expression for a page that hears only n1, a follower whose report is changed. */
+  @Test
+  void votersOfDifferentClustersAreNotHealthy() {
+    String recovered =
+        """
+        Object.assign(report, { warnings: [], replicationId: 'old' });
+        report.members[1].vote = '%s';
+        views.set('n2', { isLive: true, report: { ...report, node: 'n2', replicationId: 'new',
+          raft: { ...report.raft, role: 'leader' }, members: [{ ...report.members[1], vote: 'voter' }] } });
+        """;
+    String health = "`${picture.health.state}: ${picture.health.title}`";
+
+    assertThat(pictureOf(recovered.formatted("voter"), health))
+        .isEqualTo("attention: The voters belong to different clusters.");
+    assertThat(pictureOf(recovered.formatted("learner"), health)).startsWith("healthy: ");
+  }
+
+  /** Evaluates an expression for a page that hears n1, a follower, after a change of its views. */
   private static String pictureOf(String change, String expression) {
     return run(
         "picture.js",
@@ -161,8 +177,8 @@ class OverviewTest {
         report.raft.leader = 'n2';
         report.health.state = 'healthy';
         report.members.forEach(member => { member.health = 'online'; });
-        %s
         const views = new Map([['n1', { isLive: true, report }]]);
+        %s
         const picture = module.pictureOf({ home: 'n1', views, view: name => views.get(name) ?? {} }, 0);
         return %s;
         """

@@ -35,15 +35,16 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A slip founds a new cluster on the first machine, and the old one survives on the other two.
@@ -51,10 +52,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 @Tag("long")
-@Isolated("A starting node waits only a second for its rival's answer")
 class RivalClustersTest {
   private static final boolean RUNS_ALL = Boolean.getBoolean("rivals.all");
   private static final String SPLIT = "Two clusters claim the same nodes";
+  private static final String MIXED = "The voters belong to different clusters";
+  private static final String FOREIGN = "Another cluster answers at the address of a voter: ";
 
   enum Slip {
     /** The recipe that restores one node is used on three. */
@@ -135,9 +137,7 @@ class RivalClustersTest {
     split(slip, hasTls);
     try (FaultProxy network = new FaultProxy(1)) {
       for (Machine machine : machines.three) {
-        int hidden = FreePorts.find(1).get(0);
-        machine.settings.put("cluster-port", hidden);
-        network.listen(FaultProxy.ANY_SERVER, machine.peerPort, hidden);
+        putBehind(network, machine);
       }
       network.set(
           FaultProxy.ANY_SERVER,
@@ -160,6 +160,99 @@ class RivalClustersTest {
         requireFailedStatus(machine);
       }
       keep(kept);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void statusFailsIfARecoveredNodeListsOnlyItself(boolean hasAdminPorts) {
+    for (Machine machine : machines.three) {
+      machine.leave();
+      machine.settings.put("cluster-id", "shop");
+      machine.settings.put("cluster-bootstrap", "yes");
+      machine.settings.put("node-id", machines.three.indexOf(machine) + 1);
+      if (!hasAdminPorts) {
+        machine.settings.remove("admin-port");
+      }
+    }
+    machines.three.forEach(each -> each.settings.put("cluster-members", members(machines.three)));
+    machines.up(machines.three);
+    machines.down();
+    machines.three.forEach(each -> each.settings.remove("cluster-bootstrap"));
+    succeed("recover", first.file(), "--new-cluster-id", "shop-2", "--yes");
+    first.settings.put("cluster-id", "shop-2");
+    first.settings.put("cluster-members", members(List.of(first)));
+
+    machines.three.forEach(Machine::start);
+
+    requireMixedVoters();
+    if (hasAdminPorts) {
+      assertThat(HttpCall.to(second.adminPort, "/metrics").get().body())
+          .containsPattern("heartwood_foreign_voter\\S* 1\n");
+      assertThat(HttpCall.to(second.adminPort, "/v1/status").get().body())
+          .doesNotContain("Start n1 again");
+    }
+  }
+
+  @Test
+  void statusFailsIfNewPeersHaveReplacedTheLostOnes() {
+    found();
+    machines.down();
+    first.enrol("shop", List.of(first, machines.new Machine(), machines.new Machine()));
+    succeed("recover", first.file(), "--new-cluster-id", "shop-2", "--yes");
+    first.settings.put("cluster-id", "shop-2");
+
+    machines.three.forEach(Machine::start);
+
+    requireMixedVoters();
+  }
+
+  @Test
+  void oldNodeWithoutAMajorityHoldsNoClusterBack() {
+    found();
+    machines.down();
+    succeed("recover", first.file(), "--new-cluster-id", "shop-2", "--yes");
+    second.wipe();
+    List<Machine> recovered = List.of(first, second);
+    recovered.forEach(machine -> machine.enrol("shop-2", machines.three));
+    recovered.forEach(Machine::start);
+    first.awaitStatus("healthy: 2 of 2");
+    recovered.forEach(Machine::stop);
+    third.start();
+
+    recovered.forEach(Machine::start);
+
+    assertThat(second.acceptsClients()).isTrue();
+    recovered.forEach(machine -> machine.call("SET", "still", "serving"));
+    awaitAlarms();
+    requireFailedStatus(first);
+    assertThat(second.alarm()).contains(third.peer + " has lost its majority (keys: ");
+  }
+
+  @Test
+  void rivalThatNeedsOverASecondToAnswerHoldsANodeBack() throws IOException {
+    split(Slip.GROWTH, false);
+    try (FaultProxy network = new FaultProxy(1)) {
+      putBehind(network, first);
+      first.start();
+      network.set(FaultProxy.ANY_SERVER, FaultProxy.ANY_SERVER, LinkCondition.slow(600, 600));
+
+      second.start();
+
+      assertThat(second.acceptsClients()).isFalse();
+      assertThat(second.alarm()).contains(SPLIT);
+    }
+  }
+
+  @Test
+  void frozenPeerDoesNotKeepThePortsClosed() throws IOException {
+    found();
+    machines.down();
+    try (ServerSocket frozen =
+        new ServerSocket(third.peerPort, 50, InetAddress.getLoopbackAddress())) {
+      first.start();
+
+      assertThat(first.acceptsClients()).as("beside %s", frozen).isTrue();
     }
   }
 
@@ -218,11 +311,16 @@ class RivalClustersTest {
     clone.enrol("shop", List.of(clone, first, second, third));
     succeed("restore", backup, "--config", clone.file());
     clone.start();
+    requireCalm(first, second, third, standby, clone);
+    assertThat(List.of(first, second, third, standby, clone))
+        .noneMatch(RivalClustersTest::warnsOfAForeignVoter);
+    List.of(first, standby, clone).forEach(each -> succeed("status", "-p", each.port));
 
     third.wipe();
     third.enrol("blog", List.of(third));
     third.start();
     requireCalm(first, second, third, standby, clone);
+    Await.until("the warning", () -> warnsOfAForeignVoter(first));
 
     List.of(first, second).forEach(Machine::stop);
     List.of(first, second).forEach(Machine::start);
@@ -364,6 +462,41 @@ class RivalClustersTest {
       startSingle();
       grow(first);
     }
+  }
+
+  private static void putBehind(FaultProxy network, Machine machine) throws IOException {
+    int hidden = FreePorts.find(1).get(0);
+    machine.settings.put("cluster-port", hidden);
+    network.listen(FaultProxy.ANY_SERVER, machine.peerPort, hidden);
+  }
+
+  private static String members(List<Machine> listed) {
+    return listed.stream()
+        .map(
+            each ->
+                "%s@127.0.0.1:%s:0:%s:%s"
+                    .formatted(
+                        each.settings.get("node-id"),
+                        each.port,
+                        each.peerPort,
+                        each.settings.getOrDefault("admin-port", 0)))
+        .collect(Collectors.joining(" "));
+  }
+
+  /** The first node is a cluster of its own, and does not name the other two. */
+  private void requireMixedVoters() {
+    List.of(first, second).forEach(machine -> machine.call("SET", "lock", "mine", "NX"));
+    PeerMachines.Output status = run("status", "-p", second.port);
+    assertThat(status.exitCode()).as(status.text()).isEqualTo(ExitCode.UNHEALTHY);
+    assertThat(status.text()).contains("degraded: 3 of 3", MIXED);
+    assertThat(run("status", "--json", "-p", second.port).text()).contains("\"healthy\":false");
+    second.awaitStatus(FOREIGN + first.peer);
+    assertThat(machines.three).allMatch(Machine::acceptsClients);
+  }
+
+  private static boolean warnsOfAForeignVoter(Machine machine) {
+    return new NodeControl(machine.node())
+        .warnings().stream().anyMatch(each -> each.name().equals("ForeignVoter"));
   }
 
   private void awaitAlarms() {

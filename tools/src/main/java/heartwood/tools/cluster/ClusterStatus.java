@@ -12,6 +12,7 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.TextTable;
+import heartwood.tools.status.Affiliation;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.ClusterReports.NodeSight;
 import java.time.Duration;
@@ -88,10 +89,15 @@ record ClusterStatus(
         sight);
   }
 
-  /** The health in words, as the dashboard shows it; null if no admin port replied. */
+  /** The health in words, as the dashboard shows it; null if only an admin port could say. */
   private @Nullable Health health() {
+    Health mixed = mixedVoters();
     NodeReport main = reports.main();
-    return main == null ? null : main.health();
+    return mixed != null || main == null ? mixed : main.health();
+  }
+
+  private @Nullable Health mixedVoters() {
+    return Affiliation.ofMixedVoters(members.stream().map(MemberStatus::affiliation).toList());
   }
 
   /** The status of the members that sent a report, by their addresses for clients. */
@@ -146,14 +152,19 @@ record ClusterStatus(
     return this;
   }
 
-  /** Whether all members reply, know a leader, are fit, are not blocked, and have no rival. */
+  /** Whether all members reply, know a leader, are fit, are not blocked, and are one cluster. */
   boolean isHealthy() {
-    return leader() != null && members.stream().allMatch(MemberStatus::isReady) && !hasRival();
+    return leader() != null
+        && members.stream().allMatch(MemberStatus::isReady)
+        && mixedVoters() == null
+        && !warnsOfAnotherCluster();
   }
 
-  private boolean hasRival() {
+  private boolean warnsOfAnotherCluster() {
     return Stream.concat(reports.warnings().stream(), infoWarnings().stream())
-        .anyMatch(warning -> warning.name().equals(NodeReport.Warning.RIVAL_CLUSTER));
+        .map(NodeReport.Warning::name)
+        .anyMatch(
+            Set.of(NodeReport.Warning.RIVAL_CLUSTER, NodeReport.Warning.FOREIGN_VOTER)::contains);
   }
 
   /** The result in one sentence. */
@@ -177,6 +188,10 @@ record ClusterStatus(
 
   /** The reason for a persistent problem, and what to do about it. Empty if there is none. */
   String advice() {
+    Health mixed = mixedVoters();
+    if (mixed != null) {
+      return mixed.title() + " " + mixed.cause() + " " + mixed.advice();
+    }
     Health health = health();
     return health == null || health.state() == State.HEALTHY
         ? ""

@@ -12,6 +12,7 @@ import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RejectedException;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
+import heartwood.tools.status.Affiliation;
 import heartwood.tools.status.ClusterReports;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +51,8 @@ record MemberStatus(
     Map<String, String> names,
     boolean isBlocked,
     List<Warning> infoWarnings,
-    boolean areInfoWarningsComplete) {
+    boolean areInfoWarningsComplete,
+    Affiliation affiliation) {
   /** The problem messages for a member that requires a password. */
   private static final String WANTS_PASSWORD =
       "requires a password: use -a, or the environment variable REDISCLI_AUTH";
@@ -58,7 +60,7 @@ record MemberStatus(
   private static final String REFUSES_PASSWORD = "rejected the given password";
 
   private static final Pattern MEMBER =
-      Pattern.compile("id=(\\w+),host=(.+?),port=(\\d+),.*?(?:,node=(\\w+).*)?");
+      Pattern.compile("id=(\\w+),host=(.+?),port=(\\d+),.*?(?:,node=(\\w+)(?:,vote=(\\w+))?.*)?");
 
   /** Asks a member for its status. Without a reply in time it is unreachable. */
   static MemberStatus ask(ClientOptions options) {
@@ -70,7 +72,7 @@ record MemberStatus(
   }
 
   static Reply askInfo(RedisClient client) throws IOException {
-    return client.call("INFO", "raft", "server");
+    return client.call("INFO", "raft", "server", "replication");
   }
 
   /** Reads the status from the reply to {@link #askInfo}. */
@@ -147,7 +149,8 @@ record MemberStatus(
         Map.of(),
         false,
         List.of(),
-        false);
+        false,
+        new Affiliation(options.address(), "", List.of()));
   }
 
   /**
@@ -182,7 +185,8 @@ record MemberStatus(
         Map.of(),
         ClusterReports.isBlocked(report),
         List.of(),
-        false);
+        false,
+        Affiliation.of(host, report));
   }
 
   /**
@@ -194,14 +198,18 @@ record MemberStatus(
     int port = askedPort;
     List<String> members = new ArrayList<>();
     Map<String, String> names = new HashMap<>();
+    List<String> nonVoters = new ArrayList<>();
     for (Map.Entry<String, String> field : fields.entrySet()) {
       Matcher member = MEMBER.matcher(field.getValue());
       if (field.getKey().matches("raft_member\\d+") && member.matches()) {
         members.add(member.group(2) + ":" + member.group(3));
+        String address =
+            ClientOptions.of(member.group(2), Integer.parseInt(member.group(3))).address();
         if (member.group(4) != null) {
-          names.put(
-              ClientOptions.of(member.group(2), Integer.parseInt(member.group(3))).address(),
-              member.group(4));
+          names.put(address, member.group(4));
+        }
+        if (member.group(5) != null && Affiliation.isNoVote(member.group(5))) {
+          nonVoters.add(address);
         }
         if (member.group(1).equals(fields.get("raft_node_id"))) {
           host = member.group(2);
@@ -209,6 +217,7 @@ record MemberStatus(
         }
       }
     }
+    String own = ClientOptions.of(host, port).address();
     boolean isMember = fields.containsKey("raft_role");
     return new MemberStatus(
         host,
@@ -224,8 +233,9 @@ record MemberStatus(
         members.stream().sorted().toList(),
         names,
         fields.containsKey("warning_" + Warning.NODE_BLOCKED),
-        warningsIn(fields, ClientOptions.of(host, port).address()),
-        isTrue(fields.getOrDefault("warnings_complete", "")));
+        warningsIn(fields, own),
+        isTrue(fields.getOrDefault("warnings_complete", "")),
+        new Affiliation(own, fields.getOrDefault("master_replid", ""), nonVoters));
   }
 
   private static Problem unfitnessOf(@Nullable String word) {

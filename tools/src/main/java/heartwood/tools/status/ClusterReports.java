@@ -7,6 +7,7 @@ import heartwood.server.admin.JsonText;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;
+import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Health.State;
 import heartwood.server.report.NodeReport.Warning;
 import java.time.Duration;
@@ -68,6 +69,17 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
             comparingLong((NodeReport report) -> report.raft().term())
                 .thenComparing(report -> report.raft().role().equals("leader")))
         .orElse(null);
+  }
+
+  /** The health if the voters belong to different clusters, otherwise null. */
+  public @Nullable Health mixedVoters() {
+    List<Affiliation> affiliations = new ArrayList<>();
+    for (NodeSight node : nodes) {
+      if (node.report() != null) {
+        affiliations.add(Affiliation.of(node.host(), node.report()));
+      }
+    }
+    return Affiliation.ofMixedVoters(affiliations);
   }
 
   /** The warnings of all members, each once, the most urgent first. */
@@ -184,6 +196,7 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
     NodeReport main = main();
     return main != null
         && main.health().state() == State.HEALTHY
+        && mixedVoters() == null
         && nodes.stream().allMatch(node -> node.report() != null && !isBlocked(node.report()));
   }
 

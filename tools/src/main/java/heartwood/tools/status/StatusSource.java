@@ -134,7 +134,8 @@ public final class StatusSource {
     long atMillis = System.currentTimeMillis();
     ClusterReports sight = new ClusterReports(atMillis, askAll(known, answers));
     Map<String, String> named = membersIn(sight);
-    if (named.isEmpty() || named.equals(known)) {
+    // The members of one cluster would hide the other.
+    if (named.isEmpty() || named.equals(known) || sight.mixedVoters() != null) {
       return sight;
     }
     onNewMembers.accept(named);

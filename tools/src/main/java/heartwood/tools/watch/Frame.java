@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,7 @@ final class Frame {
       }
       lines.add("");
     } else {
-      Health health = main.health();
+      Health health = Objects.requireNonNullElse(sight.mixedVoters(), main.health());
       lines.addAll(wrapped(health.title(), width));
       lines.addAll(wrapped((health.cause() + " " + health.advice()).strip(), width));
       sight.warningLines().forEach(line -> lines.addAll(wrapped(line, width)));

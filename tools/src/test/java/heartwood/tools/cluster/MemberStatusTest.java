@@ -81,6 +81,33 @@ class MemberStatusTest {
   }
 
   @Test
+  void votersOfDifferentClustersAreDegradedAlthoughNoneWarns() {
+    MemberStatus recovered = leader(7001, "new", "voter");
+
+    ClusterStatus status = status(recovered, leader(7002, "old", "voter"));
+
+    assertThat(status.sentence()).startsWith("degraded: 2 of 2");
+    assertThat(status.advice())
+        .contains("One cluster runs on 127.0.0.1:7001, another on 127.0.0.1:7002.");
+    assertThat(status(recovered, leader(7002, "old", "learner")).isHealthy()).isTrue();
+  }
+
+  private static MemberStatus leader(int port, String cluster, String voteOfFirst) {
+    return MemberStatus.of(
+        "127.0.0.1",
+        port,
+        Map.of(
+            "raft_role",
+            "leader",
+            "raft_has_leader",
+            "1",
+            "master_replid",
+            cluster,
+            "raft_member0",
+            "id=ab,host=127.0.0.1,port=7001,role=leader,node=n1,vote=" + voteOfFirst));
+  }
+
+  @Test
   void withoutALeaderTheClusterIsDown() {
     ClusterStatus status = status(member(7001, "candidate", 9, 1, 1));
 

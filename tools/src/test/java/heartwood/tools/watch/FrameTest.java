@@ -44,6 +44,7 @@ class FrameTest {
         NOW,
         node,
         "shop",
+        null,
         "1",
         new Health(State.HEALTHY, "Healthy. n1 leads.", "One node may fail.", "", 1),
         new Raft(role, 3, "n1", "n1", NOW, role.equals("leader") ? 0 : 12, 200, "none"),

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import javax.net.ssl.SSLException;
 
 /** Sends a probe to several peers at once, each from a thread of its own. Stateless. */
@@ -64,23 +63,23 @@ public final class ProbeClient {
       throws InterruptedException {
     byte[] frame = ProbeFrames.seal(ProbeFormat.encode(probe));
     long startNanos = System.nanoTime();
-    Set<PeerAddress> connected = ConcurrentHashMap.newKeySet();
+    Set<PeerAddress> resolving = ConcurrentHashMap.newKeySet();
     Map<PeerAddress, Answer> arrived = new ConcurrentHashMap<>();
     Map<PeerAddress, Thread> threads = new LinkedHashMap<>();
     for (PeerAddress peer : peers) {
-      IntSupplier onConnected =
+      Runnable request =
           () -> {
-            connected.add(peer);
-            return Math.min(ANSWER_TIMEOUT_MILLIS, millisLeft(startNanos, silenceMillis));
+            resolving.add(peer);
+            InetSocketAddress address = new InetSocketAddress(peer.host(), peer.port());
+            resolving.remove(peer);
+            arrived.put(peer, exchange(address, frame, tls, startNanos, silenceMillis));
           };
-      threads.put(
-          peer,
-          Daemons.start(
-              "probe-" + peer, () -> arrived.put(peer, exchange(peer, frame, tls, onConnected))));
+      threads.put(peer, Daemons.start("probe-" + peer, request));
     }
     for (Map.Entry<PeerAddress, Thread> each : threads.entrySet()) {
       each.getValue().join(millisLeft(startNanos, silenceMillis));
-      if (connected.contains(each.getKey())) { // Its socket has a timeout.
+      // Its socket has timeouts. On a busy host, its thread may not even have begun.
+      if (!resolving.contains(each.getKey())) {
         each.getValue().join(millisLeft(startNanos, ROUND_TIMEOUT_MILLIS));
       }
     }
@@ -96,16 +95,14 @@ public final class ProbeClient {
         Math.max(1, limitMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
   }
 
-  /**
-   * @param onConnected returns the timeout of each read, in milliseconds
-   */
   private static Answer exchange(
-      PeerAddress peer, byte[] frame, ProbeTls tls, IntSupplier onConnected) {
+      InetSocketAddress address, byte[] frame, ProbeTls tls, long startNanos, int silenceMillis) {
     Port port = Port.UNKNOWN;
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_TIMEOUT_MILLIS);
+      socket.connect(
+          address, Math.min(CONNECT_TIMEOUT_MILLIS, millisLeft(startNanos, silenceMillis)));
       port = Port.OPEN;
-      socket.setSoTimeout(onConnected.getAsInt());
+      socket.setSoTimeout(Math.min(ANSWER_TIMEOUT_MILLIS, millisLeft(startNanos, silenceMillis)));
       socket.setTcpNoDelay(true);
       ProbeTls.Streams streams = tls.connect(socket);
       streams.out().write(frame);
