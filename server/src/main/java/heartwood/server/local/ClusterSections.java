@@ -133,10 +133,10 @@ final class ClusterSections {
       lines.put(
           "raft_member" + i,
           member(member, topology.isSelf(member) ? raft.role() : role)
-              + ",node=n"
-              + member.number()
               + ",vote="
-              + member.vote().word());
+              + member.vote().word()
+              + ",node=n"
+              + member.number());
     }
   }
 

@@ -75,7 +75,7 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
   public @Nullable Health mixedVoters() {
     List<Affiliation> affiliations = new ArrayList<>();
     for (NodeSight node : nodes) {
-      if (node.report() != null) {
+      if (node.report() != null && node.report().replicationId() != null) {
         affiliations.add(Affiliation.of(node.host(), node.report()));
       }
     }
