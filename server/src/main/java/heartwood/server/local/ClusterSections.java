@@ -133,6 +133,8 @@ final class ClusterSections {
       lines.put(
           "raft_member" + i,
           member(member, topology.isSelf(member) ? raft.role() : role)
+              + ",vote="
+              + member.vote().word()
               + ",node=n"
               + member.number());
     }
