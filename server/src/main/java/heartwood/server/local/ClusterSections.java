@@ -133,10 +133,10 @@ final class ClusterSections {
       lines.put(
           "raft_member" + i,
           member(member, topology.isSelf(member) ? raft.role() : role)
-              + ",vote="
-              + member.vote().word()
               + ",node=n"
-              + member.number());
+              + member.number()
+              + ",vote="
+              + member.vote().word());
     }
   }
 

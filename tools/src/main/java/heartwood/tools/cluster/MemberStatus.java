@@ -60,7 +60,7 @@ record MemberStatus(
   private static final String REFUSES_PASSWORD = "rejected the given password";
 
   private static final Pattern MEMBER =
-      Pattern.compile("id=(\\w+),host=(.+?),port=(\\d+),.*?(?:,vote=(\\w+))?(?:,node=(\\w+).*)?");
+      Pattern.compile("id=(\\w+),host=(.+?),port=(\\d+),.*?(?:,node=(\\w+)(?:,vote=(\\w+))?.*)?");
 
   /** Asks a member for its status. Without a reply in time it is unreachable. */
   static MemberStatus ask(ClientOptions options) {
@@ -205,10 +205,10 @@ record MemberStatus(
         members.add(member.group(2) + ":" + member.group(3));
         String address =
             ClientOptions.of(member.group(2), Integer.parseInt(member.group(3))).address();
-        if (member.group(5) != null) {
-          names.put(address, member.group(5));
+        if (member.group(4) != null) {
+          names.put(address, member.group(4));
         }
-        if (member.group(4) != null && Affiliation.isNoVote(member.group(4))) {
+        if (member.group(5) != null && Affiliation.isNoVote(member.group(5))) {
           nonVoters.add(address);
         }
         if (member.group(1).equals(fields.get("raft_node_id"))) {

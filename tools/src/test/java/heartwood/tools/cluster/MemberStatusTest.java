@@ -104,7 +104,7 @@ class MemberStatusTest {
             "master_replid",
             cluster,
             "raft_member0",
-            "id=ab,host=127.0.0.1,port=7001,role=leader,vote=" + voteOfFirst + ",node=n1"));
+            "id=ab,host=127.0.0.1,port=7001,role=leader,node=n1,vote=" + voteOfFirst));
   }
 
   @Test
