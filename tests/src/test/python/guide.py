@@ -16,7 +16,7 @@ import redis
 
 from rig import ROOT, Rig, require
 from rig.browser import Browser
-from rig.compose import NEXT_IMAGE, OUR_IMAGE, REDIS_IMAGE, Project
+from rig.compose import NEXT_IMAGE, OLD_FILES, OUR_IMAGE, REDIS_IMAGE, Project
 from rig.guides import PAGE, PASSWORDS, STEPS, isolated_project
 from rig.image import parse_with_packages
 from rig.keys import value_of, write_keys
@@ -249,7 +249,7 @@ class Reader:
         words = line.split()
         if "backup" in words:
             self.app.backup_time = time.monotonic()
-        elif "/data/before-load" in words:  # The writes that the restore took away return, and the later ones go.
+        elif OLD_FILES in words:  # The writes that the restore took away return, and the later ones go.
             self.app.lost.clear()
             self.app.backup_time, self.app.restore_time = self.restore_time, time.monotonic()
         elif "restore" in words and "--from-peers" not in words:

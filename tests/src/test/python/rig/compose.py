@@ -20,6 +20,7 @@ from rig.image import REDIS_USER, Form, Host, Image
 
 OUR_IMAGE, REDIS_IMAGE = "heartwood:VERSION-redis", "redis:7"
 NEXT_IMAGE = "heartwood:NEXT-redis"  # The same files under another tag.
+OLD_FILES = '"${OLD_FILES:?}"'
 KEYS = {"image", "command", "environment", "hostname", "networks", "ports", "volumes", "mem_limit", "stop_grace_period", "profiles",
         "pull_policy", "restart"}
 
@@ -59,8 +60,15 @@ class Project:
         for service in self.file["services"].values():
             assert {key for key, value in service.items() if value} <= KEYS, service
 
+    def expand(self, line: str) -> str:
+        """The guide tells its reader to export the folder that the last restore has printed."""
+        noted = self.folder / "OLD_FILES"
+        refuse_unless(OLD_FILES not in line or noted.exists(), "OLD_FILES: parameter not set")
+        return line.replace(OLD_FILES, noted.read_text()) if OLD_FILES in line else line
+
     def run_line(self, line: str) -> tuple[bool, str]:
         """Runs a line of the manual, and returns whether it has succeeded, with its output. A comment names a part of that."""
+        line = self.expand(line)
         parts = re.fullmatch(r"docker (.*?)(?: < (\S+)| > (\S+))?(?: &&| +# (?:prints|repeat until): (.*))?", line)
         assert parts, "not a docker command"
         command, source, target, expected = parts.groups("")
@@ -73,6 +81,8 @@ class Project:
             (self.folder / target).write_bytes(result.stdout)
         shown = (result.stderr if target else result.stderr + result.stdout).decode()
         print(re.sub(r"(?m)^(?=.)", "    ", shown), end="")
+        if " redis restore - " in line and (kept := re.search(r"(?m)^The old files are in (\S+)\.", shown)):
+            (self.folder / "OLD_FILES").write_text(kept[1])
         return result.returncode == 0 and expected in shown, shown
 
     def docker(self, words: list[str], given: bytes = b"") -> subprocess.CompletedProcess[bytes]:

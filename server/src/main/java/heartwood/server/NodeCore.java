@@ -331,7 +331,11 @@ final class NodeCore {
     BackupCommands.register(table, backups);
     DefragCommand.register(table, engine.state().users(), disk.defrag::tryBegin);
     DefragCommand.registerErase(
-        table, engine.state().users(), disk.erasure::advance, disk.erasure::orphans);
+        table,
+        engine.state().users(),
+        disk.erasure::advance,
+        disk.erasure::orphans,
+        disk.erasure::oldFolders);
     ConfirmTimeCommand.register(table, engine.logClock()::tryConfirmJump);
     TrackingCommands.register(table, engine.trackingTable(), network.clients());
   }

@@ -67,6 +67,7 @@ export class FlushNotice {
     const canUndo = flush.change.revision > this.#horizonRevision;
     say(byId('flush-text'), `${flush.text} at ${timeOf(flush.atMillis)}.`
       + (canUndo ? '' : ' History no longer has these keys: restore them from a backup.')
+      + (canUndo && flush.change.hasOtherWrites ? ' The undo also takes back the other writes of its transaction or script.' : '')
       + (earlier.length > 0 ? ` ${counted(earlier.length, 'earlier flush is', 'earlier flushes are')} not undone either.` : ''));
     set(byId('flush-undo'), { href: `${this.#dataPage}#undo=${flush.change.revision}`, hidden: canUndo ? null : '' });
     byId('flush-dismiss-all').hidden = earlier.length === 0;

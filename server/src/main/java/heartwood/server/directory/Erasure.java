@@ -8,6 +8,7 @@ import heartwood.server.keyspace.OrphanSearch;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.StateView;
 import heartwood.server.report.NodeStatistics.Disk;
+import heartwood.server.threads.Daemons;
 import heartwood.server.version.Feature;
 import heartwood.storage.DiskAccount;
 import heartwood.storage.StorageException;
@@ -38,8 +39,7 @@ import org.slf4j.LoggerFactory;
  *   log       the entries up to the index go; a new LMDB file and empty journal files follow
  *   history   each run is rewritten without the versions below its floors or the horizon
  *   state     a defragmentation leaves the free pages behind
- *   copies    old snapshots go, and what a repair or a recovery has put aside; a drop-in
- *             rewrites its dumps
+ *   copies    old snapshots go, and each {@link OldFolder}; a drop-in rewrites its dumps
  * </pre>
  */
 public final class Erasure {
@@ -134,6 +134,12 @@ public final class Erasure {
   /** The ids of the orphans whose purge the work is waiting for. */
   public List<String> orphans() {
     return offered.stream().map(Orphan::id).toList();
+  }
+
+  /** The folders with old files that the work deletes. Another thread reads them. */
+  public CompletableFuture<List<OldFolder>> oldFolders() {
+    return CompletableFuture.supplyAsync(
+        () -> OldFolder.allIn(data.directory()), task -> Daemons.start("old-folders", task));
   }
 
   /** The store reuses no pages during a search, so writes could fill the disk. */

@@ -18,7 +18,6 @@ import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -46,12 +45,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replacement implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(Replacement.class);
-
-  /**
-   * For tests: runs after each step of this thread or of one that it starts, where a kill would
-   * leave the same files.
-   */
-  public static final ThreadLocal<@Nullable Runnable> AFTER_STEP = new InheritableThreadLocal<>();
 
   /** A salvage that loses something writes this file beside {@link #folder}. */
   public static final String REPORT = "REPORT.txt";
@@ -107,49 +100,62 @@ public final class Replacement implements AutoCloseable {
   private final DirectoryLock lock;
   private boolean isClosed;
 
+  private Replacement(Path directory, Kind kind, boolean isDirectoryNew, DirectoryLock lock) {
+    this.directory = directory;
+    this.kind = kind;
+    this.isDirectoryNew = isDirectoryNew;
+    this.lock = lock;
+    work = kind.work.in(directory);
+  }
+
   /**
    * Begins with an empty {@link #folder}. Creates the directory if it is missing.
    *
    * @throws UnusableDirectoryException if the files cannot be replaced
    */
-  public Replacement(Path directory, Kind kind) {
-    this.directory = directory;
-    this.kind = kind;
-    work = kind.work.in(directory);
-    isDirectoryNew = Files.notExists(directory);
-    if (kind == Kind.RESTORE) {
-      requireEmpty();
+  public static Replacement begin(Path directory, Kind kind) {
+    boolean isDirectoryNew = Files.notExists(directory);
+    if (kind == Kind.RESTORE && !isDirectoryNew) {
+      requireEmpty(directory);
     }
     // A salvage learns only later whether the log stays.
     requireMovable(directory, kind, kind == Kind.SALVAGE ? List.of("state") : kind.parts());
-    Directories.create(work);
-    lock = DirectoryLock.acquire(work);
+    Directories.create(kind.work.in(directory));
+    DirectoryLock lock = DirectoryLock.acquire(kind.work.in(directory));
     try {
-      if (kind == Kind.RESTORE) { // An interrupted one may have moved some files up.
-        if (kind.isCommittedIn(directory)) {
-          DirectoryLock.acquire(kind.readyIn(directory)).close();
-          Directories.rename(kind.readyIn(directory), freeName(work, NEW));
-        }
-        kind.parts().forEach(name -> Directories.delete(directory.resolve(name)));
-      }
-      if (isDirectoryNew && kind.work == RESTORE_WORK) {
-        FileOwner.inherit(directory);
-      }
-      contentsOf(work).forEach(Directories::delete);
-      Directories.create(folder());
-      FileOwner.keep(directory);
-      afterStep();
+      Replacement next = new Replacement(directory, kind, isDirectoryNew, lock);
+      next.createEmptyFolder();
+      return next;
     } catch (RuntimeException | Error e) {
       lock.close();
       throw e;
     }
   }
 
+  private void createEmptyFolder() {
+    if (kind == Kind.RESTORE) { // An interrupted one may have moved some files up.
+      if (kind.isCommittedIn(directory)) {
+        DirectoryLock.acquire(kind.readyIn(directory)).close();
+        Directories.rename(kind.readyIn(directory), freeName(work, NEW));
+      }
+      kind.parts().forEach(name -> Directories.delete(directory.resolve(name)));
+    }
+    if (isDirectoryNew && kind.work == RESTORE_WORK) {
+      FileOwner.inherit(directory);
+    }
+    contentsOf(work).forEach(Directories::delete);
+    Directories.create(folder());
+    FileOwner.keep(directory);
+    logStep(folder());
+  }
+
   /** No node has seen the files of an interrupted restore, so another restore may discard them. */
-  private void requireEmpty() {
+  private static void requireEmpty(Path directory) {
+    Kind kind = Kind.RESTORE;
+    Path work = kind.work.in(directory);
     boolean wasInterrupted =
         (Files.exists(work) || kind.isCommittedIn(directory)) && !LOG.isIn(directory);
-    for (Path child : isDirectoryNew ? List.<Path>of() : Directories.list(directory)) {
+    for (Path child : Directories.list(directory)) {
       String name = String.valueOf(child.getFileName());
       if (!name.equals("lost+found")
           && !child.equals(work)
@@ -215,7 +221,7 @@ public final class Replacement implements AutoCloseable {
       requireCommittable();
       Directories.sync(folder());
       Path packed = pack();
-      afterStep();
+      logStep(packed);
       return swap.commit(packed);
     }
   }
@@ -352,7 +358,7 @@ public final class Replacement implements AutoCloseable {
   static void move(Path from, Path to) {
     if (Files.exists(from, NOFOLLOW_LINKS)) {
       rename(from, to);
-      afterStep();
+      logStep(to);
     }
   }
 
@@ -389,8 +395,9 @@ public final class Replacement implements AutoCloseable {
     }
   }
 
-  static void afterStep() {
-    Optional.ofNullable(AFTER_STEP.get()).ifPresent(Runnable::run);
+  /** Each line marks files that a kill can leave. Crash tests stop at these lines. */
+  static void logStep(Path created) {
+    logger.debug("replacement step done created={}", created);
   }
 
   @Override

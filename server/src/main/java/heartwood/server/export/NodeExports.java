@@ -16,6 +16,7 @@ import heartwood.server.command.RawOutput;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.OldFolder;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.directory.StateFiles;
 import heartwood.server.local.Exports;
@@ -269,7 +270,8 @@ public final class NodeExports implements Exports, AutoCloseable {
     List<Path> old = NodeFile.list(directory, kinds::contains);
     return old.isEmpty()
         ? advice.get()
-        : "If you no longer need the former data and its history, delete " + old.get(0);
+        : "If you no longer need the former data and its history, delete "
+            + OldFolder.read(old.get(0)).describe();
   }
 
   private void start(String name, Runnable work) {

@@ -139,11 +139,8 @@ public final class Founding {
       }
     }
     return new Step.Wait(
-        "the cluster has data on "
-            + addresses
-            + ", but no leader that can add this node. If a majority of its disks is lost, see"
-            + " heartwood recover"
-            + absent);
+        "the cluster has data on " + addresses + ", but no leader that can add this node" + absent,
+        clusterId);
   }
 
   /** The part of the first peer, when all peers are empty. */

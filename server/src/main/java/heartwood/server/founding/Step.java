@@ -6,8 +6,16 @@ import heartwood.server.config.PeerAddress;
 
 /** What an empty node does after a round of answers. All are immutable. */
 public sealed interface Step {
-  /** Pause, and begin another round. */
-  record Wait(String reason) implements Step {}
+  /**
+   * Pause, and begin another round.
+   *
+   * @param leaderlessClusterId the cluster that has data, but cannot add the node; otherwise 0
+   */
+  record Wait(String reason, long leaderlessClusterId) implements Step {
+    public Wait(String reason) {
+      this(reason, 0);
+    }
+  }
 
   /** Store this state durably, and only then answer with it. Begin another round. */
   record Prepare(Answer.Empty state) implements Step {}

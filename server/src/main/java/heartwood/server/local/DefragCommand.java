@@ -1,5 +1,8 @@
 package heartwood.server.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.server.backup.BackupCommands;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
@@ -7,7 +10,9 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.acl.Users;
+import heartwood.server.directory.OldFolder;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -44,25 +49,36 @@ public final class DefragCommand {
   }
 
   /**
-   * RAFT ERASE index [FORCE] [SHORTEN] [ORPHANS].
+   * RAFT ERASE index [FORCE] [SHORTEN] [ORPHANS] [DRYRUN].
    *
    * @param orphans the ids whose purge the work is waiting for
+   * @param oldFolders reads what the work would delete
    */
   public static void registerErase(
-      CommandTable table, Users users, Eraser eraser, Supplier<List<String>> orphans) {
+      CommandTable table,
+      Users users,
+      Eraser eraser,
+      Supplier<List<String>> orphans,
+      Supplier<CompletableFuture<List<OldFolder>>> oldFolders) {
     table.connection(
         "raft|erase",
         (args, connection, reply) -> {
           boolean isForced = args.count() > 3 && args.is(3, "force");
-          boolean takesOrphans = args.count() > 3 && args.is(args.count() - 1, "orphans");
+          boolean isDryRun = args.count() > 3 && args.is(args.count() - 1, "dryrun");
+          int count = args.count() - (isDryRun ? 1 : 0);
+          boolean takesOrphans = count > 3 && args.is(count - 1, "orphans");
           boolean shortens = shortens(args, isForced ? 4 : 3, users, connection);
-          if (args.count()
-              != 3 + (isForced ? 1 : 0) + (shortens ? 1 : 0) + (takesOrphans ? 1 : 0)) {
+          if (count != 3 + (isForced ? 1 : 0) + (shortens ? 1 : 0) + (takesOrphans ? 1 : 0)) {
             throw Errors.syntax();
           }
           long index = Numbers.requireLong(args, 2);
           if (index < 1) {
             throw new CommandException("ERR value is out of range, must be positive");
+          } else if (isDryRun) {
+            List<OldFolder> folders = BackupCommands.await(connection, oldFolders);
+            reply.array(folders.size());
+            folders.forEach(folder -> reply.bulk(folder.describe().getBytes(UTF_8)));
+            return;
           }
           String step = eraser.advance(index, isForced, takesOrphans, shortens);
           List<String> ids = takesOrphans ? orphans.get() : List.of();

@@ -7,6 +7,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.OldFolder;
 import heartwood.server.directory.StartPlan;
 import heartwood.server.directory.StartPlan.Origin;
 import heartwood.server.directory.StartPlan.Step;
@@ -49,6 +50,8 @@ public final class DataCheck {
   public static boolean run(ServerConfig config, Consumer<String> told) {
     try {
       NodeData.finishInterrupted(config);
+      OldFolder.allIn(NodeData.directoryOf(config))
+          .forEach(old -> told.accept("old files, not checked: " + old.describe()));
       return check(config, told) || isRepairableCopy(config, told);
     } finally {
       FileOwner.keep(NodeData.directoryOf(config));

@@ -275,7 +275,7 @@ final class NewRecovery {
       throw new UnusableDirectoryException(
           "the new cluster's name must be one line, and not empty");
     }
-    try (Replacement next = new Replacement(directory, Replacement.Kind.RECOVERY)) {
+    try (Replacement next = Replacement.begin(directory, Replacement.Kind.RECOVERY)) {
       Path log = NodeFile.LOG.in(next.folder());
       write(newId, log);
       RecoveryMark mark =

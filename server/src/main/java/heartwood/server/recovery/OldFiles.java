@@ -2,7 +2,6 @@ package heartwood.server.recovery;
 
 import static heartwood.server.directory.NodeFile.LOG;
 import static heartwood.server.directory.NodeFile.STATE;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
@@ -15,6 +14,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.OldFolder;
 import heartwood.server.directory.Replacement;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.export.DumpFiles;
@@ -33,29 +33,45 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a stopped node that a restore replaces in place. They may be damaged or missing.
- * They move to {@code before-load}, from where they can return. Confined to one thread.
+ * Each swap moves them to {@code before-load}, from where they can return, and returns that folder.
+ * It returns null if there was no data. Immutable.
  */
 public final class OldFiles {
   private static final List<String> PASSWORD = List.of("PASSWORD", "PASSWORD.copy");
 
+  /**
+   * The cluster that the files share with other nodes.
+   *
+   * @param id 0 if the files show no other member
+   */
+  public record Cluster(long id, List<PeerAddress> otherMembers) {
+    public static final Cluster NONE = new Cluster(0, List.of());
+  }
+
   private final ServerConfig config;
   private final Path directory;
   private final @Nullable Path keptByInterrupted;
-  private List<PeerAddress> otherMembers = List.of();
-  private long sharedClusterId;
-  private @Nullable Path kept;
+
+  private OldFiles(ServerConfig config, @Nullable Path keptByInterrupted) {
+    directory = NodeData.directoryOf(config);
+    this.config = config.with(Directives.DIR, directory.toString());
+    this.keptByInterrupted = keptByInterrupted;
+  }
 
   /**
-   * Finishes an interrupted replacement.
+   * Finishes an interrupted replacement, and checks that the files are those of a stopped node.
    *
    * @throws UnusableDirectoryException if the node or another tool is running
    */
-  public OldFiles(ServerConfig config) {
-    directory = NodeData.directoryOf(config);
-    this.config = config.with(Directives.DIR, directory.toString());
+  public static OldFiles open(ServerConfig config) {
     Replacement.Finished finished = NodeData.finishInterrupted(config);
-    keptByInterrupted = finished == null ? null : finished.oldFiles();
-    requireNodeFiles();
+    OldFiles files = new OldFiles(config, finished == null ? null : finished.oldFiles());
+    files.requireNodeFiles();
+    files.requireStopped();
+    return files;
+  }
+
+  private void requireStopped() {
     if (LOG.isIn(directory)) {
       try {
         DirectoryLock.acquire(LOG.in(directory)).close();
@@ -82,61 +98,27 @@ public final class OldFiles {
     }
   }
 
-  /** The folders in which replacements have kept a node's data. */
-  public static List<Path> keptIn(Path directory) {
-    return Files.isDirectory(directory)
-        ? NodeFile.list(directory, NodeFile.BEFORE_LOAD::equals).stream()
-            .filter(OldFiles::areIn)
-            .toList()
-        : List.of();
-  }
-
-  public boolean exist() {
-    return areIn(directory);
-  }
-
-  /** Whether a folder has a node's data. */
-  public static boolean areIn(Path folder) {
-    return Files.exists(LOG.in(folder), NOFOLLOW_LINKS)
-        || Files.exists(STATE.in(folder), NOFOLLOW_LINKS);
-  }
-
-  /** Reads the files, and returns the {@link #otherMembers}. */
-  public List<PeerAddress> readMembers() {
+  /** Reads the log and the state. */
+  public Cluster readCluster() {
     try (SalvageSource source = new SalvageSource(config, step -> {})) {
       NodeIdentity self = source.log.identity();
       Configuration members = source.members();
-      if (self != null && members != null) {
-        otherMembers =
-            members.members().stream()
-                .filter(each -> !each.id().equals(self.nodeId()))
-                .map(each -> MemberAddress.of(each).peer())
-                .toList();
-        sharedClusterId = otherMembers.isEmpty() ? 0 : self.clusterId();
+      if (self == null || members == null) {
+        return Cluster.NONE;
       }
+      List<PeerAddress> others =
+          members.members().stream()
+              .filter(each -> !each.id().equals(self.nodeId()))
+              .map(each -> MemberAddress.of(each).peer())
+              .toList();
+      return others.isEmpty() ? Cluster.NONE : new Cluster(self.clusterId(), others);
     } catch (IOException | RuntimeException unreadable) {
-      // Damage can cause any exception, and must not prevent a restore.
+      return Cluster.NONE; // Damage can cause any exception, and must not prevent a restore.
     }
-    return otherMembers;
-  }
-
-  /** Empty if the files do not show any. */
-  public List<PeerAddress> otherMembers() {
-    return otherMembers;
-  }
-
-  /** The id of the cluster if it has other members, or 0. */
-  long sharedClusterId() {
-    return sharedClusterId;
-  }
-
-  /** Where they are after their replacement. Null if there were none. */
-  public @Nullable Path kept() {
-    return kept;
   }
 
   /** A dump has no password, and its state has the users and settings of the old files, if any. */
-  void replaceWith(Replacement next, boolean isOfDump) {
+  public @Nullable Path replaceWith(Replacement next, boolean isOfDump) {
     // A backup from before the first password must not open the node.
     boolean keepsPassword =
         isOfDump
@@ -144,17 +126,21 @@ public final class OldFiles {
                 && PasswordFile.hasChangedPassword(directory));
     List<String> names = new ArrayList<>(keepsPassword ? List.of() : PASSWORD);
     names.addAll(namesOf(NodeFile.METERED, NodeFile.RECOVERIES));
-    names.addAll(isOfDump && exist() ? List.of() : namesOf(NodeFile.CONFIGURED));
-    commit(next, names);
+    names.addAll(
+        isOfDump && OldFolder.hasData(directory) ? List.of() : namesOf(NodeFile.CONFIGURED));
+    return commit(next, names);
   }
 
   /** Leaves the directory without data, so that the node joins its peers. */
-  public void moveAway() {
-    try (Replacement next = new Replacement(directory, Replacement.Kind.LOAD)) {
+  public @Nullable Path moveAway() {
+    if (!OldFolder.hasData(directory)) {
+      return null;
+    }
+    try (Replacement next = Replacement.begin(directory, Replacement.Kind.LOAD)) {
       // If 0.8.0 takes over, it can start on a log without a state, but not the other way round.
       List<String> names = new ArrayList<>(namesOf(STATE, LOG, NodeFile.CONFIGURED));
       names.addAll(PASSWORD);
-      commit(next, names);
+      return commit(next, names);
     }
   }
 
@@ -162,30 +148,31 @@ public final class OldFiles {
    * Moves back the files that an earlier replacement has kept. They are not copied, because a
    * member that returned to them twice would forget its votes and entries.
    */
-  public void returnTo(Path earlier) throws IOException {
+  public @Nullable Path returnTo(Path earlier) throws IOException {
     if (!Files.isDirectory(directory) || !Files.isSameFile(earlier.resolve(".."), directory)) {
       throw new UnusableDirectoryException(
           "%s is not in %s. A node can return only to its own old files."
               .formatted(earlier, directory));
-    } else if (keptByInterrupted != null && !areIn(earlier)) { // That was this return.
-      kept = areIn(keptByInterrupted) ? keptByInterrupted : null;
+    } else if (keptByInterrupted != null && !OldFolder.hasData(earlier)) { // That was this return.
       deleteIfWithoutValues(earlier);
-      return;
+      return OldFolder.hasData(keptByInterrupted) ? keptByInterrupted : null;
     } else if (!LOG.isIn(earlier) || !STATE.isIn(earlier)) {
       throw new UnusableDirectoryException(
           earlier + " lacks log or state, or has a broken link to one. Nothing was changed.");
     }
-    try (Replacement next = new Replacement(directory, Replacement.Kind.REPLACE)) {
+    Path kept;
+    try (Replacement next = Replacement.begin(directory, Replacement.Kind.REPLACE)) {
       next.takeFrom(earlier);
       FileIdentity.note(earlier, true); // Clients may have stored later revisions.
       List<String> names = new ArrayList<>(NodeFile.PASSWORD.isIn(earlier) ? PASSWORD : List.of());
       names.addAll(namesOf(NodeFile.CONFIGURED));
-      commit(next, names);
+      kept = commit(next, names);
     }
     deleteIfWithoutValues(earlier);
+    return kept;
   }
 
-  private void commit(Replacement next, List<String> names) {
+  private @Nullable Path commit(Replacement next, List<String> names) {
     names.addAll(namesOf(NodeFile.RECENT, NodeFile.ORIGIN));
     try {
       new DumpFiles(new DumpSettings(config)).onRestored(next.folder());
@@ -194,8 +181,8 @@ public final class OldFiles {
       throw new UncheckedIOException(e);
     }
     Path folder = Objects.requireNonNull(next.commit());
-    kept = areIn(folder) ? folder : null;
     deleteIfWithoutValues(folder);
+    return OldFolder.hasData(folder) ? folder : null;
   }
 
   private static List<String> namesOf(NodeFile... files) {

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the directory of a new cluster's only node from a backup. The caller writes {@link
  * #stateFile}, calls {@link #open}, replays the log, and then calls {@link #found}, or {@link
- * #check} for a test. Closing removes whatever is unfinished. Confined to one thread.
+ * #check} for a test. The node's directory changes only when the caller commits {@link #files}.
+ * Closing removes whatever is not committed. Confined to one thread at a time.
  */
 public final class Restore implements AutoCloseable {
   /** The name of the pin on the restored moment. */
@@ -51,6 +52,7 @@ public final class Restore implements AutoCloseable {
   /**
    * What was restored.
    *
+   * @param isOfDump whether the source is a file of Redis, and not a backup or an archive
    * @param moment the revision of the source, and its time
    * @param expiredKeys how many of the keys have expired since
    * @param isRewound whether only the keys are of that moment, and the rest is of a later backup
@@ -61,6 +63,7 @@ public final class Restore implements AutoCloseable {
    * @param isImporting whether an import had begun and not ended
    */
   public record Result(
+      boolean isOfDump,
       Timeline.Point moment,
       long keys,
       long expiredKeys,
@@ -71,43 +74,70 @@ public final class Restore implements AutoCloseable {
       long stampMillis,
       boolean isImporting) {}
 
+  /**
+   * The node that will run the restored directory.
+   *
+   * @param isInPlace whether its directory may have data. Otherwise that must be empty
+   * @param sharedClusterId the cluster that this data shares with other nodes, or 0
+   */
+  public record Target(ServerConfig config, boolean isInPlace, long sharedClusterId) {
+    public static Target empty(ServerConfig config) {
+      return new Target(config, false, 0);
+    }
+  }
+
   private final ServerConfig config;
   private final RestoredCluster cluster;
   private final long oldClusterId;
   private final Replacement files;
   private final Thread cleaner;
   private final StateDirectory directory;
-  private final @Nullable OldFiles old;
-  private boolean isOfDump;
   private @Nullable RestoredState state;
 
-  /**
-   * @param config of the node that will run the directory
-   * @throws UnusableDirectoryException if the directory is not empty, or the configuration does not
-   *     fit
-   */
-  public Restore(ServerConfig config, long oldClusterId) {
-    this(config, oldClusterId, null);
+  private Restore(
+      ServerConfig config,
+      long oldClusterId,
+      RestoredCluster cluster,
+      Replacement files,
+      StateDirectory directory) {
+    this.config = config;
+    this.oldClusterId = oldClusterId;
+    this.cluster = cluster;
+    this.files = files;
+    this.directory = directory;
+    cleaner = new Thread(files::close, "remove-partial-restore");
   }
 
   /**
+   * Creates the folder for the new files.
+   *
    * @param oldClusterId that of the backup, or 0 for a dump
-   * @param old what the restore replaces, or null if the directory must be empty
+   * @throws UnusableDirectoryException if the directory is not empty, or the configuration does not
+   *     fit
    */
-  public Restore(ServerConfig config, long oldClusterId, @Nullable OldFiles old) {
-    this.old = old;
-    this.config = config;
-    this.oldClusterId = oldClusterId;
-    cluster =
-        RestoredCluster.of(config, List.of(oldClusterId, old == null ? 0 : old.sharedClusterId()));
-    files =
-        new Replacement(
+  public static Restore begin(Target target, long oldClusterId) {
+    ServerConfig config = target.config();
+    RestoredCluster cluster =
+        RestoredCluster.of(config, List.of(oldClusterId, target.sharedClusterId()));
+    Replacement files =
+        Replacement.begin(
             NodeData.directoryOf(config),
-            old == null ? Replacement.Kind.RESTORE : Replacement.Kind.REPLACE);
-    cleaner = new Thread(files::close, "remove-partial-restore");
-    Runtime.getRuntime().addShutdownHook(cleaner);
-    directory =
-        StateDirectory.create(NodeFile.STATE.in(files.folder()), NodeData.stateOptions(config));
+            target.isInPlace() ? Replacement.Kind.REPLACE : Replacement.Kind.RESTORE);
+    try {
+      StateDirectory directory =
+          StateDirectory.create(NodeFile.STATE.in(files.folder()), NodeData.stateOptions(config));
+      Restore restore = new Restore(config, oldClusterId, cluster, files, directory);
+      Runtime.getRuntime().addShutdownHook(restore.cleaner);
+      return restore;
+    } catch (RuntimeException e) {
+      files.close();
+      throw e;
+    }
+  }
+
+  /** Ready for its commit after {@link #found}. */
+  public Replacement files() {
+    return files;
   }
 
   /** Where the caller writes the state of the backup. */
@@ -133,9 +163,11 @@ public final class Restore implements AutoCloseable {
     return state;
   }
 
-  /** In place of {@link #open}: takes the data of a stopped node that has imported a dump. */
-  public void openImported(ServerConfig importer) throws IOException {
-    isOfDump = true;
+  /**
+   * In place of {@link #open} and {@link #found}: takes the data of a stopped node that has
+   * imported a dump.
+   */
+  public Result foundOnImport(ServerConfig importer, long nowMillis) throws IOException {
     try (StateDirectory imported = NodeData.openState(importer)) {
       Files.move(imported.dataFile(), stateFile());
     }
@@ -144,6 +176,7 @@ public final class Restore implements AutoCloseable {
       NodeData.forEachEntry(log, opened.applied().index(), log.lastIndex(), opened::apply);
     }
     Directories.delete(scratchFile());
+    return found(nowMillis, false, true);
   }
 
   /**
@@ -166,7 +199,7 @@ public final class Restore implements AutoCloseable {
    */
   public Result check(long nowMillis) {
     RestoredState restored = Objects.requireNonNull(state);
-    Result result = result(restored, restored.settle(false, () -> {}), nowMillis, false);
+    Result result = result(restored, restored.settle(false, () -> {}), nowMillis, false, false);
     restored.store().checkpoint();
     closeStore();
     try (LmdbTables tables = directory.openTablesAsTheyAre()) {
@@ -176,18 +209,22 @@ public final class Restore implements AutoCloseable {
   }
 
   /**
-   * Makes the replayed state that of a new cluster. The directory is complete on return.
+   * Makes the replayed state that of a new cluster. The new files are complete on return.
    *
    * @param mayMissKeys whether a moment before the backup may lack keys that have no history
    * @throws UnusableDirectoryException if the backup does not have the moment, or a time has no
    *     keys
    */
   public Result found(long nowMillis, boolean mayMissKeys) {
+    return found(nowMillis, mayMissKeys, false);
+  }
+
+  private Result found(long nowMillis, boolean mayMissKeys, boolean isOfDump) {
     RestoredState restored = Objects.requireNonNull(state);
     RestoredState.Settled settled = restored.settle(mayMissKeys, () -> beginCluster(restored));
     Timeline.Point moment = settled.moment();
     boolean isPinned = !isOfDump && tryPin(restored, moment, nowMillis);
-    Result result = result(restored, settled, nowMillis, isPinned);
+    Result result = result(restored, settled, nowMillis, isPinned, isOfDump);
     if (restored.endsAtTime() && result.keys() == 0 && result.omissions().isEmpty()) {
       throw new UnusableDirectoryException(
           "the cluster held no key at that time. If you do mean an empty cluster, use --at @"
@@ -208,11 +245,6 @@ public final class Restore implements AutoCloseable {
             ClusterIds.text(cluster.identity().clusterId()),
             restored.skipped().note());
     RecoveryMark.note(line, NodeData.directoryOf(config), files.folder());
-    if (old == null) {
-      files.commit();
-    } else {
-      old.replaceWith(files, isOfDump);
-    }
     return result;
   }
 
@@ -226,11 +258,16 @@ public final class Restore implements AutoCloseable {
   }
 
   private static Result result(
-      RestoredState restored, RestoredState.Settled settled, long nowMillis, boolean isPinned) {
+      RestoredState restored,
+      RestoredState.Settled settled,
+      long nowMillis,
+      boolean isPinned,
+      boolean isOfDump) {
     long stampMillis = restored.applied().stamp();
     long keys = keyCount(restored.store(), stampMillis) + settled.expiredKeys();
     long liveKeys = keyCount(restored.store(), Math.max(stampMillis, nowMillis));
     return new Result(
+        isOfDump,
         settled.moment(),
         keys,
         keys - liveKeys,

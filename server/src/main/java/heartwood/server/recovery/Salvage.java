@@ -84,7 +84,7 @@ public final class Salvage implements AutoCloseable {
       throw impossible(
           "the state's file or its list of tables is lost, and the log no longer has its first entries");
     }
-    Replacement next = new Replacement(directory, Replacement.Kind.SALVAGE);
+    Replacement next = Replacement.begin(directory, Replacement.Kind.SALVAGE);
     files = next;
     Path work = next.folder();
     SalvageSpace.require(source, directory, options);

@@ -61,7 +61,9 @@ public final class AuditLog {
       case "acl|log" -> !args.is(args.count() - 1, "reset");
       case "acl|load" -> args.count() > 2 && args.is(2, "first");
       case "raft|copy", "raft|readlog" -> isRepeated(command, caller, error, "");
-      case "raft|erase" -> isRepeated(command, caller, error, error == null ? args.text(2) : "");
+      case "raft|erase" ->
+          (error == null && args.is(args.count() - 1, "dryrun"))
+              || isRepeated(command, caller, error, error == null ? args.text(2) : "");
       default -> false;
     };
   }

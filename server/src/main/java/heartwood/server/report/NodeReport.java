@@ -330,6 +330,7 @@ public record NodeReport(
    * @param keys the number of keys that were deleted, rewound or purged
    * @param revision the last revision of the series
    * @param isUndone whether this is a flush, and all keys of its databases were rewound past it
+   * @param hasOtherWrites whether this is a flush whose transaction or script also wrote keys
    */
   public record Change(
       String user,
@@ -337,7 +338,8 @@ public record NodeReport(
       long keys,
       long firstRevision,
       long revision,
-      boolean isUndone) {}
+      boolean isUndone,
+      boolean hasOtherWrites) {}
 
   /**
    * The state of fault injection on this node.

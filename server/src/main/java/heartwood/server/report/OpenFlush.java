@@ -9,10 +9,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A flush that is not undone, and that history still has. Immutable. */
-public record OpenFlush(long revision, long atMillis, long keys, List<Integer> databases) {
+/**
+ * A flush that is not undone, and that history still has. Immutable.
+ *
+ * @param hasOtherWrites whether its transaction or script also wrote keys
+ */
+public record OpenFlush(
+    long revision, long atMillis, long keys, List<Integer> databases, boolean hasOtherWrites) {
   /** The fields of {@code INFO history} have this name, and a number from 0. */
   public static final String FIELD = "history_flush";
+
+  private static final String OTHER_WRITES = ",other_writes=1";
 
   private static final Pattern INFO =
       Pattern.compile("revision=(\\d+),time_ms=(\\d+),keys=(\\d+),databases=([\\d ]+)");
@@ -24,7 +31,12 @@ public record OpenFlush(long revision, long atMillis, long keys, List<Integer> d
       NodeReport.Change change = event.kind().equals("flush") ? event.change() : null;
       if (change != null && !change.isUndone() && change.revision() > horizonRevision) {
         flushes.add(
-            new OpenFlush(change.revision(), event.atMillis(), change.keys(), change.databases()));
+            new OpenFlush(
+                change.revision(),
+                event.atMillis(),
+                change.keys(),
+                change.databases(),
+                change.hasOtherWrites()));
       }
     }
     flushes.sort(Comparator.comparingLong(OpenFlush::revision).reversed());
@@ -40,7 +52,8 @@ public record OpenFlush(long revision, long atMillis, long keys, List<Integer> d
         + ",keys="
         + keys
         + ",databases="
-        + databases.stream().map(String::valueOf).collect(Collectors.joining(" "));
+        + databases.stream().map(String::valueOf).collect(Collectors.joining(" "))
+        + (hasOtherWrites ? OTHER_WRITES : "");
   }
 
   /** Returns null for any other text. */
@@ -51,7 +64,8 @@ public record OpenFlush(long revision, long atMillis, long keys, List<Integer> d
             Long.parseLong(parts.group(1)),
             Long.parseLong(parts.group(2)),
             Long.parseLong(parts.group(3)),
-            Stream.of(parts.group(4).split(" ", -1)).map(Integer::valueOf).toList())
+            Stream.of(parts.group(4).split(" ", -1)).map(Integer::valueOf).toList(),
+            text.contains(OTHER_WRITES))
         : null;
   }
 }

@@ -19,15 +19,11 @@ import heartwood.server.founding.Step;
 import heartwood.server.net.probe.ProbeClient;
 import heartwood.server.net.probe.ProbeListener;
 import heartwood.server.net.tls.ProbeTls;
-import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.SelfRepair;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +50,7 @@ public final class FirstStart {
   private final List<PeerAddress> others;
   private final FoundingFile file;
   private final ProbeTls tls;
+  private final WaitAdvice advice;
 
   /** The listener answers with it. Invariant: its records are durable. */
   private volatile Answer.Empty state;
@@ -69,6 +66,7 @@ public final class FirstStart {
     founding = new Founding(peers, ClusterIds.expected(config));
     others = peers.stream().filter(peer -> !peer.equals(address.peer())).toList();
     tls = new ProbeTls(config);
+    advice = new WaitAdvice(NodeData.directoryOf(config));
     file = new FoundingFile(NodeData.directoryOf(config));
     Answer.Empty stored = file.read();
     long incarnation =
@@ -169,9 +167,9 @@ public final class FirstStart {
               ? Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis)
               : PAUSE_MILLIS;
       Step step = founding.decide(state, answers, random.nextLong());
-      List<Path> kept = OldFiles.keptIn(NodeData.directoryOf(config));
-      if (step instanceof Step.Prepare && !kept.isEmpty()) {
-        pause(reasonOf(kept));
+      String objection = step instanceof Step.Prepare ? advice.againstFounding() : null;
+      if (objection != null) {
+        pause(objection);
       } else if (step instanceof Step.Prepare prepare) {
         file.write(prepare.state());
         state = prepare.state();
@@ -189,22 +187,11 @@ public final class FirstStart {
         String reason = answer instanceof Answer.Failed failed ? failed.reason() : "it has no data";
         pause("the leader at " + join.leader() + " has not added this node: " + reason);
       } else if (step instanceof Step.Wait wait) {
-        pause(wait.reason());
+        pause(advice.of(wait));
       } else {
         throw new AssertionError(step);
       }
     }
-  }
-
-  /**
-   * A node that has put its data aside expects that of its peers. An empty cluster would hide the
-   * loss.
-   */
-  private static String reasonOf(List<Path> kept) {
-    Path last =
-        Collections.max(kept, Comparator.comparingLong(path -> path.toFile().lastModified()));
-    return "no peer has data, and this node has put its own aside. Stop the nodes, and restore a backup or return to the old files on each: heartwood restore %s --replace --dir %s. For an empty cluster, move the before-load folders away"
-        .formatted(last, last.getParent());
   }
 
   /** A short wait is normal, so only a reason that lasts is a warning. */

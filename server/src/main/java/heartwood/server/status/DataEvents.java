@@ -126,7 +126,8 @@ final class DataEvents {
             total.keyCount(),
             each.firstRevision,
             each.revision,
-            total.kind() == Kind.FLUSH && each.emptied.isEmpty()));
+            total.kind() == Kind.FLUSH && each.emptied.isEmpty(),
+            total.hasOtherWrites()));
   }
 
   private static String textOf(Series each) {

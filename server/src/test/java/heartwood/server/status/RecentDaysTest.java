@@ -116,7 +116,7 @@ class RecentDaysTest {
   @Test
   void seriesThatGrowsOrIsReplayedIsOneEvent() {
     for (int keys : new int[] {1, 2, 2}) {
-      Change change = new Change("ada", List.of(0), keys, 10, 10 + keys, false);
+      Change change = new Change("ada", List.of(0), keys, 10, 10 + keys, false, false);
       days.onEvent(new Event(0, millis + keys, "rewind", keys + " keys", change));
       save();
     }

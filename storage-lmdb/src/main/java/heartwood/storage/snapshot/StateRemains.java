@@ -44,7 +44,7 @@ public final class StateRemains {
 
   private final FileRemains.Commit commit;
   private final Consumer<String> progress;
-  private final Map<String, ByteBuffer> meta = new TreeMap<>();
+  private final Map<String, ByteBuffer> meta;
   private final Map<String, Survey> tables = new TreeMap<>();
   private final Applied applied;
 
@@ -61,12 +61,8 @@ public final class StateRemains {
   public StateRemains(FileRemains.Commit commit, Consumer<String> progress) {
     this.commit = commit;
     this.progress = progress;
-    // These rows have a second checksum, which confirms a correction.
-    commit.walk(META, (Rows) (key, row, wasCorrected) -> meta.put(new String(key, UTF_8), row));
-    try (Tables scratch = new MemoryTables()) {
-      copyMeta(scratch, false);
-      applied = VersionedStore.appliedOf(scratch);
-    }
+    meta = metaOf(commit);
+    applied = appliedOf(meta);
     ByteBuffer sums = meta.get(TableProof.SUMS);
     for (String name : sums == null ? commit.names() : TableProof.tablesIn(sums)) {
       Survey walked = new Survey(name, false);
@@ -77,6 +73,29 @@ public final class StateRemains {
       tables.put(name, searched.proof.holds() ? searched : walked);
     }
     tables.computeIfAbsent(CURRENT, name -> new Survey(name, false));
+  }
+
+  /**
+   * How far the log was applied in a commit. Reads only a few pages.
+   *
+   * @throws StorageException.Corrupt if the commit does not say that
+   */
+  public static Applied appliedOf(FileRemains.Commit commit) {
+    return appliedOf(metaOf(commit));
+  }
+
+  private static Applied appliedOf(Map<String, ByteBuffer> meta) {
+    try (Tables scratch = new MemoryTables()) {
+      copyMeta(meta, scratch, false);
+      return VersionedStore.appliedOf(scratch);
+    }
+  }
+
+  private static Map<String, ByteBuffer> metaOf(FileRemains.Commit commit) {
+    Map<String, ByteBuffer> meta = new TreeMap<>();
+    // These rows have a second checksum, which confirms a correction.
+    commit.walk(META, (Rows) (key, row, wasCorrected) -> meta.put(new String(key, UTF_8), row));
+    return meta;
   }
 
   /** The folder with the state's file, also if the pointer to it is lost. */
@@ -211,7 +230,8 @@ public final class StateRemains {
         }
       }
     }
-    copyMeta(target, isWhole); // Without sums, the next checkpoint begins new ones.
+    tables.keySet().stream().filter(name -> isWhole).forEach(target::open);
+    copyMeta(meta, target, isWhole); // Without sums, the next checkpoint begins new ones.
   }
 
   /** The list of changes is copied for a while even if the runs are not: it names lost keys. */
@@ -260,8 +280,7 @@ public final class StateRemains {
     return new String(key, UTF_8).equals("unfinished");
   }
 
-  private void copyMeta(Tables target, boolean withSums) {
-    tables.keySet().stream().filter(name -> withSums).forEach(target::open);
+  private static void copyMeta(Map<String, ByteBuffer> meta, Tables target, boolean withSums) {
     try (RowBatches batches = new RowBatches(target, META, false)) {
       meta.forEach(
           (name, row) -> {

@@ -17,6 +17,7 @@ import heartwood.testsupport.Await;
 import heartwood.testsupport.NodeLogs;
 import heartwood.testsupport.ProcessRun;
 import heartwood.testsupport.RealServer;
+import heartwood.testsupport.ReplacementSteps;
 import heartwood.testsupport.Unchecked;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -464,14 +465,15 @@ final class Life implements AutoCloseable {
                 }));
     Path left = volume.newFolder("killed");
     AtomicInteger stepsLeft = new AtomicInteger(1 + random.nextInt(isInPlace ? 24 : 8));
-    Replacement.AFTER_STEP.set(
-        () -> {
-          if (stepsLeft.decrementAndGet() == 0) {
-            diary.accept("killed at " + volume.sh("cp -a . " + left + "; echo * */new/*"));
-            throw new Service.Kill();
-          }
-        });
-    try {
+    ReplacementSteps steps =
+        new ReplacementSteps(
+            () -> {
+              if (stepsLeft.decrementAndGet() == 0) {
+                diary.accept("killed at " + volume.sh("cp -a . " + left + "; echo * */new/*"));
+                throw new Service.Kill();
+              }
+            });
+    try (steps) {
       if (isInPlace) {
         replaceBy(true);
       } else {
@@ -483,8 +485,6 @@ final class Life implements AutoCloseable {
       if (isInPlace && !Replacement.Kind.REPLACE.isCommittedIn(volume.path)) {
         replaceBy(true); // As the manual says. Otherwise the next start finishes it.
       }
-    } finally {
-      stepsLeft.set(0);
     }
   }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
+import heartwood.server.directory.OldFolder;
 import heartwood.server.version.Feature;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
@@ -132,6 +133,7 @@ final class Operator {
         new Advice(HELPS, "recover with --new-cluster-id (\\w+)", m -> recover(m.group(1))),
         new Advice(HELPS, "choose another$", m -> service.settings.put("cluster-id", newName())),
         new Advice(HELPS, "repeat this command", m -> {}),
+        new Advice(HELPS, "stop this node, run heartwood (.*) and start", m -> tool(m.group(1))),
         new Advice(HELPS, "Copy the data folder with cp -aL", m -> volume.replace("cp -aL . $new")),
         new Advice(HELPS, "[Mm]ove the contents (of the directory )?away", m -> volume.empty()),
         new Advice(HELPS, "rename this copy's RDB dump to LOAD", m -> lose(this::loadOwnDump)),
@@ -272,6 +274,7 @@ final class Operator {
     }
     if (output.contains("To return to them")) {
       wayBack = first("stop the node and run: heartwood (.*)", output).group(1);
+      requireNamedWithLastWrite(output);
     }
     if (output.contains("run: rm -r ")) {
       volume.sh(first("run: (rm -r .*)", output).group(1));
@@ -281,6 +284,15 @@ final class Operator {
     }
     if (output.contains("set cluster-id to")) {
       service.settings.put("cluster-id", first("set cluster-id to (\\w+)", output).group(1));
+    }
+  }
+
+  /** The operator needs the dates to choose a folder. Only damage can destroy one. */
+  private void requireNamedWithLastWrite(String output) {
+    for (Path folder : OldFolder.returnableIn(volume.path)) {
+      assertThat(output)
+          .containsPattern(
+              Pattern.quote(folder.toString()) + "[. ].*last write: (\\d{4}-|unknown)");
     }
   }
 

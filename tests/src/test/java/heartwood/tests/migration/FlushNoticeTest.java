@@ -3,8 +3,11 @@ package heartwood.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -21,15 +24,49 @@ class FlushNoticeTest {
       assertThat(status(cluster)).contains("A flush deleted 2 keys in database 0");
       restart(cluster);
 
-      String status = status(cluster);
-      assertThat(status).containsOnlyOnce("A flush deleted 2 keys in database 0");
-      String command = status.substring(status.indexOf("rewind -p")).lines().toList().get(0);
-      new ToolRun((Object[]) (command + " --yes").split(" ", -1)).expect(0);
+      assertThat(status(cluster)).containsOnlyOnce("A flush deleted 2 keys in database 0");
+      undo(cluster, " --yes");
 
       assertThat(cluster.integer(1, "EXISTS", "a", "b")).isEqualTo(2);
       assertThat(status(cluster)).contains("healthy").doesNotContain("flush");
       restart(cluster);
       assertThat(hasFlush(cluster, 1)).isFalse();
+    }
+  }
+
+  @Test
+  void noticeStaysAfterAnIncompleteUndo() {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      cluster.awaitVersion();
+      cluster.call(1, "RPUSH", "jobs", "first", "second");
+      flush(cluster, 1);
+      cluster.call(1, "RPUSH", "jobs", "third");
+
+      assertThat(undo(cluster, " --yes")).contains("The undo is incomplete.");
+      assertThat(status(cluster)).contains("A flush deleted 3 keys");
+
+      assertThat(undo(cluster, " --yes --on-conflict restore")).doesNotContain("incomplete");
+      assertThat(status(cluster)).doesNotContain("flush");
+    }
+  }
+
+  @Test
+  void noticeSaysThatTheUndoTakesBackTheRestOfATransaction() throws IOException {
+    String sentence = "The undo also takes back the other writes of its transaction or script.";
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      flush(cluster, 1);
+      cluster.call(1, "SET", "a", "1");
+      try (RawConnection client = RawConnection.open(cluster.address(1).proxyPort())) {
+        List.of("MULTI", "FLUSHDB", "SET fresh 1", "EXEC")
+            .forEach(command -> client.ask(command.split(" ", -1)));
+      }
+
+      assertThat(status(cluster)).containsOnlyOnce(sentence);
+      restart(cluster);
+      assertThat(status(cluster)).containsOnlyOnce(sentence);
+      assertThat(cluster.info(1, "history").get("history_flush0")).endsWith(",other_writes=1");
+      undo(cluster, " --yes");
+      assertThat(cluster.integer(1, "EXISTS", "fresh")).isZero();
     }
   }
 
@@ -85,6 +122,13 @@ class FlushNoticeTest {
     cluster.awaitVersion();
     cluster.call(node, "MSET", "a", "1", "b", "2");
     cluster.call(node, "FLUSHALL");
+  }
+
+  /** Runs the first command that the status prints. */
+  private static String undo(LocalCluster cluster, String flags) {
+    String status = status(cluster);
+    String command = status.substring(status.indexOf("rewind -p")).lines().toList().get(0);
+    return new ToolRun((Object[]) (command + flags).split(" ", -1)).expect(0);
   }
 
   private static boolean hasFlush(LocalCluster cluster, int node) {

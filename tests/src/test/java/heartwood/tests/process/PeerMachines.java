@@ -113,6 +113,7 @@ final class PeerMachines implements AutoCloseable {
     final Path data = directory.resolve("data-" + all.size());
     final Map<String, Object> settings = new TreeMap<>();
     private @Nullable CompletableFuture<ServerNode> start;
+    private volatile @Nullable Thread starter;
 
     Machine() {
       all.add(this);
@@ -147,7 +148,20 @@ final class PeerMachines implements AutoCloseable {
 
     void launch() {
       ServerConfig config = config();
-      start = CompletableFuture.supplyAsync(() -> ServerNode.start(config, null), starters);
+      start =
+          CompletableFuture.supplyAsync(
+              () -> {
+                starter = Thread.currentThread();
+                return ServerNode.start(config, null);
+              },
+              starters);
+    }
+
+    /** Ends a start that is waiting for its peers. */
+    void interrupt() {
+      requireNonNull(starter).interrupt();
+      Await.until("the end of its start", requireNonNull(start)::isCompletedExceptionally);
+      start = null;
     }
 
     /** Waits for the end of the start. */

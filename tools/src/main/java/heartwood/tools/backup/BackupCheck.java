@@ -86,7 +86,7 @@ public final class BackupCheck implements Callable<Integer> {
           storage,
           new Restorer(
               storage,
-              config,
+              Restore.Target.empty(config),
               new Moment.Now(),
               Set.of(),
               Stdio.errWriter(),
@@ -167,7 +167,9 @@ public final class BackupCheck implements Callable<Integer> {
     }
   }
 
-  private void print(Restore.Result result) {
+  private void print(NewFiles checked) {
+    checked.close();
+    Restore.Result result = checked.result();
     if (result.isImporting()) {
       shortcomings.add("an import had not finished, so keys may be missing");
     }

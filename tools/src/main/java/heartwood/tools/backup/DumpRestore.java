@@ -6,9 +6,10 @@ import heartwood.raft.log.LogException;
 import heartwood.rdb.RdbFile;
 import heartwood.server.config.ImportConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.OldFolder;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.server.recovery.KeptSettings;
-import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.Restore;
 import heartwood.server.recovery.SalvageSpace;
 import heartwood.storage.Directories;
@@ -29,12 +30,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a dump or an append-only file of Redis into a {@link Restore}. A private node imports it,
+ * Builds {@link NewFiles} from a dump or an append-only file of Redis. A private node imports it,
  * and its state then takes the place of a backup's. Immutable.
- *
- * @param old what the restore replaces, and takes the users and settings from
  */
-record DumpRestore(ServerConfig config, @Nullable OldFiles old, boolean skipsUnsupported) {
+record DumpRestore(Restore.Target target, boolean skipsUnsupported) {
   static boolean beginsLikeDump(byte[] start) {
     return RdbFile.hasHeader(start)
         || new String(start, ISO_8859_1).matches("(?s)(\\*\\d+\r|#TS:).*");
@@ -50,28 +49,33 @@ record DumpRestore(ServerConfig config, @Nullable OldFiles old, boolean skipsUns
    * @param name a path, or what the user calls the stream
    * @param in null to read the path
    */
-  Restore.Result run(String name, @Nullable InputStream in) throws IOException {
-    try (Restore restore = new Restore(config, 0, old)) {
-      Path scratch = restore.scratchFile();
-      Directories.create(scratch);
-      Path file = in == null ? Path.of(name) : scratch.resolve("input");
-      if (in != null) {
-        Files.copy(in, file);
-      }
-      ServerConfig importer =
-          ImportConfig.withoutCluster(config, scratch, UUID.randomUUID().toString());
-      if (old != null && old.exist()) {
-        KeptSettings.writeAlone(config, importer);
-      }
-      load(file, name, importer);
-      return Restorer.onScriptThread(
-          () -> {
-            restore.openImported(importer);
-            return restore.found(System.currentTimeMillis(), false);
-          });
+  NewFiles build(String name, @Nullable InputStream in) throws IOException {
+    try {
+      Restore restore = Restore.begin(target, 0);
+      return NewFiles.closingOnFailure(
+          restore, () -> new NewFiles(restore, importInto(restore, name, in)));
     } catch (StorageException | LogException | HeapTooSmallException e) {
       throw Failure.failed("cannot restore " + name + ": " + FileFault.describe(e));
     }
+  }
+
+  private Restore.Result importInto(Restore restore, String name, @Nullable InputStream in)
+      throws IOException {
+    Path scratch = restore.scratchFile();
+    Directories.create(scratch);
+    Path file = in == null ? Path.of(name) : scratch.resolve("input");
+    if (in != null) {
+      Files.copy(in, file);
+    }
+    ServerConfig config = target.config();
+    ServerConfig importer =
+        ImportConfig.withoutCluster(config, scratch, UUID.randomUUID().toString());
+    if (target.isInPlace() && OldFolder.hasData(NodeData.directoryOf(config))) {
+      KeptSettings.writeAlone(config, importer);
+    }
+    load(file, name, importer);
+    return NewFiles.onScriptThread(
+        () -> restore.foundOnImport(importer, System.currentTimeMillis()));
   }
 
   private void load(Path file, String name, ServerConfig importer) throws IOException {
@@ -83,7 +87,7 @@ record DumpRestore(ServerConfig config, @Nullable OldFiles old, boolean skipsUns
       throw Failure.failed(
           DiskFault.isFull(e) // Its advice is for a running node.
               ? "the data of %s does not fit on the disk. %s"
-                  .formatted(name, SalvageSpace.advice(config))
+                  .formatted(name, SalvageSpace.advice(target.config()))
               : String.valueOf(e.getMessage()).replace(file.toString(), name));
     } finally {
       report.toString().replace(file.toString(), name).lines().forEach(Stdio.outWriter()::println);

@@ -2,7 +2,6 @@ package heartwood.tools.backup;
 
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
-import heartwood.server.command.Timeline;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Deployment;
@@ -10,18 +9,19 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.OldFolder;
+import heartwood.server.directory.Replacement;
 import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.OtherPeers;
 import heartwood.server.recovery.Restore;
+import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
-import heartwood.tools.console.PackedInput;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.Stdio;
+import heartwood.tools.console.Waiting;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
-import java.io.PushbackInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code heartwood restore}: builds the first node of a new cluster from a backup, an archive or a
- * dump.
+ * dump. Each way has the same sequence: check, build the new files, swap them in, report.
  */
 @Command(
     name = "restore",
@@ -53,8 +53,6 @@ import picocli.CommandLine.Parameters;
       "Example: heartwood restore monday.backup --replace --dir data"
     })
 public final class RestoreCommand implements Callable<Integer> {
-  private static final long MAX_SKEW_MILLIS = 60_000;
-
   @Parameters(
       paramLabel = "SOURCE",
       arity = "0..1",
@@ -118,8 +116,6 @@ public final class RestoreCommand implements Callable<Integer> {
           "Restore a dump without the data that Heartwood cannot hold, and name that data.")
   private boolean skipsUnsupported;
 
-  private boolean isOfDump;
-
   @Mixin private S3Options s3 = new S3Options();
 
   @Override
@@ -133,49 +129,126 @@ public final class RestoreCommand implements Callable<Integer> {
       throw Failure.usage(
           replaces ? "give either --replace or --if-needed" : "--from-peers needs --replace");
     }
-    Moment moment = moment();
+    RestoreSource from =
+        new RestoreSource(source, s3, moment(), mayMissKeys, skippedIndexes, skipsUnsupported);
     List<String> arguments = serverArguments();
     ServerConfig config = config(arguments);
     if (isConditional && !isNeeded(config)) {
       return ExitCode.OK;
     }
-    if (replaces) {
-      replace(config, moment);
+    RestoreReport report =
+        new RestoreReport(config, (configFile == null ? "" : " --config") + quoted(arguments));
+    if (!replaces) {
+      restoreIntoEmpty(from, config, report);
+    } else if (isFromPeers) {
+      from.requireNoMoment();
+      moveAway(config, report);
+    } else if (isOldFolder()) {
+      from.requireNoMoment();
+      returnTo(sourcePath(), config, report);
     } else {
-      if (!isConditional) {
-        new OtherPeers(config, line -> {}).warning().ifPresent(Stdio.err()::println);
-      }
-      print(restore(config, moment, null), config);
+      restoreInPlace(from, config, report);
     }
     Stdio.outWriter().println(Deployment.CURRENT.startAdvice(quoted(arguments)));
     return ExitCode.OK;
   }
 
-  private void replace(ServerConfig config, Moment moment)
+  private void restoreIntoEmpty(RestoreSource from, ServerConfig config, RestoreReport report)
       throws IOException, InterruptedException {
-    InPlace node =
-        new InPlace(config, (configFile == null ? "" : " --config") + quoted(serverArguments()));
-    Path path = Path.of(source).toAbsolutePath().normalize();
-    if (isFromPeers) {
-      requireNoMoment();
-      node.fromPeers();
-    } else if (NodeFile.of(path) == NodeFile.BEFORE_LOAD
-        && !source.contains("://")
-        && !Files.isRegularFile(path)) {
-      requireNoMoment();
-      node.returnTo(path);
-    } else {
-      node.requirePeersStopped();
-      print(restore(config, moment, node.old), config);
-      node.renameIfPutBack(path);
-      node.printResult(isOfDump);
+    if (!isConditional) {
+      new OtherPeers(config, line -> {}).warning().ifPresent(Stdio.err()::println);
+    }
+
+    try (NewFiles built = from.build(Restore.Target.empty(config))) {
+      NodeData.explained(config, () -> built.restore().files().commit());
+
+      report.restored(built.result());
     }
   }
 
-  private void requireNoMoment() {
-    if (!at.equals("now") || mayMissKeys || !skippedIndexes.isEmpty()) {
-      throw Failure.usage("--at, --allow-missing and --skip-entry need a backup or an archive");
+  private void restoreInPlace(RestoreSource from, ServerConfig config, RestoreReport report)
+      throws IOException, InterruptedException {
+    OldFiles old = openOldFiles(config);
+    OldFiles.Cluster former = Waiting.during("reading the old files", old::readCluster);
+    requireStopped(former, config, report.adviceForOthers());
+
+    try (NewFiles built = from.build(new Restore.Target(config, true, former.id()))) {
+      boolean isOfDump = built.result().isOfDump();
+      Path kept =
+          NodeData.explained(config, () -> old.replaceWith(built.restore().files(), isOfDump));
+
+      report.restored(built.result());
+      renameIfPutBack(NodeData.directoryOf(config));
+      report.replaced(isOfDump, former, kept);
     }
+  }
+
+  private static void moveAway(ServerConfig config, RestoreReport report) {
+    OldFiles old = openOldFiles(config);
+    if (config.get(Directives.CLUSTER_PEERS).size() < 2) {
+      throw Failure.usage(
+          "--from-peers needs the node's cluster-peers, from --config or its HEARTWOOD_ variables");
+    }
+
+    report.movedAway(old.moveAway());
+  }
+
+  private static void returnTo(Path earlier, ServerConfig config, RestoreReport report)
+      throws IOException, InterruptedException {
+    OldFiles old = openOldFiles(config);
+    if (!Files.isDirectory(earlier)) {
+      throw Failure.failed(report.missing(earlier));
+    }
+    OldFiles.Cluster former = Waiting.during("reading the old files", old::readCluster);
+    if (!former.otherMembers().isEmpty() && OldFolder.hasData(earlier)) {
+      requireStopped(former, config, "Each node must return to its own old files.");
+    }
+
+    report.returned(earlier, old.returnTo(earlier));
+  }
+
+  private static OldFiles openOldFiles(ServerConfig config) {
+    Path directory = NodeData.directoryOf(config);
+    if (ClusterFiles.exists(directory)) {
+      throw Failure.failed(
+          directory
+              + " holds a local cluster, not one node's data. Nothing was changed. Restore into a new directory.");
+    }
+    return OldFiles.open(config);
+  }
+
+  /** The files may name members that the settings lack, as with an outdated Compose file. */
+  private static void requireStopped(OldFiles.Cluster former, ServerConfig config, String advice)
+      throws InterruptedException {
+    List<String> running = new OtherPeers(config, former.otherMembers(), line -> {}).running();
+    if (!running.isEmpty()) {
+      throw Failure.failed(
+          "other nodes are running with data: %s. Nothing was changed. To restore the whole cluster, stop all its nodes, and repeat this command. %s"
+              .formatted(String.join(", ", running), advice));
+    }
+  }
+
+  /** Under its present name, the node would go on to warn that it has not loaded the file. */
+  private void renameIfPutBack(Path nodeDirectory) {
+    Path dump = sourcePath();
+    String name = String.valueOf(dump.getFileName());
+    String keptName = name.replaceFirst("\\.put-back(-\\d+)?$", ".kept");
+    if (nodeDirectory.equals(dump.getParent()) && !keptName.equals(name)) {
+      Path kept = Replacement.freeName(nodeDirectory, keptName);
+      if (dump.toFile().renameTo(kept.toFile())) {
+        Stdio.outWriter().println("The dump is now named " + kept + ".");
+      }
+    }
+  }
+
+  private boolean isOldFolder() {
+    return NodeFile.of(sourcePath()) == NodeFile.BEFORE_LOAD
+        && !source.contains("://")
+        && !Files.isRegularFile(sourcePath());
+  }
+
+  private Path sourcePath() {
+    return Path.of(source).toAbsolutePath().normalize();
   }
 
   private static String quoted(List<String> words) {
@@ -192,57 +265,6 @@ public final class RestoreCommand implements Callable<Integer> {
       out.println("Nothing is restored, because there is data on " + String.join(", ", holders));
     }
     return holders.isEmpty();
-  }
-
-  private Restore.Result restore(ServerConfig config, Moment moment, @Nullable OldFiles old)
-      throws IOException {
-    DumpRestore dump = new DumpRestore(config, old, skipsUnsupported);
-    try (Storage storage = s3.storage(source)) {
-      Restorer restorer =
-          new Restorer(
-              storage,
-              config,
-              moment,
-              skippedIndexes,
-              Stdio.errWriter(),
-              restore -> restore.found(System.currentTimeMillis(), mayMissKeys));
-      restorer.old = old;
-      boolean isLocal = storage instanceof FolderStorage;
-      if (source.equals("-")) {
-        return fromFile(restorer, dump, "standard input", Stdio.in(), false);
-      } else if (isLocal && DumpRestore.hasManifest(Path.of(source)) && !isArchive(storage)) {
-        return fromDump(dump, source, null);
-      } else if (!Restorer.isFile(storage)) {
-        return restorer.fromArchive();
-      }
-      try (InputStream in = storage.open("")) {
-        return fromFile(
-            restorer, dump, source, in, isLocal && Files.isRegularFile(Path.of(source)));
-      }
-    }
-  }
-
-  private static boolean isArchive(Storage storage) throws IOException {
-    return !Restorer.isFile(storage) && !Catalog.of(storage).isEmpty();
-  }
-
-  /** The first bytes tell a backup from a dump. */
-  private Restore.Result fromFile(
-      Restorer restorer, DumpRestore dump, String name, InputStream packed, boolean canReopen)
-      throws IOException {
-    PushbackInputStream in = new PushbackInputStream(PackedInput.unpack(name, packed), Long.BYTES);
-    byte[] start = in.readNBytes(Long.BYTES);
-    in.unread(start);
-    return DumpRestore.beginsLikeDump(start)
-        ? fromDump(dump, name, canReopen ? null : in)
-        : restorer.fromBackup(name, in);
-  }
-
-  private Restore.Result fromDump(DumpRestore dump, String name, @Nullable InputStream in)
-      throws IOException {
-    requireNoMoment();
-    isOfDump = true;
-    return dump.run(name, in);
   }
 
   private Moment moment() {
@@ -280,48 +302,6 @@ public final class RestoreCommand implements Callable<Integer> {
       return config;
     } catch (ConfigException e) {
       throw Failure.usage(e.reason());
-    }
-  }
-
-  private void print(Restore.Result result, ServerConfig config) {
-    PrintWriter out = Stdio.outWriter();
-    out.printf(
-        "restored %s into %s: %d keys%n",
-        isOfDump
-            ? "a dump"
-            : "@%d (%s)"
-                .formatted(result.moment().revision(), Timeline.iso(result.moment().stampMillis())),
-        config.get(Directives.DIR),
-        result.keys());
-    if (result.isRewound()) {
-      out.println(
-          "The backup begins after this moment, so its keys were rewound. Users, settings, scripts and ONCE tokens"
-              + " have no history, and stay as in the backup. Function libraries that were deleted in between stay deleted.");
-    }
-    if (result.isImporting()) {
-      out.println(
-          "An import had not finished, so this may be only a part of the keys. The node refuses writes until"
-              + " you finish the import, or run heartwood import --abort.");
-    }
-    if (result.expiredKeys() > 0) {
-      out.printf(
-          "%d of them have expired since, and the node will delete them.%n", result.expiredKeys());
-    }
-    if (result.isPinned()) {
-      out.printf(
-          "The pin #%s keeps this moment readable for %d days.%n", Restore.PIN, Restore.PIN_DAYS);
-    }
-    if (!result.omissions().isEmpty()) {
-      out.println("Left out, because the history does not have them:");
-      result.omissions().forEach(line -> out.println("  " + line));
-    }
-    if (!result.skipped().isEmpty()) {
-      result.skipped().forEach(out::println);
-      out.println("The later entries were applied, but their digests could not be compared.");
-    }
-    if (result.stampMillis() > System.currentTimeMillis() + MAX_SKEW_MILLIS) {
-      out.println(
-          "Its log time is ahead of this machine's clock. To set it back, read about --reset-time in: heartwood recover --help");
     }
   }
 }

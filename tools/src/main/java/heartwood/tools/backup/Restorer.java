@@ -8,11 +8,9 @@ import heartwood.server.backup.Backups.Point;
 import heartwood.server.backup.EntryBlock;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
-import heartwood.server.command.script.ScriptThread;
-import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.OldFolder;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
-import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.Restore;
 import heartwood.server.recovery.RestoredState;
 import heartwood.server.users.PasswordChange;
@@ -32,7 +30,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,11 +40,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a backup or an archive into a {@link Restore}. Confined to one thread. */
+/** Builds {@link NewFiles} from a backup or an archive. Confined to one thread. */
 final class Restorer {
   /** A segment does not continue the state before it. */
   static final class Seam extends RuntimeException {
@@ -62,30 +58,26 @@ final class Restorer {
   }
 
   private final Storage storage;
-  private final ServerConfig config;
+  private final Restore.Target target;
   private final Moment moment;
   private final Set<Long> skippedIndexes;
   private final PrintWriter err;
   private final Function<Restore, Restore.Result> lastStep;
 
-  /** What the restore replaces. Null if the directory must be empty. */
-  @Nullable OldFiles old;
-
   /**
-   * @param config of the node; names the directory
    * @param moment a revision, a time, or now for the end
    * @param err receives warnings
    * @param lastStep founds a cluster on the replayed state, or checks it
    */
   Restorer(
       Storage storage,
-      ServerConfig config,
+      Restore.Target target,
       Moment moment,
       Set<Long> skippedIndexes,
       PrintWriter err,
       Function<Restore, Restore.Result> lastStep) {
     this.storage = storage;
-    this.config = config;
+    this.target = target;
     this.moment = moment;
     this.skippedIndexes = skippedIndexes;
     this.err = err;
@@ -119,14 +111,14 @@ final class Restorer {
   }
 
   private static String adviceFor(Storage storage) {
-    return storage instanceof FolderStorage && OldFiles.areIn(Path.of(storage.describe("")))
+    return storage instanceof FolderStorage && OldFolder.hasData(Path.of(storage.describe("")))
         ? " It has a node's files. To check them, run: heartwood verify --dir "
             + ShellWord.of(storage.describe(""))
         : "";
   }
 
   /** Restores from the one backup that a stream has. */
-  Restore.Result fromBackup(String name, InputStream in) throws IOException {
+  NewFiles fromBackup(String name, InputStream in) throws IOException {
     BackupReader backup = new BackupReader(name, new BufferedInputStream(in));
     Point end = backup.manifest().end();
     if (!(moment instanceof Moment.Now)
@@ -143,7 +135,7 @@ final class Restorer {
   }
 
   /** Restores from the archive in the storage. */
-  Restore.Result fromArchive() throws IOException {
+  NewFiles fromArchive() throws IOException {
     try {
       return fromCatalog(choose(requireArchive(storage)));
     } catch (Seam e) {
@@ -154,14 +146,14 @@ final class Restorer {
   /**
    * @throws Seam if the files that lead to the moment are of two histories
    */
-  Restore.Result fromCatalog(Catalog catalog) throws IOException {
+  NewFiles fromCatalog(Catalog catalog) throws IOException {
     Catalog.Chain chain = catalog.plan(moment);
     PasswordChange password = passwordFor(chain, lastPassword(catalog));
     // Only the end of a segment has a digest, and the replay will stop before it.
     if (!(moment instanceof Moment.Now)
         && chain.segments().contains(chain.end())
         && !isProved(chain.end())) {
-      restore(chain, new Moment.Now(), restore -> restore);
+      replayAsTest(chain);
     }
     if (moment instanceof Moment.Revision asked && mayRepeat(catalog, chain, asked)) {
       err.println(
@@ -180,7 +172,7 @@ final class Restorer {
    */
   void requireContinuous(Catalog.Chain chain) throws IOException {
     if (!areProved(chain.segments())) {
-      restore(chain, new Moment.Now(), restore -> restore);
+      replayAsTest(chain);
     }
   }
 
@@ -295,9 +287,20 @@ final class Restorer {
     return reader;
   }
 
-  private Restore.Result finish(Restore restore, PasswordChange password) {
+  private NewFiles finish(Restore restore, PasswordChange password) {
     restore.keepPassword(password);
-    return Waiting.during("completing the state", () -> lastStep.apply(restore));
+    return new NewFiles(
+        restore, Waiting.during("completing the state", () -> lastStep.apply(restore)));
+  }
+
+  private void replayAsTest(Catalog.Chain chain) throws IOException {
+    restore(
+        chain,
+        new Moment.Now(),
+        restore -> {
+          restore.close();
+          return restore;
+        });
   }
 
   private <T> T restore(Catalog.Chain chain, Moment until, Function<Restore, T> last)
@@ -313,31 +316,20 @@ final class Restorer {
 
   private <T> T restore(
       BackupReader base, List<ArchiveFile> segments, Moment until, Function<Restore, T> last) {
-    return onScriptThread(() -> build(base, segments, until, last));
-  }
-
-  /** Replays entries. */
-  interface Replaying<T> {
-    T run() throws IOException;
-  }
-
-  /** Runs on one thread with the stack for scripts, so that no script call needs its own. */
-  static <T> T onScriptThread(Replaying<T> work) {
-    AtomicReference<T> result = new AtomicReference<>();
-    ScriptThread.run(
+    requireBase(base);
+    return NewFiles.onScriptThread(
         () -> {
           try {
-            result.set(work.run());
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            Restore restore = Restore.begin(target, base.manifest().clusterId());
+            return NewFiles.closingOnFailure(
+                restore, () -> last.apply(replayAll(base, segments, until, restore)));
+          } catch (StorageException | HeapTooSmallException e) {
+            throw Failure.failed("cannot restore " + base.name() + ": " + FileFault.describe(e));
           }
         });
-    return Objects.requireNonNull(result.get());
   }
 
-  private <T> T build(
-      BackupReader base, List<ArchiveFile> segments, Moment until, Function<Restore, T> last)
-      throws IOException {
+  private void requireBase(BackupReader base) {
     Manifest manifest = base.manifest();
     if (manifest.stateBytes() == 0) {
       throw Failure.failed(
@@ -351,28 +343,28 @@ final class Restorer {
               + Moment.incarnationText(manifest.incarnation())
               + ".");
     }
-    try (Restore restore = new Restore(config, manifest.clusterId(), old)) {
-      unpack(base, restore);
-      RestoredState state = restore.open(until, skippedIndexes);
-      long logBytes =
-          Files.size(restore.scratchFile()) + segments.stream().mapToLong(ArchiveFile::bytes).sum();
-      try (Progress progress = Progress.begin("replaying the log", logBytes);
-          FetchAhead ahead = new FetchAhead(storage, segments)) {
-        try (InputStream in =
-            new BufferedInputStream(Files.newInputStream(restore.scratchFile()))) {
-          replay(new BackupReader(base.name(), in), state, progress);
-          requireDigest(base, state);
-        }
-        for (ArchiveFile segment : segments) {
-          try (InputStream in = ahead.next()) {
-            replayNext(segment, reader(storage, segment, in), state, progress);
-          }
+  }
+
+  private Restore replayAll(
+      BackupReader base, List<ArchiveFile> segments, Moment until, Restore restore)
+      throws IOException {
+    unpack(base, restore);
+    RestoredState state = restore.open(until, skippedIndexes);
+    long logBytes =
+        Files.size(restore.scratchFile()) + segments.stream().mapToLong(ArchiveFile::bytes).sum();
+    try (Progress progress = Progress.begin("replaying the log", logBytes);
+        FetchAhead ahead = new FetchAhead(storage, segments)) {
+      try (InputStream in = new BufferedInputStream(Files.newInputStream(restore.scratchFile()))) {
+        replay(new BackupReader(base.name(), in), state, progress);
+        requireDigest(base, state);
+      }
+      for (ArchiveFile segment : segments) {
+        try (InputStream in = ahead.next()) {
+          replayNext(segment, reader(storage, segment, in), state, progress);
         }
       }
-      return last.apply(restore);
-    } catch (StorageException | HeapTooSmallException e) {
-      throw Failure.failed("cannot restore " + base.name() + ": " + FileFault.describe(e));
     }
+    return restore;
   }
 
   /** Writes the state's file, and keeps the entries as a segment until the state is complete. */

@@ -3,6 +3,8 @@
  *
  * <pre>
  *   NodeSource ─► BackupWriter ─► Storage: folder or S3 ─► BackupReader ─► Restorer ─► server.recovery
+ *
+ *   RestoreCommand:  check ─► RestoreSource builds NewFiles ─► OldFiles swaps ─► RestoreReport
  * </pre>
  *
  * <p>Only the classes whose names begin with {@code S3} know the AWS SDK. Everything runs on the

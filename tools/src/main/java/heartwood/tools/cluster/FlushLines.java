@@ -54,6 +54,9 @@ final class FlushLines {
               + arguments
               + (" --all --to @" + (flush.revision() - 1))
               + (" --until @" + flush.revision()));
+      if (flush.hasOtherWrites()) {
+        lines.add("The undo also takes back the other writes of its transaction or script.");
+      }
     }
     if (flushes.size() > SHOWN_FLUSHES) {
       lines.add("Earlier flushes can be undone too. --json lists them.");

@@ -112,7 +112,9 @@ public final class EraseCommand implements Callable<Integer> {
       NodeErasures files = new NodeErasures(cluster, isForced, shortensHistory, out);
       List<String> silent = files.silentNodes();
       Purge.Count found = purge.preview(cluster);
+      Map<String, List<String>> oldFolders = files.findOldFolders();
       preview(found, files.size(), silent, out);
+      warnOfOldFolders(oldFolders, files.unsureNodes(), out);
       String noMatch = pattern == null || found.hasMatch ? "" : noMatchWarning(purge, cluster);
       out.append(noMatch).flush();
       if (isDryRun) {
@@ -122,7 +124,7 @@ public final class EraseCommand implements Callable<Integer> {
             "nothing was erased. Start or remove "
                 + String.join(", ", silent)
                 + ", or add --force");
-      } else if (!isConfirmed && !confirm(out)) {
+      } else if (!isConfirmed && !confirm(oldFolders, out)) {
         throw Failure.failed(
             "nothing was erased." + (Terminals.isInput() ? "" : " Without a terminal, add --yes."));
       }
@@ -175,6 +177,22 @@ public final class EraseCommand implements Callable<Integer> {
     out.flush();
   }
 
+  private static void warnOfOldFolders(
+      Map<String, List<String>> oldFolders, List<String> unsureNodes, PrintWriter out) {
+    oldFolders.forEach(
+        (node, folders) ->
+            folders.forEach(
+                folder ->
+                    out.printf(
+                        "WARNING: %s deletes %s with all its keys. It may be their only copy.%n",
+                        node, folder)));
+    for (String node : unsureNodes) {
+      out.printf(
+          "WARNING: %s has not named its old files, and may run an earlier release. It deletes each folder such as before-load.%n",
+          node);
+    }
+  }
+
   private void warnOfUnknown(Purge.Count found, PrintWriter out) {
     if (!found.unknown.isEmpty()) {
       out.println(
@@ -207,7 +225,11 @@ public final class EraseCommand implements Callable<Integer> {
         advice);
   }
 
-  private static boolean confirm(PrintWriter out) throws IOException {
+  private static boolean confirm(Map<String, List<String>> oldFolders, PrintWriter out)
+      throws IOException {
+    oldFolders.forEach(
+        (node, folders) ->
+            folders.forEach(folder -> out.printf("This deletes %s on %s. ", folder, node)));
     out.print("This cannot be undone. Erase? [y/N] ");
     out.flush();
     String answer = new BufferedReader(new InputStreamReader(Stdio.in(), UTF_8)).readLine();

@@ -17,6 +17,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -56,6 +57,9 @@ final class NodeErasures {
   /** The last index that each member is known to have applied. */
   private final Map<Member, Long> applied = new HashMap<>();
 
+  /** By node: each with its last write, as the preview has named it. */
+  private final Map<String, List<String>> oldFolders = new TreeMap<>();
+
   NodeErasures(RetryingClient cluster, boolean isForced, boolean shortensHistory, PrintWriter out) {
     this.shortensHistory = shortensHistory;
     this.cluster = cluster;
@@ -70,6 +74,51 @@ final class NodeErasures {
 
   List<String> silentNodes() {
     return members.stream().filter(member -> !tryRefresh(member)).map(Member::node).toList();
+  }
+
+  /** Asks for the folders with old files that each node will delete. Returns them by node. */
+  Map<String, List<String>> findOldFolders() {
+    for (Member member : members) {
+      List<String> found = oldFoldersOf(member);
+      if (found != null) {
+        oldFolders.put(member.node(), found);
+      }
+    }
+    return Collections.unmodifiableMap(oldFolders);
+  }
+
+  /** The nodes that answer, but have not named their old files. */
+  List<String> unsureNodes() {
+    return members.stream()
+        .filter(member -> applied.containsKey(member) && !oldFolders.containsKey(member.node()))
+        .map(Member::node)
+        .toList();
+  }
+
+  /** Null if the node does not answer, or its release cannot name them. */
+  private @Nullable List<String> oldFoldersOf(Member member) {
+    if (!applied.containsKey(member)) {
+      return null;
+    }
+    try (RedisClient client = clientOf(member, PATIENCE)) {
+      return client.call("RAFT", "ERASE", "1", "DRYRUN") instanceof Reply.Array folders
+          ? folders.elements().stream().map(Words::text).toList()
+          : null;
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  /** A node that has failed may have deleted some. */
+  private void printDeletedFolders(Member member, boolean isDone) {
+    List<String> before = oldFolders.getOrDefault(member.node(), List.of());
+    List<String> after = isDone || before.isEmpty() ? List.of() : oldFoldersOf(member);
+    for (String folder : before) {
+      if (after == null || !after.contains(folder)) {
+        out.println(
+            member.node() + (after == null ? ": may have deleted " : ": deleted ") + folder);
+      }
+    }
   }
 
   /** Erases what was purged so far. Returns the reason for each node that is left. */
@@ -97,8 +146,9 @@ final class NodeErasures {
       erase(member, purged, left);
       if (!left.containsKey(member.node())) {
         out.println(member.node() + ": log and state are rewritten");
-        out.flush();
       }
+      printDeletedFolders(member, !left.containsKey(member.node()));
+      out.flush();
     }
     // A node may have got a snapshot from one whose turn came later.
     for (Member member : reached) {
@@ -137,7 +187,7 @@ final class NodeErasures {
   }
 
   private boolean tryRefresh(Member member) {
-    try (RedisClient client = clientOf(member)) {
+    try (RedisClient client = clientOf(member, TIMEOUT)) {
       applied.put(member, indexIn(Words.requireNoError(client.call("RAFT", "APPLIED", "STALE"))));
       return true;
     } catch (IOException e) {
@@ -168,7 +218,7 @@ final class NodeErasures {
     }
     List<String> purgedIds = List.of();
     String shown = "";
-    try (RedisClient client = clientOf(member)) {
+    try (RedisClient client = clientOf(member, TIMEOUT)) {
       TrialNotice notice = new TrialNotice(client, out);
       for (long answered = System.nanoTime(); ; LockSupport.parkNanos(POLL.toNanos())) {
         String trouble;
@@ -242,9 +292,9 @@ final class NodeErasures {
     return RewindCommand.require(cluster.call("RAFT", "MEMBERS"), "RAFT MEMBERS");
   }
 
-  private RedisClient clientOf(Member member) {
+  private RedisClient clientOf(Member member, Duration timeout) {
     return new RedisClient(
-        cluster.options().at(member.host(), member.redirectPort()).withTimeout(TIMEOUT));
+        cluster.options().at(member.host(), member.redirectPort()).withTimeout(timeout));
   }
 
   private static long indexIn(Reply applied) {

@@ -9,12 +9,12 @@ import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.OldFolder;
 import heartwood.server.directory.ReleasedReplacements;
 import heartwood.server.directory.Replacement;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.export.DumpFiles;
 import heartwood.server.recovery.KeptSettings;
-import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.SalvageSpace;
 import heartwood.server.recovery.SelfRepair;
 import heartwood.server.recovery.UnusedData;
@@ -116,11 +116,12 @@ final class FirstImport {
     try {
       Path kept = importFrom(source, Replacement.Kind.LOAD);
       logger.warn("data replaced, delete the old data when it is not needed old=\"{}\"", kept);
-      if (kept != null && OldFiles.areIn(kept)) {
+      if (kept != null && OldFolder.hasData(kept)) {
         logger.warn(
-            "to return to the old data, stop the node and run this command=\"{}\"",
+            "to return to the old data, stop the node and run this command=\"{}\" lastWrite={}",
             "heartwood restore %s --replace --dir %s"
-                .formatted(ShellWord.of(kept), ShellWord.of(directory)));
+                .formatted(ShellWord.of(kept), ShellWord.of(directory)),
+            OldFolder.read(kept).lastWrite());
       }
     } catch (StartException
         | UnusableDirectoryException
@@ -202,7 +203,7 @@ final class FirstImport {
     Path kept;
     // An operator, or a script that waits for "ready", would take a private node for the real one.
     jvm.logOnlyWarningsExcept(logger);
-    try (Replacement next = new Replacement(directory, kind)) {
+    try (Replacement next = Replacement.begin(directory, kind)) {
       boolean hasOldData = NodeFile.LOG.isIn(directory) || NodeFile.STATE.isIn(directory);
       if (hasOldData || isLoad) {
         KeptSettings.write(

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.directory.Replacement;
 import heartwood.server.report.AuditLog;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.LogLines;
+import heartwood.testsupport.ReplacementSteps;
 import heartwood.testsupport.SingleNode;
 import heartwood.testsupport.Unchecked;
 import heartwood.tools.client.ClientOptions;
@@ -34,15 +34,15 @@ class NeighboursTest {
     try (LogLines audit = new LogLines(AuditLog.LOGGER_NAME);
         ServerNode neighbour = ServerNode.start(ConfigReader.read(SingleNode.flags(other)), null);
         RedisClient client = clientOf(neighbour)) {
-      Replacement.AFTER_STEP.set( // The import waits in each step until the neighbour has replied.
-          () -> {
-            Unchecked.run(() -> client.call("SWAPDB", "0", "1"));
-            sent.incrementAndGet();
-          });
-      try {
+      // The import waits in each step until the neighbour has replied.
+      ReplacementSteps steps =
+          new ReplacementSteps(
+              () -> {
+                Unchecked.run(() -> client.call("SWAPDB", "0", "1"));
+                sent.incrementAndGet();
+              });
+      try (steps) {
         startDropIn(own).close();
-      } finally {
-        Replacement.AFTER_STEP.remove();
       }
       client.call("SWAPDB", "0", "2");
 

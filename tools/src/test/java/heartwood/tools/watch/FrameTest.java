@@ -172,7 +172,7 @@ class FrameTest {
 
   private static Event change(String kind, long first, long last) {
     NodeReport.Change change =
-        new NodeReport.Change("ada", List.of(0), last - first + 1, first, last, false);
+        new NodeReport.Change("ada", List.of(0), last - first + 1, first, last, false, false);
     return new Event(last, NOW + last, kind, "User ada", change);
   }
 

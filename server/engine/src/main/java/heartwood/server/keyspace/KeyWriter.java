@@ -56,6 +56,7 @@ public final class KeyWriter {
   private @Nullable BusiestKeys busiestKeys;
 
   private long writeCount;
+  private boolean hasSavedKey;
   private long writtenBytes;
   private boolean hasNewGarbage;
   private final StoredCounter storedItems = new StoredCounter(0);
@@ -74,8 +75,14 @@ public final class KeyWriter {
     busiestKeys = keys;
   }
 
+  /** Whether this revision has written or deleted a single key. */
+  public boolean hasSavedKey() {
+    return hasSavedKey;
+  }
+
   void begin() {
     writeCount = 0;
+    hasSavedKey = false;
     writtenBytes = 0;
     temporary.clear();
   }
@@ -286,6 +293,7 @@ public final class KeyWriter {
       pending = null;
     }
     writeCount++;
+    hasSavedKey = true;
     announce(entry, entry.exists(), false);
     keyspace.changes().add(entry.key);
     WriteListener waiters = keyspace.changes().writeListener();

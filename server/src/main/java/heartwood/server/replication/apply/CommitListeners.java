@@ -151,12 +151,14 @@ public final class CommitListeners {
   /** Called after each write, with the number of its user. */
   void reportDestructiveWrites(int user) {
     List<DestructiveWrites.Total> totals = state.keyspace().destructiveWrites().take();
+    boolean hasSavedKey = state.keyspace().writer().hasSavedKey();
     for (int i = 0; i < totals.size(); i++) {
       if (totals.get(i).kind() == DestructiveWrites.Kind.PURGE) {
         purgeSlowLog();
       }
       String name = state.users().numbered(user).name();
-      destructive.onApplied(totals.get(i), name, state.revision(), state.stampMillis());
+      DestructiveWrites.Total total = totals.get(i).besideWrites(hasSavedKey);
+      destructive.onApplied(total, name, state.revision(), state.stampMillis());
     }
     DestructiveWrites.Undo undo = state.keyspace().destructiveWrites().takeUndo();
     if (undo != null) {

@@ -16,6 +16,7 @@ import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.testsupport.Printed;
+import heartwood.testsupport.ReplacementSteps;
 import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
 import heartwood.tools.console.Stdio;
@@ -30,6 +31,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,7 @@ class ReplacedFilesTest {
 
   private final Path root;
   private Path directory;
+  private @Nullable ReplacementSteps steps;
 
   enum Kind {
     RECOVER,
@@ -74,8 +77,10 @@ class ReplacedFilesTest {
   }
 
   @AfterEach
-  void removeHook() {
-    Replacement.AFTER_STEP.remove();
+  void stopWatchingSteps() {
+    if (steps != null) {
+      steps.close();
+    }
   }
 
   @ParameterizedTest
@@ -86,20 +91,21 @@ class ReplacedFilesTest {
       program("chown", "-R", OTHER_USER + ":" + OTHER_USER, directory);
     }
     List<Path> copies = new ArrayList<>();
-    Replacement.AFTER_STEP.set(
-        () -> {
-          Path copy = root.resolve("killed-" + copies.size());
-          program("cp", "-a", directory, copy);
-          copies.add(copy);
-          assertNoFileHasMovedWhileOpen();
-          if (!LAST_RELEASE.isEmpty()) {
-            assertThatTheLastReleaseIsLockedOut();
-          }
-        });
+    steps =
+        new ReplacementSteps(
+            () -> {
+              Path copy = root.resolve("killed-" + copies.size());
+              program("cp", "-a", directory, copy);
+              copies.add(copy);
+              assertNoFileHasMovedWhileOpen();
+              if (!LAST_RELEASE.isEmpty()) {
+                assertThatTheLastReleaseIsLockedOut();
+              }
+            });
 
     replace(kind, directory);
 
-    removeHook();
+    stopWatchingSteps();
     assertThat(copies).hasSizeGreaterThan(4);
     for (Path copy : copies) {
       boolean isCommitted = copies.indexOf(copy) > 1;
@@ -234,12 +240,13 @@ class ReplacedFilesTest {
     prepare(Kind.LOAD);
     Path ready = directory.resolve("loaded.ready");
     AtomicBoolean hasFailed = new AtomicBoolean();
-    Replacement.AFTER_STEP.set(
-        () -> {
-          if (NodeFile.LOG.isIn(ready) && !hasFailed.getAndSet(true)) {
-            throw new UncheckedIOException(new IOException("Device or resource busy"));
-          }
-        });
+    steps =
+        new ReplacementSteps(
+            () -> {
+              if (NodeFile.LOG.isIn(ready) && !hasFailed.getAndSet(true)) {
+                throw new UncheckedIOException(new IOException("Device or resource busy"));
+              }
+            });
 
     assertThatThrownBy(() -> startDropIn(directory)).hasMessageContaining("files are unchanged");
 
@@ -254,12 +261,13 @@ class ReplacedFilesTest {
   void aCommittedLoadWhoseDumpWasRemovedIsDiscarded() throws Exception {
     prepare(Kind.LOAD);
     Path killed = root.resolve("killed");
-    Replacement.AFTER_STEP.set(
-        () -> {
-          if (Replacement.Kind.LOAD.isCommittedIn(directory) && Files.notExists(killed)) {
-            program("cp", "-a", directory, killed);
-          }
-        });
+    steps =
+        new ReplacementSteps(
+            () -> {
+              if (Replacement.Kind.LOAD.isCommittedIn(directory) && Files.notExists(killed)) {
+                program("cp", "-a", directory, killed);
+              }
+            });
     startDropIn(directory);
 
     Files.delete(killed.resolve("LOAD"));
@@ -338,7 +346,7 @@ class ReplacedFilesTest {
   void noNodeStartsDuringAReplacement() throws Exception {
     prepare(Kind.RECOVER);
 
-    Replacement running = new Replacement(directory, Replacement.Kind.SALVAGE);
+    Replacement running = Replacement.begin(directory, Replacement.Kind.SALVAGE);
 
     try (running) {
       assertThatThrownBy(() -> new LoneNode(directory))

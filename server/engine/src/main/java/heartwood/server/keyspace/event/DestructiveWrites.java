@@ -1,5 +1,6 @@
 package heartwood.server.keyspace.event;
 
+import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +20,30 @@ public final class DestructiveWrites {
     PURGE
   }
 
-  /** The sum of the writes of one kind. Immutable. */
-  public record Total(Kind kind, List<Integer> databases, long keyCount) {
+  /**
+   * The sum of the writes of one kind. Immutable.
+   *
+   * @param hasOtherWrites whether this is a flush, and its revision has also written keys
+   */
+  public record Total(Kind kind, List<Integer> databases, long keyCount, boolean hasOtherWrites) {
+    public Total(Kind kind, List<Integer> databases, long keyCount) {
+      this(kind, databases, keyCount, false);
+    }
+
     /** Adds another total of the same kind. The databases are in ascending order. */
     public Total plus(Total other) {
       Set<Integer> all = new TreeSet<>(databases);
       all.addAll(other.databases);
-      return new Total(kind, List.copyOf(all), keyCount + other.keyCount);
+      return new Total(
+          kind,
+          List.copyOf(all),
+          keyCount + other.keyCount,
+          hasOtherWrites || other.hasOtherWrites);
+    }
+
+    /** The same, for a revision that has written keys or not. */
+    public Total besideWrites(boolean hasWrittenKeys) {
+      return new Total(kind, databases, keyCount, kind == Kind.FLUSH && hasWrittenKeys);
     }
   }
 
@@ -40,6 +58,9 @@ public final class DestructiveWrites {
   private long pendingRevision;
   private @Nullable Undo completedUndo;
 
+  /** The databases in which the latest undo has left damage that another policy could repair. */
+  private final BitSet incomplete = new BitSet();
+
   public DestructiveWrites() {}
 
   /** Records a write. One that has changed no key is ignored. */
@@ -47,6 +68,16 @@ public final class DestructiveWrites {
     if (keyCount > 0) {
       totals.merge(kind, new Total(kind, List.of(database), keyCount), Total::plus);
     }
+  }
+
+  /** The first page of an undo of all keys begins. */
+  public void beginFirstPage(int database) {
+    incomplete.clear(database);
+  }
+
+  /** A page has left a key damaged, because clients have written it again. */
+  public void onLoss(int database) {
+    incomplete.set(database);
   }
 
   /** The last page of an undo begins. It may take several revisions, and it may be abandoned. */
@@ -57,7 +88,9 @@ public final class DestructiveWrites {
 
   /** The rewind that began at a revision has written its keys. */
   public void endRewind(long beginRevision) {
-    if (beginRevision == pendingRevision) {
+    if (beginRevision == pendingRevision
+        && pendingUndo != null
+        && !incomplete.get(pendingUndo.database())) {
       completedUndo = pendingUndo;
     }
   }

@@ -98,7 +98,20 @@ public final class PastFlushes {
         }
       }
     }
+    total = total.besideWrites(hasWrittenKeys(revision));
     return new Flush(total, user, revision, past.stampOf(revision), Set.copyOf(emptied));
+  }
+
+  /** A flush changes no row of a key, so any such row is from its transaction or script. */
+  private boolean hasWrittenKeys(long revision) {
+    try (Past.Changes changes = past.changes(revision - 1, revision)) {
+      while (changes.next()) {
+        if (changes.key().get(changes.key().position()) == KeyLayout.DIRECTORY) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private boolean isUndone(FlushedDatabase database, List<UndoRecord> undos) {

@@ -327,8 +327,22 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
       keyspace.indexes().restore(keyspace.at(oldestRevision(), 0), until);
     }
     job.end(targets.length);
+    if (mode.cursor() != NONE
+        && !mode.isDryRun()
+        && results.stream().anyMatch(this::staysDamaged)) {
+      keyspace.destructiveWrites().onLoss(keyspace.databases().selected());
+    }
     keyspace.destructiveWrites().endRewind(job.id());
     return results;
+  }
+
+  /** A key that a client has overwritten as a whole has no damage left. */
+  private boolean staysDamaged(KeyResult key) {
+    UndoScope scope = mode.scope();
+    return scope != null
+        && scope.policy() != UndoScope.Policy.RESTORE
+        && key.result().loss() > 0
+        && key.result().cause() != Cause.OVERWRITTEN;
   }
 
   /** History does not know who dropped an index, so the last page names all that were dropped. */

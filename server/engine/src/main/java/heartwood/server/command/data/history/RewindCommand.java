@@ -407,6 +407,9 @@ public final class RewindCommand {
                   });
       boolean undoesAll =
           hasAllKeys && options.page.excluded.isEmpty() && !options.isOnlyRewound && !hasAuthor;
+      if (options.page.cursor == 0 && hasAllKeys && !options.isDryRun) {
+        keyspace.destructiveWrites().beginFirstPage(keyspace.databases().selected());
+      }
       if (next == 0 && undoesAll && !options.isDryRun) {
         Undo undo = new Undo(keyspace.databases().selected(), point.revision(), endRevision);
         keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());

@@ -1,0 +1,85 @@
+package heartwood.tools.backup;
+
+import heartwood.server.command.Moment;
+import heartwood.server.recovery.Restore;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.PackedInput;
+import heartwood.tools.console.Stdio;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a restore reads, and up to which moment. It finds out whether that is a backup, an archive
+ * or a dump. Immutable.
+ *
+ * @param location a path, an S3 address, or - for standard input
+ */
+record RestoreSource(
+    String location,
+    S3Options s3,
+    Moment moment,
+    boolean mayMissKeys,
+    Set<Long> skippedIndexes,
+    boolean skipsUnsupported) {
+
+  NewFiles build(Restore.Target target) throws IOException {
+    try (Storage storage = s3.storage(location)) {
+      boolean isLocal = storage instanceof FolderStorage;
+      if (location.equals("-")) {
+        return fromFile(storage, target, "standard input", Stdio.in(), false);
+      } else if (isLocal && DumpRestore.hasManifest(Path.of(location)) && !isArchive(storage)) {
+        return fromDump(target, location, null);
+      } else if (!Restorer.isFile(storage)) {
+        return restorer(storage, target).fromArchive();
+      }
+      try (InputStream in = storage.open("")) {
+        return fromFile(
+            storage, target, location, in, isLocal && Files.isRegularFile(Path.of(location)));
+      }
+    }
+  }
+
+  /** Only a backup and an archive have moments and entries. */
+  void requireNoMoment() {
+    if (!(moment instanceof Moment.Now) || mayMissKeys || !skippedIndexes.isEmpty()) {
+      throw Failure.usage("--at, --allow-missing and --skip-entry need a backup or an archive");
+    }
+  }
+
+  private static boolean isArchive(Storage storage) throws IOException {
+    return !Restorer.isFile(storage) && !Catalog.of(storage).isEmpty();
+  }
+
+  /** The first bytes tell a backup from a dump. */
+  private NewFiles fromFile(
+      Storage storage, Restore.Target target, String name, InputStream packed, boolean canReopen)
+      throws IOException {
+    PushbackInputStream in = new PushbackInputStream(PackedInput.unpack(name, packed), Long.BYTES);
+    byte[] start = in.readNBytes(Long.BYTES);
+    in.unread(start);
+    return DumpRestore.beginsLikeDump(start)
+        ? fromDump(target, name, canReopen ? null : in)
+        : restorer(storage, target).fromBackup(name, in);
+  }
+
+  private NewFiles fromDump(Restore.Target target, String name, @Nullable InputStream in)
+      throws IOException {
+    requireNoMoment();
+    return new DumpRestore(target, skipsUnsupported).build(name, in);
+  }
+
+  private Restorer restorer(Storage storage, Restore.Target target) {
+    return new Restorer(
+        storage,
+        target,
+        moment,
+        skippedIndexes,
+        Stdio.errWriter(),
+        restore -> restore.found(System.currentTimeMillis(), mayMissKeys));
+  }
+}
