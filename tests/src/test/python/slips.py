@@ -18,12 +18,16 @@ from typing import Any, NamedTuple
 import redis
 
 from rig import Rig, run
-from rig.compose import REDIS_IMAGE, Project, Refused
+from rig.compose import OLD_FILES, REDIS_IMAGE, Project, Refused
 from rig.guides import STEPS, isolated_project
 from rig.image import parse_with_packages
 
 UP = "docker compose up --detach"
+DOWN = "docker compose down"
+THREE = "redis", "redis-2", "redis-3"
+SERVES = "docker compose ps    # until each running node takes writes"  # No Docker command runs for it.
 SPLIT = "Two clusters claim the same nodes"
+RETURN = re.compile("still waiting .* stop this node, run heartwood (.*?) and start it again")
 WITHOUT_SLIPS = "before-you-switch", "undo-a-mistake", "upgrade", "upgrade-three-nodes"
 MAX_REMEDIES = 5
 HEALTH_SECONDS = 45
@@ -82,7 +86,8 @@ class Slips:
 
     def _draw(self, seed: int) -> Slip:
         """The kinds take turns, and no slip repeats before all have run."""
-        kinds = [list(kind()) for kind in (self._skips, self._repeats, self._recipes, self._files, self._restarts, self._leftovers)]
+        kinds = [list(kind()) for kind in (self._skips, self._repeats, self._recipes, self._files, self._restarts, self._leftovers,
+                                           self._lost_machines, self._outages, self._second_restores)]
         for kind in kinds:
             random.Random(len(kind)).shuffle(kind)
         slips = [slip for turn in itertools.zip_longest(*kinds) for slip in turn if slip]
@@ -108,7 +113,7 @@ class Slips:
     def _restarts(self) -> Iterator[Slip]:
         for section, before, command, after in self._commands():
             if before and command != UP:
-                yield Slip(section, f"runs down and up before {command}", [*before, "docker compose down", UP, command, *after])
+                yield Slip(section, f"runs down and up before {command}", [*before, DOWN, UP, command, *after])
 
     def _recipes(self) -> Iterator[Slip]:
         for earlier, section in itertools.combinations(self.sections, 2):
@@ -125,6 +130,35 @@ class Slips:
         for later in "try-a-failover", "shrink-to-one-node":
             yield Slip("grow-to-three-nodes", f"finds the volumes of {later}", self.sections["grow-to-three-nodes"], later)
             yield Slip(later, "restores one volume as 0.8.0 advised, and leaves the others", RELEASED_RESTORE)
+
+    def _lost_machines(self) -> Iterator[Slip]:
+        """A machine is away during a recipe, and returns with its old disk. The section has three healthy nodes and no TLS."""
+        section, two = "try-a-failover", f"{UP} --no-deps redis redis-2"
+        restore = ["docker compose exec -T redis heartwood backup --to - > wednesday.backup", "docker compose kill redis-3",
+                   "docker compose stop redis redis-2", "docker compose run --rm -T redis restore - --replace --dir /data < wednesday.backup",
+                   "docker compose run --rm redis-2 restore --from-peers --replace --dir /data", two, SERVES]
+        yield Slip(section, "brings back a machine that has missed a restore", [*restore, UP])
+        yield Slip(section, "brings back a machine that has missed a restore, and restarts everything", [*restore, UP, DOWN, UP])
+        yield Slip(section, "starts a machine that has missed a restore first", [*restore, DOWN, f"{UP} --no-deps redis-3", UP])
+        yield Slip(section, "brings back two lost machines", ["docker compose kill redis-2", "docker compose kill redis-3", DOWN, UP])
+        yield Slip(section, "replaces a node while a machine is lost, and the third has missed writes",
+                   ["docker compose kill redis-3", SERVES, "docker compose kill redis-2", "docker compose stop redis",
+                    "docker compose run --rm redis restore --from-peers --replace --dir /data", f"{UP} --no-deps redis redis-3", SERVES, UP])
+
+    def _outages(self) -> Iterator[Slip]:
+        for section in "grow-to-three-nodes", "back-up-and-restore-three-nodes", "replace-a-node":
+            actions, kills = self.sections[section], [f"docker compose kill {name}" for name in THREE]
+            yield Slip(section, "kills all nodes at its end, and restarts them", [*actions, *kills, UP])
+            yield Slip(section, "kills all nodes during their first start, and restarts them", [*actions[:-1], *kills, UP])
+
+    def _second_restores(self) -> Iterator[Slip]:
+        """The first restore is a drill, and the nodes take writes after it."""
+        one, three, back = "back-up-and-restore", "back-up-and-restore-three-nodes", self.recipes["take-a-restore-back"]
+        twice = [*self.sections[one], *self.recipes[one]]
+        yield Slip(one, "restores twice, and takes the second restore back", [*twice, *back])
+        yield Slip(one, "restores twice, and returns as 0.9.0 advised", [*twice, *(line.replace(OLD_FILES, "/data/before-load") for line in back)])
+        yield Slip(one, "restores and returns twice", [*self.sections[one], *back, *self.recipes[one], *back])
+        yield Slip(three, "restores twice", [*self.sections[three], *self.recipes[three]])
 
     def _file_of(self, section: str) -> str:
         """The Compose file at the section's end."""
@@ -181,6 +215,8 @@ class User:
         for action in actions:
             if is_file(action):
                 self.project.use(action)
+            elif action == SERVES:
+                self._make_running_nodes_serve()
             elif "# repeat until" in action:
                 self._make_healthy()
             else:
@@ -191,6 +227,7 @@ class User:
     def run(self, line: str) -> tuple[bool, str]:
         print(f"  $ {line}")
         try:
+            line = self.project.expand(line)
             is_success, shown = self.project.run_line(line)
         except Refused as error:
             print(f"    {error}")
@@ -199,16 +236,23 @@ class User:
             self.keys[backup[1]] = list(self.keys["now"])
         if is_success and (source := re.search(r" redis restore (?:- .*< )?(/data/\S+|\S+backup)", line)):
             promised = list(self.keys.get(source[1], []))
-            for kept in re.findall(r"old files are in (\S+)\.", shown):
+            for kept in re.findall(r"The old files are in (\S+)\.", shown):
                 self.keys[kept] = list(self.restored or self.keys["now"])
             self.restored = promised
+        if is_success and " restore " in line and "--replace" in line:
+            self._require_dates(re.findall(r" (redis\S*) ", line)[0], shown)
         for command in re.findall(r"stop the node and run: heartwood (.*)", shown):
             self.ways_back[re.findall(r" (redis\S*) ", line)[0]] = command
-        if line == UP:
+        if line.startswith(UP):
             self.rig.until("the nodes' starts", lambda: all(map(self._has_started, self.project.containers)))
         if " status" not in line:
             self._write()
         return is_success, shown
+
+    def _require_dates(self, name: str, shown: str) -> None:
+        volume = self.project.file["volumes"][self.project.file["services"][name]["volumes"][0]["source"]]["name"]
+        for log in (self.project.folder / "volumes" / volume).glob("before-load*/log"):
+            assert re.search(rf"/data/{log.parent.name}[. ].*last write: \d", shown), f"{log.parent.name} is not named with its last write"
 
     def _log(self, name: str) -> str:
         return self.project.containers[name].process.log.read_text()
@@ -246,6 +290,8 @@ class User:
 
     def _run_as_advised(self, line: str) -> bool:
         is_success, shown = self.run(line)
+        if "/data/before-load " in line:
+            self._return_to_latest(line, shown)
         for _ in range(MAX_REMEDIES):
             if is_success:
                 return True
@@ -270,6 +316,29 @@ class User:
                 return False
             is_success, shown = self.run(line)
         raise AssertionError(f"the advice does not help: {shown}")
+
+    def _return_to_latest(self, line: str, shown: str) -> None:
+        """The user has named the first folder, but means the data from before the last restore."""
+        if advice := re.search("To return to that folder instead, run: heartwood (.*)", shown):
+            self.followed.append("return to the later writes")
+            line = f"docker compose run --rm redis {advice[1]}"
+            assert self.run(line)[0], "the advised return fails"
+        assert self.project.expand(OLD_FILES) in line.split(), "a return to earlier data has no warning"
+
+    def _make_running_nodes_serve(self) -> None:
+        """A stopped machine is lost for now."""
+        def look() -> bool | tuple[str, str]:
+            if list(self._write()) == self._running():
+                return True
+            return next(((name, last) for name in self._running() if RETURN.search(last := self._log(name).splitlines()[-1])), False)
+
+        for _ in range(MAX_REMEDIES):
+            names = self._running()
+            if (trouble := self.rig.until("writes, or advice", look, 1, HEALTH_SECONDS)) is True:
+                return
+            self._remedy(*trouble)
+            self.run(f"{UP} --no-deps {' '.join(names)}")
+        raise AssertionError(f"the advice does not help: {self.followed}")
 
     def _run_on(self, names: list[str], message: str) -> None:
         """Runs the last command in a message."""
@@ -315,6 +384,10 @@ class User:
             return
         if SPLIT in message:
             self._keep_a_side(message)
+        elif advice := RETURN.search(message):
+            self.followed.append("return before any recovery")
+            self.project.stop([name])
+            assert self.run(f"docker compose run --rm {name} {advice[1]}")[0], "the advised return fails"
         elif "To make a cluster of a single node's data" in message:
             self.followed.append("recover, to grow")
             self._run_on([name], message)
@@ -332,6 +405,10 @@ class User:
     def _keep_a_side(self, message: str) -> None:
         """Cluster A has the first node. The user may give it up if it is a restore that has taken no write."""
         choices = dict(re.findall(r"To keep cluster (.), stop ([^,]*),", message))
+        sides = [[host.replace("redis-1", "redis") for host in re.findall(r"redis-\d", names)] for names in choices.values()]
+        if ["redis-2"] in sides or ["redis-3"] in sides:  # Only the first node is ever a cluster by itself.
+            others = [name for name in self._running() if [name] not in sides or name == "redis"]
+            self.rig.until("writes beside a rival without a majority", lambda: self._write().keys() >= set(others), 1, HEALTH_SECONDS)
         letter = self.random.choice("AB") if self.restored else "A"
         dropped = [host.replace("redis-1", "redis") for host in re.findall(r"redis-\d", choices[letter])]
         self.followed.append(f"give up {' and '.join(dropped)}")
