@@ -54,6 +54,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +137,11 @@ public final class FakeNode
     ReportCommand.register(table, Map.of());
     DefragCommand.register(table, new Users(table), shortens -> true);
     DefragCommand.registerErase(
-        table, new Users(table), (index, isForced, takesOrphans, shortens) -> "done", List::of);
+        table,
+        new Users(table),
+        (index, isForced, takesOrphans, shortens) -> "done",
+        List::of,
+        () -> CompletableFuture.completedFuture(List.of()));
     ConfirmTimeCommand.register(table, () -> true);
     NodeCommands.register(table, ports);
     PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());

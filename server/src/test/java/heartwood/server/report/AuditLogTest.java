@@ -100,6 +100,7 @@ class AuditLogTest {
       Stream.of(
               "RAFT COPY",
               "RAFT ERASE wrong",
+              "RAFT ERASE 7 DRYRUN",
               "RAFT ERASE 7",
               "RAFT READLOG o 1 9 " + i,
               "ACL LOG 5")
