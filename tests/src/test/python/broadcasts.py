@@ -63,7 +63,9 @@ def burst_of_messages(source: Server, target: Server, count: int, messages: int,
 def burst_after(source: Server, target: Server, count: int, commands: Sequence[Sequence[object]], write: Sequence[object], pushes: bytes) -> int:
     with Subscribers(target, count, *commands) as subscribers, ThreadPoolExecutor(1) as thread:
         subscribers.expect(pushes)
-        subscribers.read(thread.submit(lambda: [source.call(*write), len(pushes)][1]))
+        written = thread.submit(source.call, *write)
+        subscribers.read(len(pushes))
+        written.result()
         return subscribers.lost_count
 
 
@@ -178,7 +180,6 @@ def bystanders(rig: Rig) -> None:
         rig.verdict.expect_in_time(statistics.median(ratios) < 1.5, "a subscriber that never reads slows the publisher")
 
         follower.process.send_signal(signal.SIGSTOP)
-        rig.callback(lambda: follower.process.poll() is None and follower.process.send_signal(signal.SIGCONT))
         seconds, longest = seconds_to_publish(leader, leader, 10_000)
         unsent = leader.info("pubsub_unsent_messages")
         follower.process.send_signal(signal.SIGCONT)
@@ -205,7 +206,7 @@ def crowds_at(node: Server) -> Iterator[tuple[str, int]]:
     value = "x" * 999_999 + "y"
     end = b"xy\r\n"
     node.call("SET", "page", value)
-    for command in ["GET", "page"], ["GETEX", "page", "EX", 600], ["EVAL", "return redis.call('GET', KEYS[1])", 1, "page"]:
+    for command in ["GET", "page"], ["GETEX", "page", "EX", "600"], ["EVAL", "return redis.call('GET', KEYS[1])", "1", "page"]:
         clients = node.sockets(400)
         for client in clients:
             client.sendall(encode(command))
@@ -220,7 +221,7 @@ def crowds_at(node: Server) -> Iterator[tuple[str, int]]:
         yield f"400 × {name} of one entry of 1 MB", replies_to(clients, end)
     clients = node.sockets(400)
     with ThreadPoolExecutor(len(clients)) as threads:
-        list(threads.map(lambda client: client.sendall(encode(["PUBLISH", "unheard", value])), clients))
+        list(threads.map(socket.socket.sendall, clients, itertools.repeat(encode(["PUBLISH", "unheard", value]))))
     yield "400 × PUBLISH of 1 MB", replies_to(clients, b":0\r\n")
     keys = [f"key:{number:06}" for number in range(100_000)]
     node.call("CONFIG", "SET", "notify-keyspace-events", "E$")
