@@ -122,8 +122,7 @@ public final class BackupCommands {
     reply.integer(crc.getValue());
   }
 
-  /** Holds the command until the work is done. A failure becomes its error reply. */
-  public static <T> T await(Connection connection, Supplier<CompletableFuture<T>> work) {
+  private static <T> T await(Connection connection, Supplier<CompletableFuture<T>> work) {
     try {
       return connection.heldWork().await(work);
     } catch (CompletionException e) {

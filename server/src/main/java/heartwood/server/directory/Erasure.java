@@ -136,10 +136,11 @@ public final class Erasure {
     return offered.stream().map(Orphan::id).toList();
   }
 
-  /** The folders with old files that the work deletes. Another thread reads them. */
-  public CompletableFuture<List<OldFolder>> oldFolders() {
+  /** Names the folders with old files that the work deletes. Another thread reads them. */
+  public CompletableFuture<List<String>> oldFolders() {
     return CompletableFuture.supplyAsync(
-        () -> OldFolder.allIn(data.directory()), task -> Daemons.start("old-folders", task));
+        () -> OldFolder.allIn(data.directory()).stream().map(OldFolder::describe).toList(),
+        task -> Daemons.start("old-folders", task));
   }
 
   /** The store reuses no pages during a search, so writes could fill the disk. */

@@ -2,7 +2,6 @@ package heartwood.server.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.server.backup.BackupCommands;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
@@ -10,9 +9,9 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.acl.Users;
-import heartwood.server.directory.OldFolder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -52,14 +51,14 @@ public final class DefragCommand {
    * RAFT ERASE index [FORCE] [SHORTEN] [ORPHANS] [DRYRUN].
    *
    * @param orphans the ids whose purge the work is waiting for
-   * @param oldFolders reads what the work would delete
+   * @param oldFolders names the folders that the work would delete
    */
   public static void registerErase(
       CommandTable table,
       Users users,
       Eraser eraser,
       Supplier<List<String>> orphans,
-      Supplier<CompletableFuture<List<OldFolder>>> oldFolders) {
+      Supplier<CompletableFuture<List<String>>> oldFolders) {
     table.connection(
         "raft|erase",
         (args, connection, reply) -> {
@@ -75,9 +74,9 @@ public final class DefragCommand {
           if (index < 1) {
             throw new CommandException("ERR value is out of range, must be positive");
           } else if (isDryRun) {
-            List<OldFolder> folders = BackupCommands.await(connection, oldFolders);
+            List<String> folders = await(connection, oldFolders);
             reply.array(folders.size());
-            folders.forEach(folder -> reply.bulk(folder.describe().getBytes(UTF_8)));
+            folders.forEach(folder -> reply.bulk(folder.getBytes(UTF_8)));
             return;
           }
           String step = eraser.advance(index, isForced, takesOrphans, shortens);
@@ -89,6 +88,15 @@ public final class DefragCommand {
             ids.forEach(reply::bulk);
           }
         });
+  }
+
+  private static List<String> await(
+      Connection connection, Supplier<CompletableFuture<List<String>>> oldFolders) {
+    try {
+      return connection.heldWork().await(oldFolders);
+    } catch (CompletionException unreadable) {
+      throw new CommandException("ERR the node cannot list its data directory");
+    }
   }
 
   /** The option drops the history of all keys, so it needs the right to change its settings. */
