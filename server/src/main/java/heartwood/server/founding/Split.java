@@ -80,7 +80,7 @@ public final class Split {
     return keep("A", first, second)
         + " "
         + keep("B", second, first)
-        + " The cluster that you keep does not get the other's writes. Those stay in the old files, which no step deletes.";
+        + " The cluster that you keep does not get the other's writes. Those stay in the old files, until you delete them or run heartwood erase.";
   }
 
   private static String describe(String letter, Cluster cluster) {
