@@ -20,8 +20,8 @@ final class ConnectionMutants {
         connection(
             "a writable socket wakes no client",
             CONNECTION + "RequestReader.java",
-            "if (socket.isWritable()) {",
-            "if (socket.isWritable() && hold != Outcome.AWAITS_SOCKET) {"),
+            "if (client.output().isWritable()) {",
+            "if (client.output().isWritable() && hold != Outcome.AWAITS_SOCKET) {"),
         connection(
             "a local reply passes the one before",
             SERVER + "dispatch/client/ReplyQueue.java",
