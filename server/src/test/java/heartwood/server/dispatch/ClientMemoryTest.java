@@ -268,7 +268,8 @@ class ClientMemoryTest {
   private long payloadBytesOf(ScriptedClient client) {
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     seen.addAll(List.of(client, rig, rig.context, rig.connections, rig.dispatcher));
-    seen.addAll(List.of(rig.context.loop(), rig.replies.replyMemory(), rig.engine.table()));
+    addFields(rig.context, seen); // All clients of the loop share these.
+    seen.add(rig.engine.table());
     seen.addAll(rig.engine.table().all());
     ArrayDeque<Object> open = new ArrayDeque<>(List.of(client.atNode()));
     long bytes = 0;
