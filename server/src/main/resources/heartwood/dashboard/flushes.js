@@ -6,6 +6,7 @@ import { say, set } from './svg.js';
 /** The flushes that were dismissed or undone in this browser. */
 const SETTLED = 'heartwood-settled-flushes';
 const MAX_SETTLED = 200;
+const ROUTINE_FLUSHES = 3;
 
 /** All nodes report the same revision and time. The time tells the flushes of different clusters apart. */
 const idOf = ({ atMillis, change }) => `${change.revision}-${atMillis}`;
@@ -50,15 +51,19 @@ export class FlushNotice {
       && (database === null || change.databases.every(each => each === database))));
   }
 
-  /** The flushes that need a decision, the newest first. */
+  /** The flushes that need a decision, the newest first. Those of a database that is flushed often are routine, and come last. */
   #open() {
     const ids = settled();
-    return [...this.#flushes.values()].filter(flush => !flush.change.isUndone && !ids.includes(idOf(flush)))
-      .sort((one, other) => other.change.revision - one.change.revision);
+    const open = [...this.#flushes.values()].filter(flush => !flush.change.isUndone && !ids.includes(idOf(flush)));
+    const counts = new Map();
+    const countOf = ({ change }) => counts.get(String(change.databases)) ?? 0;
+    open.forEach(flush => counts.set(String(flush.change.databases), countOf(flush) + 1));
+    const rankOf = flush => Number(countOf(flush) >= ROUTINE_FLUSHES);
+    return open.sort((one, other) => rankOf(one) - rankOf(other) || other.change.revision - one.change.revision);
   }
 
   #show() {
-    const [flush, ...earlier] = this.#open();
+    const [flush, ...others] = this.#open();
     byId('flush').hidden = !flush;
     if (!flush) {
       say(byId('flush-text'), '');
@@ -68,9 +73,9 @@ export class FlushNotice {
     say(byId('flush-text'), `${flush.text} at ${timeOf(flush.atMillis)}.`
       + (canUndo ? '' : ' History no longer has these keys: restore them from a backup.')
       + (canUndo && flush.change.hasOtherWrites ? ' The undo also takes back the other writes of its transaction or script.' : '')
-      + (earlier.length > 0 ? ` ${counted(earlier.length, 'earlier flush is', 'earlier flushes are')} not undone either.` : ''));
+      + (others.length > 0 ? ` ${counted(others.length, 'other flush is', 'other flushes are')} not undone either.` : ''));
     set(byId('flush-undo'), { href: `${this.#dataPage}#undo=${flush.change.revision}`, hidden: canUndo ? null : '' });
-    byId('flush-dismiss-all').hidden = earlier.length === 0;
+    byId('flush-dismiss-all').hidden = others.length === 0;
   }
 
   #dismiss(flushes) {

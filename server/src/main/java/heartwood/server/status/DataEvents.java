@@ -7,11 +7,15 @@ import heartwood.server.keyspace.rewind.PastFlushes;
 import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,14 +80,20 @@ final class DataEvents {
             new HashSet<>(flush.emptied())));
   }
 
+  /**
+   * A flush that is not undone is the last to go, because the dashboard shows it until then. Of
+   * those, the database that is flushed most often loses its oldest, since that is routine.
+   */
   private void makeSpace() {
-    // A flush that is not undone is the last to go, because the dashboard shows it until then.
     if (series.size() == MAX_EVENTS) {
+      Map<Set<Integer>, Long> counts =
+          series.stream().collect(Collectors.groupingBy(Series::emptied, Collectors.counting()));
       series.remove(
-          series.stream()
-              .filter(each -> each.emptied.isEmpty())
-              .findFirst()
-              .orElse(series.getFirst()));
+          Collections.min(
+              series,
+              Comparator.comparing((Series each) -> !each.emptied.isEmpty())
+                  .thenComparingLong(each -> -counts.getOrDefault(each.emptied, 0L))
+                  .thenComparingLong(Series::revision)));
     }
   }
 

@@ -15,6 +15,7 @@ import heartwood.server.keyspace.event.DestructiveWrites.Undo;
 import heartwood.server.local.FakeNode;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeReport.Event;
+import heartwood.server.report.OpenFlush;
 import heartwood.server.report.SlowLog;
 import java.time.Clock;
 import java.time.Instant;
@@ -97,6 +98,21 @@ class RecentEventsTest {
 
     events.onUndo(new Undo(3, 5, 20));
     assertThat(requireNonNull(events.events().get(1).change()).isUndone()).isTrue();
+  }
+
+  @Test
+  void routineFlushesDoNotPushOutThatOfAnotherDatabase() {
+    events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(0), 2), "ada", 10, 0);
+
+    for (int revision = 11; revision <= 100; revision++) {
+      events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(1), 1), "cache", revision, 0);
+    }
+
+    assertThat(OpenFlush.among(events.events(), 0))
+        .extracting(OpenFlush::revision)
+        .hasSize(20)
+        .startsWith(100L)
+        .endsWith(82L, 10L);
   }
 
   @Test

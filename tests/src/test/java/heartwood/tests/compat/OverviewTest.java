@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import org.json.JSONObject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,6 +83,24 @@ class OverviewTest {
     browser.awaitText("#events", "flushed 2 keys");
     assertThat(browser.text("#flush-text")).isEmpty();
     assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void routineFlushesDoNotHideThatOfAnotherDatabase() throws IOException {
+    try (LocalCluster own = LocalCluster.withAdminPorts(1);
+        RawConnection client = own.connect(1)) {
+      for (String database : List.of("0", "1", "1", "1")) {
+        client.call("SELECT", database);
+        client.call("SET", "a", "1");
+        client.call("FLUSHDB");
+      }
+
+      browser.load("http://127.0.0.1:" + own.address(1).adminPort() + "/");
+
+      browser.awaitText("#flush-text", "3 other flushes are not undone either");
+      assertThat(browser.text("#flush-text")).contains("in database 0");
+      load(); // Before the node stops, which the page would log as an error.
+    }
   }
 
   @Test

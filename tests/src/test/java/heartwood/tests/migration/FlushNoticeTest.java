@@ -35,6 +35,24 @@ class FlushNoticeTest {
   }
 
   @Test
+  void routineFlushesDoNotHideThatOfAnotherDatabase() throws IOException {
+    try (LocalCluster cluster = LocalCluster.withAdminPorts(1)) {
+      flush(cluster, 1);
+      try (RawConnection client = cluster.connect(1)) {
+        client.call("SELECT", "1");
+        for (int i = 0; i < 25; i++) {
+          client.call("SET", "page", "cached");
+          client.call("FLUSHDB");
+        }
+      }
+
+      assertThat(status(cluster)).contains("2 keys in database 0", "1 key in database 1");
+      restart(cluster);
+      assertThat(status(cluster)).contains("2 keys in database 0", "1 key in database 1");
+    }
+  }
+
+  @Test
   void noticeStaysAfterAnIncompleteUndo() {
     try (LocalCluster cluster = LocalCluster.of(1)) {
       cluster.awaitVersion();
@@ -142,6 +160,6 @@ class FlushNoticeTest {
   }
 
   private static String status(LocalCluster cluster) {
-    return new ToolRun("status", "-p", cluster.address(1).proxyPort()).expect(0);
+    return new ToolRun("status", "-p", cluster.address(1).proxyPort(), "--timeout", "1m").expect(0);
   }
 }

@@ -5,10 +5,12 @@ import heartwood.server.report.OpenFlush;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Names the flushes that can still be undone, each with its command. Stateless. */
@@ -39,7 +41,8 @@ final class FlushLines {
    */
   static List<String> of(List<OpenFlush> flushes, String arguments) {
     List<String> lines = new ArrayList<>();
-    for (OpenFlush flush : flushes.subList(0, Math.min(flushes.size(), SHOWN_FLUSHES))) {
+    List<OpenFlush> shown = shownOf(flushes);
+    for (OpenFlush flush : shown) {
       lines.add(
           String.format(
               Locale.ROOT,
@@ -58,9 +61,21 @@ final class FlushLines {
         lines.add("The undo also takes back the other writes of its transaction or script.");
       }
     }
-    if (flushes.size() > SHOWN_FLUSHES) {
+    if (flushes.size() > shown.size()) {
       lines.add("Earlier flushes can be undone too. --json lists them.");
     }
     return lines;
+  }
+
+  /** The last few, and the last of each other database, which routine flushes must not hide. */
+  private static List<OpenFlush> shownOf(List<OpenFlush> flushes) {
+    List<OpenFlush> shown = new ArrayList<>();
+    Set<Integer> databases = new HashSet<>();
+    for (OpenFlush flush : flushes) {
+      if (databases.addAll(flush.databases()) || shown.size() < SHOWN_FLUSHES) {
+        shown.add(flush);
+      }
+    }
+    return shown;
   }
 }

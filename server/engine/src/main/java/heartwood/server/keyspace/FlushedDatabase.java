@@ -6,6 +6,9 @@ import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A database as a flush found it, read from the history. Confined to the thread of its keyspace,
@@ -15,20 +18,31 @@ import java.util.List;
  */
 public record FlushedDatabase(Keyspace present, long revision, int number, int namespace) {
   private static final int SAMPLED_KEYS_PER_END = 16;
+  private static final int FLUSHES_PER_DATABASE = 3;
   private static final int MAX_SCANNED_ROWS = 500;
 
-  /** The revisions of the last flushes above the horizon, the newest first. */
+  /**
+   * The revisions above the horizon of the last flushes, and of each database's last few flushes or
+   * swaps. The newest comes first.
+   */
   public static List<Long> revisions(Keyspace present, int maxCount) {
-    List<Long> revisions = new ArrayList<>();
-    Past past = present.past();
+    NavigableSet<Long> revisions = new TreeSet<>();
     // Only a flush takes a new namespace.
-    byte[] row = KeyLayout.metaKey(KeyLayout.META_NEXT_NAMESPACE);
+    addLast(present, KeyLayout.metaKey(KeyLayout.META_NEXT_NAMESPACE), maxCount, revisions);
+    for (int number = 0; number < present.state().namespaces().databaseCount(); number++) {
+      byte[] row = KeyLayout.metaKey(KeyLayout.META_DATABASE, number);
+      addLast(present, row, FLUSHES_PER_DATABASE, revisions);
+    }
+    return List.copyOf(revisions.descendingSet());
+  }
+
+  private static void addLast(Keyspace present, byte[] row, int count, Set<Long> revisions) {
+    Past past = present.past();
     try (Past.Versions versions = past.versions(row, past.horizon(), present.lastRevision())) {
-      while (revisions.size() < maxCount && versions.next() && versions.born() > past.horizon()) {
+      for (int i = 0; i < count && versions.next() && versions.born() > past.horizon(); i++) {
         revisions.add(versions.born());
       }
     }
-    return revisions;
   }
 
   /** The databases that a revision has flushed. */
