@@ -181,7 +181,7 @@ def one_node(rig: Rig) -> None:
     for node in nodes:
         if set(loads) & {*READS, *WRITES}:
             fill(node)
-    print("| command | clients | replies/s | × Redis | × the other | µs of CPU time | × Redis | × the other |\n" + "|---" * 8 + "|")
+    print("| command | clients | replies/s | rate × Redis | rate × the other | µs of CPU time | CPU time × Redis | CPU time × the other |\n" + "|---" * 8 + "|")
     for load in READS:
         if load in loads and "50x16" in options.clients:
             measure(costs, nodes, load, "50x16", " before a checkpoint")

@@ -23,6 +23,7 @@ Command = Sequence[object]
 VECTOR_PARTS = ['vectors', 'vector-shapes', 'vector-memory', 'vector-churn']
 DIMENSIONS, SPARE_VECTORS, PIPELINE, TURNS, SEARCHERS = 768, 2000, 200, 5, 8
 FAST, NO_WORSE = 1 / 8, 1.2
+SLOW, JUDGED_VECTORS = 1 / 2, 20_000  # This ratio fails, in an index that is large enough to outweigh the cost of a request.
 
 
 class Vectors:
@@ -114,6 +115,8 @@ class Vectors:
     def report(self, name: str, ours: float, theirs: float, max_ratio: float, other: str = 'the other build') -> None:
         text = f'{self.count} {self.shape}, {name}: {ours:.1f} ms, {other} {theirs:.1f} ms, ratio {ours / theirs:.3f} (target: {max_ratio})'
         print(text, flush=True)
+        if max_ratio == FAST and self.count >= JUDGED_VECTORS:
+            self.rig.verdict.expect(ours <= SLOW * theirs, text)
         self.rig.verdict.target(ours <= max_ratio * theirs, text)
 
 

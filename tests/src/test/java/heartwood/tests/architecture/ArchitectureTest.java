@@ -378,7 +378,10 @@ class ArchitectureTest {
             // These set up a JVM for tests, before its first test.
             "NodeLogs",
             "BufferTracking",
+            // It collects garbage only for a test that has left a buffer open.
+            "OpenBuffers",
             // Their filters and appenders act only on the threads of their caller.
+            "ReplacementSteps",
             "LogLines",
             "QuietNodes");
 

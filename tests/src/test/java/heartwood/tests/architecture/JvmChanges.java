@@ -26,12 +26,12 @@ final class JvmChanges {
       Pattern.compile(
           String.join(
               "|",
-              "java\\.lang\\.System\\.(set\\w+|clearProperty|getProperties|exit)",
+              "java\\.lang\\.System\\.(set\\w+|clearProperty|getProperties|exit|gc)",
               "java\\.lang\\.Runtime\\.(exit|halt|addShutdownHook)",
               "java\\.security\\.Security\\.(setProperty|\\w+Provider(At)?(?<!getProvider))",
               "javax?\\..*\\.setDefault\\w*",
               "java\\.util\\.logging\\.(Logger\\.(set|add|remove)\\w+|LogManager\\.\\w+)",
-              "ch\\.qos\\.logback\\.classic\\.Logger(Context)?\\.(set|add|detach|reset|stop)\\w*",
+              "ch\\.qos\\.logback\\.classic\\.Logger(Context)?\\.(set|add|detach|reset|stop|getTurbo)\\w*",
               "io\\.netty\\.util\\.(ResourceLeakDetector|.*LoggerFactory)\\w*\\.set\\w+",
               "com\\.sun\\.management\\.\\w+\\.setVMOption",
               "(org\\.jline\\.utils\\.Signals|sun\\.misc\\.Signal)\\.(register\\w*|handle)",
@@ -48,13 +48,15 @@ final class JvmChanges {
               "Security\\.(setProperty|addProvider|insertProviderAt|removeProvider)\\(",
               "\\b[A-Z]\\w+\\.setDefault\\w*\\(",
               "\\.(setLevel|setVMOption|setIn|setOut|setErr|addShutdownHook)\\(",
-              "\\.(addAppender|detach\\w*Appenders?|addTurboFilter)\\(",
+              "\\.(addAppender|detach\\w*Appenders?|addTurboFilter|getTurboFilterList)\\(",
+              "System::set|OwnJvm::new",
               "Signals\\.register|Stall\\.\\w+\\.setMillis|LogOutput\\.readFrom|OF_PROCESS",
               "new OwnJvm\\(|Main\\.main\\(|DnsCache\\.|HeapTrimmer\\.start",
               "LogSettings(\\.|::)(apply|toFile|silence|only)"));
 
   private static final Pattern MUTATORS =
-      Pattern.compile("(add|put|remove|compute|replace|retain|offer|poll).*|set|merge|clear");
+      Pattern.compile(
+          "(add|put|remove|compute|replace|retain|offer|poll).*|set|merge|clear|push|pop");
 
   private JvmChanges() {}
 

@@ -137,7 +137,8 @@ public final class StatusCommand implements Callable<Integer> {
       String arguments,
       StatusOptions options) {
     PlainAddresses plain = survey.plainAddresses(status.reachable(nodes));
-    List<Map<String, String>> histories = survey.histories(nodes);
+    boolean needsHistory = !options.isJson() || status.reports().main() == null;
+    List<Map<String, String>> histories = needsHistory ? survey.histories(nodes) : List.of();
     List<OpenFlush> flushes = FlushLines.find(status, histories);
     if (options.isJson()) {
       Stdio.out().println(status.json(plain, flushes));

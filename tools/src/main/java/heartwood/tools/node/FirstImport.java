@@ -227,7 +227,7 @@ final class FirstImport {
       jvm.applyLogLevel(config);
     }
     logger.info("import finished file=\"{}\"", source);
-    System.gc(); // Collects the private node now, while no client waits.
+    jvm.collectGarbage(); // Collects the private node now, while no client waits.
     return kept;
   }
 

@@ -40,6 +40,9 @@ public interface Jvm {
   /** Starts a {@link HeapTrimmer}. */
   default void trimHeap(BooleanSupplier isIdle, LongSupplier vectorCopyBytes) {}
 
+  /** Runs a full collection, which pauses all threads. */
+  default void collectGarbage() {}
+
   /** Names the one node of the process. */
   default void setNode(ServerNode node) {}
 

@@ -67,6 +67,11 @@ public final class OwnJvm implements Jvm {
   }
 
   @Override
+  public void collectGarbage() {
+    System.gc();
+  }
+
+  @Override
   public void setNode(ServerNode node) {
     NodeControl.OF_PROCESS.set(new NodeControl(node));
   }

@@ -45,7 +45,7 @@ final class WarmUp {
     } catch (IOException | RuntimeException e) {
       logger.warn("warm-up has failed, starting without it error=\"{}\"", FileFault.describe(e));
     }
-    System.gc(); // Collects the temporary nodes now, while no client waits.
+    jvm.collectGarbage(); // Collects the temporary nodes now, while no client waits.
   }
 
   /** The temporary nodes do not log, because an operator would take them for the real ones. */

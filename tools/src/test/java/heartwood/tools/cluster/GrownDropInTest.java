@@ -70,7 +70,7 @@ class GrownDropInTest {
     try (ServerNode node = dropIn()) {
       awaitReply(node, "GET key", "saved");
       assertThat(node.peerPort()).isZero();
-      assertThat(ToolRun.of("status", "-p", port).text())
+      assertThat(ToolRun.of("status", "-p", port, "--timeout", "1m").text())
           .contains("127.0.0.1:" + port)
           .doesNotContain("localhost");
     }
