@@ -67,7 +67,7 @@ CHECKS = {
         "damage": Case("damage", "seeded faults in the files of one node, which the cluster must repair", "--clusters 1 --rounds 3"),
         "damage-alone": Case("damage", "such faults in a node without peers, and copies of a running one", "--faults 20 --copies 5"),
         "rivals": Case("rivals", "two clusters under one name, in each order of starts and behind a partition",
-                       "--parts processes --rounds 1"),
+                       "--parts processes old-status --rounds 1"),
         "replaced-files": Case("java_programs", "each tool that replaces files, on FUSE, and with the last release after each step",
                                "--only worksOnFuse"),
         "life": Case("java_programs", "seeded lives of a drop-in, with crashes, copies, tools and upgrades in any order; needs root",

@@ -7,9 +7,11 @@ import heartwood.server.founding.Answer.Failed;
 import heartwood.server.founding.Answer.Running;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +78,7 @@ public final class Rivals {
     Side side = requireNonNull(own.side());
     List<PeerAddress> foreignVoters = new ArrayList<>();
     List<Running> ours = new ArrayList<>(List.of(own));
+    Set<PeerAddress> unrelated = new HashSet<>();
     sightings.keySet().retainAll(answers.keySet());
     answers.forEach(
         (asked, answer) -> {
@@ -85,8 +88,12 @@ public final class Rivals {
               ours.add(node);
             } else if (mayBeRival(own, node)) {
               sightings.put(asked, new Sighting(node, nowMillis));
-            } else if (side.voters().contains(asked)) {
-              foreignVoters.add(asked);
+            } else {
+              // A clone need not wait for a frozen member of its source.
+              unrelated.addAll(node.side() == null ? List.of() : node.side().members());
+              if (side.voters().contains(asked)) {
+                foreignVoters.add(asked);
+              }
             }
           } else if (last != null && answer instanceof Failed failed) {
             // A rival that is paused or partitioned has not stopped.
@@ -98,7 +105,11 @@ public final class Rivals {
           }
         });
     boolean mayHaveMissedRival =
-        isFirstRound && answers.values().stream().anyMatch(Rivals::isSilentAtOpenPort);
+        isFirstRound
+            && answers.entrySet().stream()
+                .anyMatch(
+                    each ->
+                        isSilentAtOpenPort(each.getValue()) && !unrelated.contains(each.getKey()));
     isFirstRound = false;
     return verdict(ours, mayHaveMissedRival, foreignVoters);
   }

@@ -58,12 +58,17 @@ public final class Split {
 
   /**
    * Whether a cluster may have a majority without the addresses at which the other one has a node
-   * that answers or is linked. One node's list of voters may be stale, so any answer is enough.
+   * that answers or is linked. One node's list of voters may be stale, so any answer is enough. A
+   * link outlives a change of DNS, so both clusters may have a node at one address.
    */
   static boolean mayHaveMajority(List<Running> answers, List<Running> others) {
     Set<PeerAddress> taken = new HashSet<>(requireNonNull(others.get(0).side()).linked());
     others.forEach(other -> taken.add(other.address().peer()));
-    answers.forEach(node -> taken.remove(node.address().peer()));
+    for (Running node : answers) {
+      Side side = node.side();
+      taken.remove(node.address().peer());
+      taken.removeAll(side == null ? List.of() : side.linked());
+    }
     return answers.stream()
         .map(Running::side)
         .anyMatch(side -> side == null || side.mayHaveMajorityWithout(taken));

@@ -1,5 +1,6 @@
 package heartwood.server.start;
 
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.OldFolder;
 import heartwood.server.founding.Step;
 import java.nio.file.Path;
@@ -46,12 +47,13 @@ final class WaitAdvice {
     return reason
         + old.stream()
             .filter(each -> each.clusterId() == wait.leaderlessClusterId() || each.clusterId() == 0)
+            .filter(each -> NodeFile.LOG.isIn(each.path()) && NodeFile.STATE.isIn(each.path()))
             .findFirst()
             .map(
                 own ->
                     ". They may have writes that the running nodes lack. Start the missing nodes. If you cannot, stop this node, run "
                         + returnTo(own.path())
-                        + " and start it again. Do not run heartwood recover before that")
+                        + " and start it again. Do not run heartwood recover before that, unless the node cannot start on those files")
             .orElse(". If a majority of the cluster's disks is lost, see heartwood recover");
   }
 

@@ -220,10 +220,10 @@ final class Explanation {
         + (unreached.isEmpty()
             ? "run RAFT EXPLAIN on each voter to find the faulty ones"
             : "start or reach " + names(unreached))
-        + ". If an empty voter has put its files aside, return it to them, as its log says"
         + ". As a last resort, run heartwood recover on a node that has its state, which may lose"
         + " the newest writes"
-        + (status.isSuspect() ? ". " + HealthSummary.RESTORED_VOLUMES : "");
+        + (status.isSuspect() ? ". " + HealthSummary.RESTORED_VOLUMES : "")
+        + ". If the log of an empty voter advises a return to its old files, do that first";
   }
 
   private String needed() {

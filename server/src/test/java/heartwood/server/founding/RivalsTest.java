@@ -59,6 +59,20 @@ class RivalsTest {
   }
 
   @Test
+  void rivalThatIsStillLinkedToAnAddressThatHasMovedKeepsItsMajority() {
+    Running second = node(NEW_SHOP, "b", "ab", "abc");
+
+    assertThat(round(new Rivals(), restored, second, node(SHOP, "cb", "abc", "abc")).mayServe())
+        .isFalse();
+  }
+
+  @Test
+  void cloneDoesNotWaitForAFrozenMemberOfItsSource() {
+    assertThat(round(new Rivals(), restored, node(SHOP, "bac", "abc", "abc"), SILENT))
+        .isEqualTo(CLEAR);
+  }
+
+  @Test
   void oneStaleListOfVotersDoesNotMakeARivalPowerless() {
     Running stale = node(SHOP, "b", "ab", "abc");
 

@@ -13,6 +13,8 @@ import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
 import heartwood.tools.console.Stdio;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -78,7 +80,7 @@ class OldFoldersTest {
     String printed = restore(older);
 
     assertThat(printed)
-        .contains(older + " again (last write: " + beforeDrill)
+        .contains(older + " again. ", "Their last write: " + beforeDrill)
         .contains(named(newer, afterDrill) + " has later writes")
         .doesNotContain("an earlier restore");
     assertThat(run("restore", older, "--replace", "--dir", first.data).text())
@@ -113,6 +115,22 @@ class OldFoldersTest {
     for (Machine machine : List.of(first, third)) {
       assertThat(machine.call("GET", "k")).contains("missed by the third");
     }
+  }
+
+  @Test
+  @Tag("long")
+  void waitingNodeDoesNotAdviseAReturnToFilesWithoutALog() throws IOException {
+    machines.up(machines.three);
+    first.stop();
+    machines.second.stop();
+    succeed("restore", "--from-peers", "--replace", "--config", first.file());
+    Files.move(older.resolve("log"), backup);
+
+    first.launch();
+
+    assertThat(Await.value("its wait", first::readiness, text -> text.contains("no leader")))
+        .contains(older.toString(), "see heartwood recover")
+        .doesNotContain("heartwood restore");
   }
 
   private void backUpSingleNode() {

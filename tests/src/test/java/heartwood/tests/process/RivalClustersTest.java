@@ -314,7 +314,8 @@ class RivalClustersTest {
     requireCalm(first, second, third, standby, clone);
     assertThat(List.of(first, second, third, standby, clone))
         .noneMatch(RivalClustersTest::warnsOfAForeignVoter);
-    List.of(first, standby, clone).forEach(each -> succeed("status", "-p", each.port));
+    List.of(first, standby, clone)
+        .forEach(each -> succeed("status", "-p", each.port, "--timeout", "1m"));
 
     third.wipe();
     third.enrol("blog", List.of(third));
@@ -486,10 +487,11 @@ class RivalClustersTest {
   /** The first node is a cluster of its own, and does not name the other two. */
   private void requireMixedVoters() {
     List.of(first, second).forEach(machine -> machine.call("SET", "lock", "mine", "NX"));
-    PeerMachines.Output status = run("status", "-p", second.port);
+    PeerMachines.Output status = run("status", "-p", second.port, "--timeout", "1m");
     assertThat(status.exitCode()).as(status.text()).isEqualTo(ExitCode.UNHEALTHY);
     assertThat(status.text()).contains("degraded: 3 of 3", MIXED);
-    assertThat(run("status", "--json", "-p", second.port).text()).contains("\"healthy\":false");
+    assertThat(run("status", "--json", "-p", second.port, "--timeout", "1m").text())
+        .contains("\"healthy\":false");
     second.awaitStatus(FOREIGN + first.peer);
     assertThat(machines.three).allMatch(Machine::acceptsClients);
   }

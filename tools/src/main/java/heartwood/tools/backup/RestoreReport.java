@@ -120,12 +120,12 @@ final class RestoreReport {
   void returned(Path earlier, @Nullable Path kept) {
     OldFolder present = Waiting.during("reading the files", () -> OldFolder.read(directory));
     out.printf(
-        "The node has the files of %s again (last write: %s). %s%n",
+        "The node has the files of %s again. %s Their last write: %s%n",
         earlier,
-        present.lastWrite(),
         kept == null // It may have waited for peers that still have their data.
             ? "If other nodes have put their data aside too, return on each of them."
-            : "In a cluster, return on every node.");
+            : "In a cluster, return on every node.",
+        present.lastWrite());
     // The user knows that the data which has just moved away may be later.
     nameOldFolders(kept).stream()
         .filter(other -> other.isReturnable() && !other.path().equals(kept))

@@ -96,7 +96,14 @@ record ClusterStatus(
     return mixed != null || main == null ? mixed : main.health();
   }
 
-  private @Nullable Health mixedVoters() {
+  ClusterStatus withAffiliations(Function<MemberStatus, Affiliation> affiliation) {
+    return new ClusterStatus(
+        members.stream().map(member -> member.with(affiliation.apply(member))).toList(),
+        numbers,
+        reports);
+  }
+
+  @Nullable Health mixedVoters() {
     return Affiliation.ofMixedVoters(members.stream().map(MemberStatus::affiliation).toList());
   }
 
@@ -260,7 +267,9 @@ record ClusterStatus(
           reason = "admin port " + node.address() + ": " + node.problem();
         }
       } else if (MemberStatus.of(node.host(), report).address().equals(member.address())) {
-        return report.warnings() == null ? "its release reports none." : "";
+        String none =
+            report.upkeep() == null ? "its release reports none." : "it has just started.";
+        return report.warnings() == null ? none : "";
       }
     }
     return reason;

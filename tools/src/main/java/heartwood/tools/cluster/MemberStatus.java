@@ -262,6 +262,26 @@ record MemberStatus(
     return all;
   }
 
+  MemberStatus with(Affiliation other) {
+    return new MemberStatus(
+        host,
+        port,
+        problem,
+        isLocked,
+        role,
+        term,
+        commitIndex,
+        appliedIndex,
+        hasLeader,
+        unfitness,
+        members,
+        names,
+        isBlocked,
+        infoWarnings,
+        areInfoWarningsComplete,
+        other);
+  }
+
   boolean isReachable() {
     return problem.isEmpty();
   }

@@ -242,6 +242,9 @@ public final class RecoverCommand implements Callable<Integer> {
           .printf(
               "Now change %s: set cluster-id to %s, remove any cluster-expect-id, and list only this node in cluster-members.%n",
               file == null ? "the environment" : file, name);
+      Stdio.out()
+          .println(
+              "Never start the other nodes on their old data. This node cannot detect them, and both clusters could accept writes.");
     }
   }
 

@@ -8,6 +8,7 @@ import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
+import heartwood.tools.status.Affiliation;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.ClusterReports.NodeSight;
 import heartwood.tools.status.StatusSource;
@@ -106,7 +107,46 @@ final class Survey {
     if (!status.hasReachableMember()) { // Members that refuse the user look like they are down.
       ToolRights.STATUS.require(replying(seeds), timeout);
     }
-    return status;
+    ClientOptions login = seeds.get(0);
+    status = status.withAffiliations(member -> withId(member, login));
+    return status.mixedVoters() == null
+        ? status
+        : status.withAffiliations(member -> withVotes(member, login));
+  }
+
+  /** Before 0.10.0, only INFO has the id of a node's cluster. */
+  private Affiliation withId(MemberStatus member, ClientOptions login) {
+    Affiliation known = member.affiliation();
+    if (!known.replicationId().isEmpty() || !member.isReachable()) {
+      return known;
+    }
+    Answer answer = await(login.at(member.host(), member.port()));
+    return new Affiliation(
+        known.address(), answer.status().affiliation().replicationId(), known.nonVoters());
+  }
+
+  /** Before 0.10.0, INFO does not say which members vote. A promoted standby is no voter. */
+  private Affiliation withVotes(MemberStatus member, ClientOptions login) {
+    Affiliation known = member.affiliation();
+    ClientOptions node = login.at(member.host(), member.port());
+    if (!member.isReachable() || !await(node).hasReplied()) {
+      return known;
+    }
+    try (RedisClient client = new RedisClient(node.withTimeout(timeout))) {
+      List<String> nonVoters =
+          Words.list(Words.requireNoError(client.call("RAFT", "MEMBERS"))).stream()
+              .filter(each -> Affiliation.isNoVote(Words.text(Words.field(each, "vote"))))
+              .map(
+                  each ->
+                      ClientOptions.of(
+                              Words.text(Words.field(each, "host")),
+                              (int) Words.number(Words.field(each, "redirect-port")))
+                          .address())
+              .toList();
+      return new Affiliation(known.address(), known.replicationId(), nonVoters);
+    } catch (IOException e) {
+      return known;
+    }
   }
 
   /** Where applications connect to these members. */

@@ -87,10 +87,12 @@ final class NodeErasures {
     return Collections.unmodifiableMap(oldFolders);
   }
 
-  /** The nodes that answer, but have not named their old files. */
+  /** The nodes that have not named their old files, and that the erasure may reach. */
   List<String> unsureNodes() {
     return members.stream()
-        .filter(member -> applied.containsKey(member) && !oldFolders.containsKey(member.node()))
+        .filter(
+            member ->
+                (isForced || applied.containsKey(member)) && !oldFolders.containsKey(member.node()))
         .map(Member::node)
         .toList();
   }
@@ -143,6 +145,8 @@ final class NodeErasures {
     passArchiveProof();
     for (Member member : reached) {
       moveLeadershipFrom(member);
+      // It may have returned or joined since the preview.
+      oldFolders.computeIfAbsent(member.node(), any -> oldFoldersOf(member));
       erase(member, purged, left);
       if (!left.containsKey(member.node())) {
         out.println(member.node() + ": log and state are rewritten");

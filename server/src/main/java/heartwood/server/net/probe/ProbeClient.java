@@ -99,8 +99,7 @@ public final class ProbeClient {
       InetSocketAddress address, byte[] frame, ProbeTls tls, long startNanos, int silenceMillis) {
     Port port = Port.UNKNOWN;
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(
-          address, Math.min(CONNECT_TIMEOUT_MILLIS, millisLeft(startNanos, silenceMillis)));
+      socket.connect(address, CONNECT_TIMEOUT_MILLIS);
       port = Port.OPEN;
       socket.setSoTimeout(Math.min(ANSWER_TIMEOUT_MILLIS, millisLeft(startNanos, silenceMillis)));
       socket.setTcpNoDelay(true);
