@@ -168,6 +168,8 @@ CHECKS = {
                         "--parts redis-volume --step 4"),
         "drop-in-dump": Case("drop_in_dump", "the image's files for Redis: the way back, backups, kills and speed; needs root",
                              "--parts backups"),
+        "switch": Case("switch", "import --check, its advice and the switch, for set-ups of Redis and Valkey: the verdict must come true",
+                       "--only deleted-string renamed-unseen valkey-exporter socket-only"),
         "guide": Case("guide", "the Compose guides for one node and for three beside an application, with undos in Chromium; needs root",
                       "--steps before-you-switch switch undo-a-mistake back-up-and-restore upgrade"
                       " grow-to-three-nodes try-a-failover"),

@@ -107,10 +107,14 @@ public final class ConfiguredUsers {
     try {
       return AclFile.read(Path.of(file), commands);
     } catch (RuleException e) {
-      throw new ConfigException("aclfile: " + e.reason());
+      throw new ConfigException("aclfile: " + withRemedy(e));
     } catch (IOException e) {
-      throw new ConfigException("aclfile: " + FileFault.describe(e));
+      throw new ConfigException("aclfile: " + FileFault.describe(e) + ". Give the node that file");
     }
+  }
+
+  private static String withRemedy(RuleException mistake) {
+    return mistake.reason().replaceFirst("\\.$", "") + ". Correct that user's line";
   }
 
   /** The {@code user} lines as they are written. */
@@ -119,7 +123,7 @@ public final class ConfiguredUsers {
     try {
       return UserLines.parse(config.get(Directives.USER), commands);
     } catch (RuleException e) {
-      throw new ConfigException("user: " + e.reason());
+      throw new ConfigException("user: " + withRemedy(e));
     }
   }
 

@@ -422,7 +422,8 @@ public final class ConfigReader {
     if (RedisDirectives.knows(lower)) {
       addForeign(new Given(place, lower, words));
     } else if (directive == null) {
-      mistakes.add(place + ": unknown directive" + nearest(name));
+      String remedy = replacesRedis ? ". Correct its name, or remove it" : "";
+      mistakes.add(place + ": unknown directive" + nearest(name) + remedy);
     } else if (place.file() == null
         && SECRETS.contains(lower)
         && String.join("", words).contains("\ufffd")) {
@@ -488,7 +489,7 @@ public final class ConfigReader {
       if (refusal == null) {
         passedOver.put(each.name(), each.words());
       } else {
-        mistakes.add(each.place() + ": " + refusal);
+        mistakes.add(each.place() + ": " + refusal + RedisDirectives.remedy(each.name()));
       }
     }
     if (!passedOver.isEmpty()) {

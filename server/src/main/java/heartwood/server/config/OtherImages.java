@@ -175,7 +175,8 @@ final class OtherImages {
   private void refuse(String suffix, String values, String advice) throws ConfigException {
     for (String variable : given(suffix)) {
       if (value(variable).matches("(?is)" + values)) {
-        throw new ConfigException(variable + " is not supported: " + advice);
+        throw new ConfigException(
+            variable + " is not supported: " + advice + ". Remove the variable");
       }
     }
   }

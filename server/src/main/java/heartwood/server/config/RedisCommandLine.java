@@ -68,6 +68,26 @@ public final class RedisCommandLine {
     }
   }
 
+  /**
+   * Why a start refuses one setting that CONFIG GET of a Redis shows, with the remedy; null if it
+   * does not. CONFIG GET also shows settings that nobody has given, so an unknown name passes. So
+   * do the settings that only the whole configuration or the node's machine can decide.
+   */
+  public static @Nullable String refusalOf(String name, String value) {
+    if (!LiveConfig.knows(name)
+        || value.isEmpty()
+        || name.matches("dir|port")
+        || ConfigReader.SECRETS.contains(name)) {
+      return null;
+    }
+    try {
+      new RedisCommandLine(List.of("--" + name, value), Map.of(), remark -> {});
+      return null;
+    } catch (ConfigException e) {
+      return e.reason().replaceFirst("^--", "");
+    }
+  }
+
   /** Removes a first or last "-", and returns the lines of standard input that it stands for. */
   private static List<String> takePiped(List<String> flags) throws ConfigException {
     int position = flags.indexOf("-");
@@ -125,7 +145,8 @@ public final class RedisCommandLine {
             .toAbsolutePath()
             .normalize();
     if (Files.notExists(directory)) { // A volume may be missing. The node would start empty.
-      throw new ConfigException("dir " + directory + ": No such file or directory");
+      throw new ConfigException(
+          "dir " + directory + ": No such file or directory. Create it, or mount its volume");
     }
     ServerConfig config = given.withDropIn(true).with(Directives.DIR, directory.toString());
     for (Directive<?> directive : Directives.all()) {
@@ -142,7 +163,8 @@ public final class RedisCommandLine {
       return config.isGiven(Directives.BIND) ? config : config.replaced(Directives.BIND, "* -::*");
     }
     if (config.get(Directives.UNIXSOCKET).isEmpty()) {
-      throw new ConfigException("port 0: configured to not listen anywhere");
+      throw new ConfigException(
+          "port 0: configured to not listen anywhere. Give a port or a unixsocket");
     }
     return config.with(Directives.BIND, List.of()); // For Redis, port 0 turns TCP off.
   }

@@ -96,6 +96,15 @@ final class RedisDirectives {
     return reason == null || isHarmless(name, words, maxmemory, config) ? null : reason;
   }
 
+  /** What follows a {@link #refusal} at a start. */
+  static String remedy(String name) {
+    return switch (name) {
+      case "maxmemory", "maxmemory-policy" -> ""; // Their reasons say what to change.
+      case "rename-command" -> ". Then remove this directive";
+      default -> ". Remove this directive";
+    };
+  }
+
   private static boolean isHarmless(
       String name, List<String> words, List<String> maxmemory, ServerConfig config) {
     String value = String.join(" ", words).toLowerCase(Locale.ROOT);

@@ -68,12 +68,18 @@ public final class StartCheck {
     }
   }
 
-  private static List<String> problemsBeforePorts(ServerConfig config) {
+  /** The problems that can be found while another server has the ports and the directory. */
+  public static List<String> problemsOfSettings(ServerConfig config) {
     List<String> problems = new ArrayList<>(NetworkRules.reasonsNotToStart(config));
     String tlsProblem = NodeTls.problem(config);
     if (tlsProblem != null) {
       problems.add(tlsProblem);
     }
+    return problems;
+  }
+
+  private static List<String> problemsBeforePorts(ServerConfig config) {
+    List<String> problems = problemsOfSettings(config);
     try {
       NodeData.requireAvailable(config);
     } catch (UnusableDirectoryException e) {

@@ -83,6 +83,22 @@ class LiveImportTest extends MigrationRig {
   }
 
   @Test
+  void itReachesASourceThroughItsUnixSocket() throws IOException {
+    try (Redis redis = new Redis(directory)) {
+      redis.client.writeEveryType();
+      redis.client.writeLargeKeys();
+      redis.client.run("ACL SETUSER mover on >p@ss ~* +@all");
+      String url = "unix://mover:p%40ss@" + redis.socket();
+
+      assertThat(new ToolRun("import", "--check", url).expect(0)).contains("Checked 18 keys");
+      assertThat(importing(url + "-absent").expect(1)).contains("cannot connect to /");
+      assertThat(importing(url).expect(0)).contains("Compared 18 keys").doesNotContain("mover");
+
+      assertSameAs(redis);
+    }
+  }
+
+  @Test
   void itUsesScanWherePsyncIsForbidden() throws IOException {
     try (Redis redis = new Redis(directory)) {
       redis.client.writeEveryType();

@@ -49,6 +49,10 @@ final class Redis implements AutoCloseable {
     return "redis://127.0.0.1:" + client.port;
   }
 
+  Path socket() {
+    return process.socket();
+  }
+
   @Override
   public void close() {
     client.close();

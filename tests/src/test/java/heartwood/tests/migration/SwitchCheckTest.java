@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.tests.compat.NodeScript;
+import heartwood.testsupport.Await;
 import heartwood.testsupport.RealServer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,7 +96,10 @@ class SwitchCheckTest {
       redis.client.writeEveryType();
       check(redis.url(), 0);
 
-      assertThat(check(redis.url(), 0)).contains("Checked 13 keys", "Found no obstacle. ");
+      assertThat(check(redis.url(), 0))
+          .contains(
+              "Checked 13 keys",
+              server == RealServer.REDIS_7_0 ? "no obstacle in the rest" : "Found no obstacle. ");
     }
   }
 
@@ -114,8 +121,8 @@ class SwitchCheckTest {
 
   @Test
   void saysWhatTheServerHides() throws IOException {
-    List<String> hidden = List.of("commandstats", "modules", "memory", "databases");
-    try (Redis redis = new Redis(directory);
+    List<String> hidden = List.of("commandstats", "modules", "memory", "CONFIG", "COMMAND");
+    try (Redis redis = new Redis(RealServer.REDIS_8_8, directory);
         NewerServer server =
             new NewerServer(
                 redis,
@@ -125,9 +132,136 @@ class SwitchCheckTest {
                         : reply)) {
       assertThat(check(server.url(), 0))
           .contains(
-              "Could not check: commands in use; modules; the number of databases; eviction.",
+              "Could not check: commands in use; modules; the number of databases, and other"
+                  + " settings; whether commands are renamed; eviction.",
               "no obstacle in the rest");
     }
+  }
+
+  @Test
+  void aDeletedKeyInTheAppendOnlyFileStopsAStartUntilARewrite() throws IOException {
+    try (Redis redis = new Redis(RealServer.REDIS_8_8, directory, "--appendonly", "yes")) {
+      redis.client.run("VADD vectors VALUES 2 1 0 a", "DEL vectors", "CONFIG RESETSTAT");
+      Object[] flags = {"--", "--dir", directory, "--appendonly", "yes"};
+
+      assertThat(check(redis.url(), 0))
+          .contains("Could not check: the append-only file", "Run BGREWRITEAOF");
+      assertThat(check(redis.url(), 1, flags))
+          .contains(
+              "has the command \"VADD\"", "Run BGREWRITEAOF", "not start, because of: files.");
+
+      redis.client.run("BGREWRITEAOF");
+      Await.until(
+          "the rewrite",
+          Client.BOUND,
+          () -> redis.client.info("persistence").contains("aof_rewrite_in_progress:0"));
+      assertThat(check(redis.url(), 0, flags)).contains("A node would start.");
+    }
+  }
+
+  @Test
+  void theCommandBudgetOfTheConfigurationLimitsCommands() throws IOException {
+    try (Redis redis = new Redis(RealServer.REDIS_8_8, directory, "--appendonly", "yes")) {
+      redis.client.call("MSET", "a", "x".repeat(700_000), "b", "x".repeat(700_000));
+      Path file = config("appendonly yes");
+      check(redis.url(), 0, "--config", file);
+
+      assertThat(check(redis.url(), 1, "--config", file, "--", "--command-budget", "4mb"))
+          .contains("has the command \"MSET\"", "Run BGREWRITEAOF");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FLUSHALL", "CONFIG", "COMMAND", "DEBUG"})
+  void aRenamedCommandStopsAStart(String name) throws IOException {
+    try (Redis redis = new Redis(directory, "--rename-command", name, "")) {
+      assertThat(check(redis.url(), 1))
+          .contains(
+              "Found 1 obstacle",
+              "the server lacks " + name,
+              "the ACL rule -" + name.toLowerCase(Locale.ROOT),
+              "would not start");
+      assertThat(check(redis.url(), 0, "--config", config())).contains("would start");
+    }
+  }
+
+  @Test
+  void theSettingsOfARunningServerMeetTheRulesOfAStart() throws IOException {
+    try (Redis redis = new Redis(directory, "--min-replicas-to-write", "1")) {
+      assertThat(check(redis.url(), 1))
+          .contains("Found 1 obstacle", "settings: min-replicas-to-write", "Remove this directive");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "no-such-directive 1, unknown directive. Correct its name",
+    "loadmodule redisbloom.so, Remove this directive",
+    "user app on >hidden +no-such-command, Correct that user's line",
+    "aclfile absent.acl, Give the node that file",
+    "tls-port 6380, TLS:",
+    "appendonly yes, start once with --appendonly no"
+  })
+  void aConfigurationGetsTheRefusalOfAStart(String line, String refusal) throws IOException {
+    try (Redis redis = new Redis(directory)) {
+      redis.client.run("SAVE");
+
+      assertThat(check(redis.url(), 1, "--config", config(line)))
+          .contains(refusal, "would not start")
+          .doesNotContain("hidden");
+    }
+  }
+
+  @Test
+  void keysThatAStartSkipsOrNeverFindsDoNotStopIt() throws IOException {
+    try (Redis redis = new Redis(RealServer.REDIS_8_8, directory)) {
+      redis.client.run("ARSET array 0 x", "CONFIG RESETSTAT");
+      Path file = config("save \"\"", "user default on nopass ~* +@all -flushall -config|set");
+      assertThat(check(redis.url(), 1, "--config", file))
+          .contains("type array", "would start empty", "A node would start.");
+
+      redis.client.run("SAVE");
+      assertThat(check(redis.url(), 1, "--config", file)).contains("would not start");
+      assertThat(check(redis.url(), 0, "--config", file, "--", "--skip-unsupported"))
+          .contains("A node would start.");
+    }
+  }
+
+  @Test
+  void anAppendOnlyFileMayEndInsideACommandAsAtAStart() throws IOException {
+    Path file = Files.writeString(directory.resolve("appendonly.aof"), "*2\r\n$4\r\nINCR\r\n$1");
+
+    assertThat(check(file, 0)).contains("ends inside a command");
+  }
+
+  @Test
+  void diagnosticCommandsAndIdleTimesGetANote() throws IOException {
+    try (Redis redis = new Redis(RealServer.VALKEY_9_1, directory)) {
+      redis.client.run("COMMANDLOG LEN slow", "SET k v", "OBJECT IDLETIME k");
+
+      assertThat(check(redis.url(), 0))
+          .contains("diagnostic commands", "COMMANDLOG LEN", "OBJECT IDLETIME is always 0");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "~* +@all -@scripting, function libraries (the user lacks +function|list)",
+    "~app:* +@all, the keys ("
+  })
+  void saysWhatTheUserMayNotSee(String rights, String subject) throws IOException {
+    try (Redis redis = new Redis(RealServer.REDIS_8_8, directory)) {
+      redis.client.run("SET k v", "ACL SETUSER app on >pw " + rights);
+
+      assertThat(check(redis.url().replace("//", "//app:pw@"), 0))
+          .contains("Could not check: " + subject, "no obstacle in the rest");
+    }
+  }
+
+  @Test
+  void aConfigurationNeedsACheckWithoutACluster() {
+    assertThat(check("dump.rdb", 2, "--config", "redis.conf", "-p", 1))
+        .contains("--check without a cluster");
   }
 
   @Test
@@ -136,7 +270,14 @@ class SwitchCheckTest {
         .contains("name the cluster");
   }
 
-  private static String check(Object source, int exitCode) {
-    return new ToolRun("import", "--check", source).expect(exitCode);
+  private Path config(String... lines) throws IOException {
+    return Files.writeString(
+        directory.resolve("redis.conf"), "dir " + directory + "\n" + String.join("\n", lines));
+  }
+
+  private static String check(Object source, int exitCode, Object... more) {
+    return new ToolRun(
+            Stream.concat(Stream.of("import", "--check", source), Stream.of(more)).toArray())
+        .expect(exitCode);
   }
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The address of a server, and how to connect. Immutable.
  *
+ * @param host the path of a Unix socket, if the port is 0 and this begins with a slash
  * @param user empty for the default user
  * @param password empty for none
  * @param isFollowing whether to follow MOVED and ASK
@@ -96,8 +97,15 @@ public record ClientOptions(
     return port;
   }
 
-  /** Host and port, with brackets around an IPv6 address. */
+  public boolean isUnixSocket() {
+    return port == 0 && host.startsWith("/");
+  }
+
+  /** Host and port, with brackets around an IPv6 address. Or the path of a Unix socket. */
   public String address() {
+    if (isUnixSocket()) {
+      return host;
+    }
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
   }
 

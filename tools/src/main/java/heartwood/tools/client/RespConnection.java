@@ -46,6 +46,11 @@ public final class RespConnection implements AutoCloseable {
   public static RespConnection open(ClientOptions options) throws IOException {
     int connectMillis = (int) options.limits().connect().toMillis();
     int readMillis = (int) options.limits().reply().toMillis();
+    if (options.isUnixSocket()) {
+      Socket local = new UnixSocket(options.host());
+      local.setSoTimeout(readMillis);
+      return new RespConnection(local, readMillis);
+    }
     ClientTls tls = options.tls();
     Socket socket = new Socket();
     try {

@@ -33,25 +33,37 @@ public final class RetryingClient implements AutoCloseable {
   private static final int PIPELINE_BYTES = 32 << 10;
 
   private final ClusterAddresses addresses;
+  private final boolean wantsNoTouch;
   private Duration timeout = TIMEOUT;
   private int maxTimeouts = 1;
   private int current;
   private @Nullable RedisClient client;
+
+  /** The connection that the next fields describe. The client replaces a stale one by itself. */
+  private @Nullable RespConnection prepared;
+
   private int selectedDatabase;
+  private boolean hasHadNoTouch;
+  private @Nullable String noTouchRefusal;
   private boolean isCluster;
   private boolean isFailing;
   private long failingSinceNanos;
 
-  private RetryingClient(List<ClientOptions> given) {
+  private RetryingClient(List<ClientOptions> given, boolean wantsNoTouch) {
+    this.wantsNoTouch = wantsNoTouch;
     addresses = new ClusterAddresses(given);
   }
 
   /** Connects to the first address that answers. */
   public static RetryingClient connect(List<ClientOptions> addresses) {
-    RetryingClient server = new RetryingClient(addresses);
+    return connect(addresses, false);
+  }
+
+  private static RetryingClient connect(List<ClientOptions> addresses, boolean wantsNoTouch) {
+    RetryingClient server = new RetryingClient(addresses, wantsNoTouch);
     for (; ; server.current++) {
       try {
-        server.connection();
+        server.client = RedisClient.logIn(server.options().withTimeout(TIMEOUT));
         return server;
       } catch (IOException e) {
         if (server.current == addresses.size() - 1) {
@@ -59,6 +71,14 @@ public final class RetryingClient implements AutoCloseable {
         }
       }
     }
+  }
+
+  /**
+   * Connects to a server whose data is read. Each connection begins with CLIENT NO-TOUCH ON, so
+   * that reads do not change which keys a Redis evicts.
+   */
+  public static RetryingClient connectToSource(ClientOptions address) {
+    return connect(List.of(address), true);
   }
 
   /** Connects to a Heartwood node, and learns the addresses of the other members. */
@@ -100,6 +120,11 @@ public final class RetryingClient implements AutoCloseable {
     maxTimeouts = MAX_TIMEOUTS;
   }
 
+  /** A source's error for CLIENT NO-TOUCH, once it has answered a call; null if it obeys. */
+  public @Nullable String noTouchRefusal() {
+    return noTouchRefusal;
+  }
+
   public ClientOptions options() {
     return addresses.all().get(current);
   }
@@ -108,9 +133,33 @@ public final class RetryingClient implements AutoCloseable {
   public RespConnection connection() throws IOException {
     if (client == null) {
       client = RedisClient.logIn(options().withTimeout(timeout));
-      selectedDatabase = 0;
     }
-    return client.connection();
+    RespConnection connection = client.connection();
+    if (connection != prepared) {
+      selectedDatabase = 0;
+      if (wantsNoTouch) {
+        askForNoTouch(connection);
+      }
+      prepared = connection;
+    }
+    return connection;
+  }
+
+  private void askForNoTouch(RespConnection connection) throws IOException {
+    connection.send(Words.of("CLIENT", "NO-TOUCH", "ON"));
+    noTouchRefusal = Words.error(connection.read());
+    ServerError error = ServerError.of(noTouchRefusal);
+    if (error.isTemporary()) {
+      throw new IOException(error.message());
+    } else if (error.is("DENIED") || error.message().startsWith("ERR max number of clients")) {
+      close(); // The server sends these unasked, and closes the connection.
+      throw new RejectedException(error.message(), null);
+    } else if (noTouchRefusal != null && hasHadNoTouch) { // The caller relies on it by now.
+      throw Failure.failed(
+          "%s no longer takes CLIENT NO-TOUCH: %s. Run the command again."
+              .formatted(this, noTouchRefusal));
+    }
+    hasHadNoTouch = noTouchRefusal == null;
   }
 
   public Reply call(Object... words) {

@@ -3,10 +3,13 @@ package heartwood.tools.importing;
 import heartwood.server.ServerNode;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ImportConfig;
+import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
+import heartwood.storage.DiskFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
+import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -21,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param loadsTruncated whether to leave out an incomplete command at the end, as Redis does
  */
 public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsupported) {
+  /** The import of a drop-in with this configuration. */
+  public static FileImport ofDropIn(Path file, RedisCommandLine redis) {
+    boolean mayBeTruncated = redis.dumpSettings().isAppendOnly() && redis.loadsTruncated();
+    return new FileImport(file, mayBeTruncated, redis.skipsUnsupported());
+  }
+
   /**
    * Starts a node, imports, and stops it.
    *
@@ -63,7 +72,13 @@ public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsuppo
 
       BatchWriter writer = BatchWriter.open(cluster, settings, source.name(), source.shardCount());
       Unsupported unsupported = new Unsupported(settings, writer);
-      source.copy(writer, unsupported);
+      try {
+        source.copy(writer, unsupported);
+      } catch (Failure e) {
+        throw source.hasCommands() && !DiskFault.isFull(e)
+            ? Failure.failed(e.getMessage() + "\n" + SourceCheck.REWRITE_ADVICE, e.getCause())
+            : e;
+      }
       writer.end();
       unsupported.reportCount();
     }

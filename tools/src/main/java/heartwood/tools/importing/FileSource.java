@@ -99,6 +99,11 @@ final class FileSource implements Source {
     keepsEmptyRoot = check.jsonRules().keepsEmptyRoot();
   }
 
+  /** Known after the check. */
+  boolean hasCommands() {
+    return hasCommands;
+  }
+
   /** To be called after the check of a file's commands. */
   private SourceFile withoutIncompleteEnd(SourceFile file) {
     long end = transactionOffset >= 0 ? transactionOffset : commandOffset;

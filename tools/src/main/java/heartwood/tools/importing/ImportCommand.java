@@ -10,6 +10,7 @@ import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +30,22 @@ public final class ImportCommand implements Callable<Integer> {
   private static final int MAX_BATCH_BYTES = 512 << 10;
 
   @Parameters(
+      index = "0",
       arity = "0..1",
       paramLabel = "SOURCE",
       description =
           "An RDB file or an append-only file, also gzipped; - for standard input; the manifest or"
-              + " the directory of append-only files; or redis://[[USER]:PASSWORD@]HOST[:PORT], with rediss:// for TLS. The password may"
+              + " the directory of append-only files; or redis://[[USER]:PASSWORD@]HOST[:PORT], with rediss:// for TLS; or unix:///PATH. The password may"
               + " also be in the environment variable "
               + SourceUrl.PASSWORD_VARIABLE
               + ".")
   private String source = "";
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "FLAG",
+      description = "With --check, after --: the flags of redis-server that the node will get.")
+  private List<String> redisFlags = new ArrayList<>();
 
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
@@ -46,6 +54,14 @@ public final class ImportCommand implements Callable<Integer> {
       description =
           "Only list what cannot be imported. Write nothing. Without a cluster, list what would not work after a switch.")
   private boolean onlyChecks;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "With --check: the redis.conf that the node will get; - for standard input. The check also"
+              + " reads the files that it names.")
+  private String configFile = "";
 
   @Option(
       names = "--follow",
@@ -140,22 +156,34 @@ public final class ImportCommand implements Callable<Integer> {
 
   private int checkWithoutCluster(@Nullable Path file, Settings settings) {
     try (Source opened = open(file, "check", settings)) {
-      return SwitchCheck.run(opened, settings);
+      return SwitchCheck.run(opened, redisArguments(), settings);
     } catch (IOException | RuntimeException | Error e) {
       throw WayOut.describe(e);
     }
   }
 
+  private List<String> redisArguments() {
+    List<String> arguments =
+        new ArrayList<>(configFile.isEmpty() ? List.of() : List.of(configFile));
+    arguments.addAll(redisFlags);
+    return arguments;
+  }
+
   private Source open(@Nullable Path file, String destination, Settings settings)
       throws IOException {
     if (file != null) {
-      return new FileSource(file, false, destination, settings);
+      // Like Redis, a drop-in leaves out an incomplete command at the end.
+      return new FileSource(file, !connect.isNamed(), destination, settings);
     }
     Shards shards = Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions);
     return new LiveSource(shards, settings);
   }
 
   private void requireValidOptions() {
+    if (!redisArguments().isEmpty() && (!onlyChecks || connect.isNamed())) {
+      throw Failure.usage(
+          "name only one source. --config and Redis' flags need --check without a cluster");
+    }
     if (!onlyChecks) {
       connect.requireNamed();
     }

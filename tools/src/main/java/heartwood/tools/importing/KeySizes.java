@@ -25,18 +25,22 @@ final class KeySizes {
 
   /** An absent key has 0 bytes. A key whose size is unknown has {@link Long#MAX_VALUE}. */
   static long[] of(RetryingClient server, int database, List<byte[]> keys) {
-    List<Reply> usages =
-        server.callAll(
-            database,
-            keys.stream()
-                .map(key -> Words.of("MEMORY", "USAGE", key, "SAMPLES", SIZE_SAMPLES))
-                .toList());
+    List<Reply> usages = usages(server, database, keys);
     if (usages.stream().anyMatch(usage -> Words.error(usage) != null)) {
       return fromLengths(server, database, keys);
     }
     return usages.stream()
         .mapToLong(usage -> usage instanceof Reply.Null ? 0 : Words.number(usage))
         .toArray();
+  }
+
+  /** The replies to MEMORY USAGE. */
+  static List<Reply> usages(RetryingClient server, int database, List<byte[]> keys) {
+    return server.callAll(
+        database,
+        keys.stream()
+            .map(key -> Words.of("MEMORY", "USAGE", key, "SAMPLES", SIZE_SAMPLES))
+            .toList());
   }
 
   private static long[] fromLengths(RetryingClient server, int database, List<byte[]> keys) {

@@ -21,6 +21,10 @@ final class Libraries {
 
   private Libraries() {}
 
+  static boolean areDenied(RetryingClient server) {
+    return ServerError.of(server.call("FUNCTION", "LIST")).is("NOPERM");
+  }
+
   /** The code of each library. */
   static List<byte[]> of(RetryingClient server) {
     return codes(byName(server));
@@ -34,7 +38,11 @@ final class Libraries {
   private static Map<String, String> byName(RetryingClient server) {
     Map<String, String> libraries = new TreeMap<>();
     Reply reply = server.call("FUNCTION", "LIST", "WITHCODE");
-    if (!ServerError.of(reply).isUnknownCommand()) {
+    if (ServerError.of(reply).is("NOPERM")) {
+      throw Failure.failed(
+          "cannot read the function libraries of %s. Give the user +function|list: %s"
+              .formatted(server, Words.error(reply)));
+    } else if (!ServerError.of(reply).isUnknownCommand()) {
       for (Reply library : Words.list(reply)) {
         libraries.put(
             Words.text(Words.field(library, "library_name")),

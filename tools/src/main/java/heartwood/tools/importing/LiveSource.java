@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** A running Redis or Valkey, or all shards of a Redis Cluster. Confined to the main thread. */
@@ -19,6 +21,8 @@ final class LiveSource implements Source {
 
   /** Before a switch, the source must get no write for this long. */
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final Pattern DENIAL = Pattern.compile(": NOPERM (.*)");
 
   private final Shards shards;
   private final Settings settings;
@@ -54,19 +58,52 @@ final class LiveSource implements Source {
   public void check(SourceCheck check) {
     requireCurrent();
     for (RetryingClient server : shards.servers()) {
-      Libraries.of(server).forEach(check::function);
-      RemoteIndexes.read(server, check, settings);
-      long total = RemoteValues.keyCount(server);
-      RemoteValues values = new RemoteValues(server);
-      try (Progress progress = Progress.beginKeys("checking", total)) {
+      if (Libraries.areDenied(server)) {
+        check.obstacles().addUnchecked("function libraries (the user lacks +function|list)");
+      } else {
+        Libraries.of(server).forEach(check::function);
+      }
+      // An import with this user would stop at a denial. A drop-in's start needs no user.
+      if (check.isForNewNode() && RemoteIndexes.areDenied(server)) {
+        check.obstacles().addUnchecked("search indexes (the user lacks +ft._list)");
+      } else {
+        RemoteIndexes.read(server, check, settings);
+      }
+      try {
+        checkKeys(server, check);
+      } catch (Failure e) {
+        Matcher denial = DENIAL.matcher(String.valueOf(e.getMessage()));
+        if (!check.isForNewNode() || !denial.find()) {
+          throw e;
+        }
+        check.obstacles().addUnchecked("the keys (" + denial.group(1) + ")");
+        check.obstacles().advise("To check the keys, give the user ~* +select +@read.");
+      }
+    }
+  }
+
+  private void checkKeys(RetryingClient server, SourceCheck check) {
+    String reason = AccessTimes.whyReadsTouch(server);
+    RemoteValues values = new RemoteValues(server);
+    try (Progress progress = Progress.beginKeys("checking", RemoteValues.keyCount(server))) {
+      if (reason == null) {
         values.readAll(check, progress::add);
+      } else {
+        RemoteValues.scanAll(
+            server,
+            (database, keys) -> KeyOutlines.check(server, database, keys, check),
+            progress::add);
+        check.onValuesUnread(reason);
       }
-      values.warnOfUnknownRecords(settings);
-      if (values.hasUnknownRecords()) {
-        check
-            .obstacles()
-            .add(Obstacles.Kind.TYPES, "the keys of the warning above, which only --scan imports");
-      }
+    }
+    values.warnOfUnknownRecords(settings);
+    if (values.hasUnknownRecords()) {
+      check
+          .obstacles()
+          .addRefusal(
+              Obstacles.Kind.TYPES,
+              "the keys of the warning above, which only --scan imports",
+              null);
     }
   }
 
@@ -110,6 +147,7 @@ final class LiveSource implements Source {
     }
     for (int i = 0; i < shardCount(); i++) {
       RetryingClient server = shards.servers().get(i);
+      AccessTimes.warnIfReadsTouch(server, "the copy with SCAN and DUMP", settings);
       String summary = ScanCopy.run(server, i, writer, unsupported, settings);
       settings.report("Imported %s from %s.", summary, server);
     }
@@ -164,11 +202,13 @@ final class LiveSource implements Source {
     catchUp(writer, lag);
     long clientWrites = clientWriteCount();
     long quietUntilNanos = System.nanoTime() + (writer.confirmed().followed() ? QUIET_NANOS : 0);
-    compare(
-        writer,
-        IntStream.range(0, replicas.size())
-            .mapToObj(i -> new ChangedKeys(replicas.get(i), writer.mark(i)))
-            .toList());
+    if (settings.compares() && isHarmlessToCompare()) {
+      compare(
+          writer,
+          IntStream.range(0, replicas.size())
+              .mapToObj(i -> new ChangedKeys(replicas.get(i), writer.mark(i)))
+              .toList());
+    }
     while (System.nanoTime() - quietUntilNanos < 0 && clientWriteCount() == clientWrites) {
       advance(writer, lag);
     }
@@ -240,6 +280,24 @@ final class LiveSource implements Source {
     } catch (Failure e) {
       lag.onUnknown(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** A snapshot has touched no key, so the comparison alone could make a server evict hot keys. */
+  private boolean isHarmlessToCompare() {
+    for (RetryingClient server : shards.servers()) {
+      String reason = AccessTimes.whyReadsTouch(server);
+      if (reason != null && AccessTimes.decideEviction(server)) {
+        settings.report(
+            "Did not compare the keys, because %s. Reading them would change which keys the server"
+                + " evicts. An import compares them if the source has maxmemory 0.",
+            reason);
+        return false;
+      }
+    }
+    shards
+        .servers()
+        .forEach(each -> AccessTimes.warnIfReadsTouch(each, "the comparison", settings));
+    return true;
   }
 
   private void compare(BatchWriter writer, List<ChangedKeys> changes) {

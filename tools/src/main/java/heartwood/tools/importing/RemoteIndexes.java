@@ -43,6 +43,10 @@ final class RemoteIndexes {
         .anyMatch(database -> !strings(cluster.callIn(database, "FT._LIST")).isEmpty());
   }
 
+  static boolean areDenied(RetryingClient server) {
+    return ServerError.of(server.callIn(0, "FT._LIST")).is("NOPERM");
+  }
+
   static void read(RetryingClient server, FileVisitor visitor, Settings settings) {
     Reply listed = server.callIn(0, "FT._LIST");
     String error = Words.error(listed);

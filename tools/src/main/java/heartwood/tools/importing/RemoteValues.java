@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -110,12 +111,18 @@ final class RemoteValues {
 
   /** Reads all keys of all databases. */
   void readAll(FileVisitor visitor, LongConsumer onKeys) {
+    scanAll(server, (database, keys) -> read(database, keys, visitor), onKeys);
+  }
+
+  /** Passes each page of SCAN on, with its database. */
+  static void scanAll(
+      RetryingClient server, BiConsumer<Integer, List<byte[]>> onPage, LongConsumer onKeys) {
     for (int database : keyCounts(server).keySet()) {
       long cursor = 0;
       do {
         List<byte[]> keys = new ArrayList<>();
         cursor = scan(server, database, cursor, keys);
-        read(database, keys, visitor);
+        onPage.accept(database, keys);
         onKeys.accept(keys.size());
       } while (cursor != 0);
     }

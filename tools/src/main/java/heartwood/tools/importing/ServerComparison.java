@@ -9,7 +9,6 @@ import heartwood.tools.console.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerComparison {
   private static final int KEYS_AT_ONCE = 1000;
-  private static final Set<String> TYPES =
-      Set.of("string", "list", "set", "zset", "hash", "stream", ValuePages.JSON_TYPE);
 
   private final List<RetryingClient> servers;
   private final List<ChangedKeys> changes;
@@ -144,6 +141,6 @@ final class ServerComparison {
   }
 
   private static boolean isSupported(Reply type) {
-    return Words.error(type) == null && TYPES.contains(Words.text(type));
+    return Words.error(type) == null && ValuePages.typeNamed(Words.text(type)) != null;
   }
 }

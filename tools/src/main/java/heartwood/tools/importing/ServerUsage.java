@@ -2,12 +2,12 @@ package heartwood.tools.importing;
 
 import heartwood.resp.Reply;
 import heartwood.server.command.CommandTable;
+import heartwood.server.config.RedisCommandLine;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.importing.Obstacles.Kind;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,6 +30,14 @@ final class ServerUsage {
       Pattern.compile(
           "psync|xidmprecord|trimslots|cluster\\|syncslots|_.*|ft\\._.*|search\\..*|spttl");
 
+  /** Exporters and operators send these, and an application works without them. */
+  private static final Pattern DIAGNOSTIC =
+      Pattern.compile(
+          "(commandlog|hotkeys|latency|memory|slowlog)(\\|.*)?|cluster\\|slot-stats|debug|pfdebug|pfselftest");
+
+  /** Redis 6 does not count subcommands. */
+  private static final Pattern ASKS_FOR_ACCESSES = Pattern.compile("object(\\|(idletime|freq))?");
+
   private static final Set<String> BUILT_IN_MODULES =
       Set.of("rejson", "json", "search", "searchlight", "lua");
 
@@ -42,19 +50,27 @@ final class ServerUsage {
   private final Settings settings;
   private final Map<String, Long> missingCalls = new TreeMap<>();
   private final Set<String> bundledModules = new TreeSet<>();
-  private final Set<String> unchecked = new LinkedHashSet<>();
+  private final Set<String> diagnostics = new TreeSet<>();
+  private final boolean judgesSettings;
+  private boolean asksForAccesses;
 
-  ServerUsage(Obstacles obstacles, Settings settings) {
+  /**
+   * @param judgesSettings whether the node gets the servers' settings, because no others are known
+   */
+  ServerUsage(Obstacles obstacles, boolean judgesSettings, Settings settings) {
     this.obstacles = obstacles;
+    this.judgesSettings = judgesSettings;
     this.settings = settings;
   }
 
-  /** Returns the subjects that a server did not answer for. */
-  Collection<String> check(List<RetryingClient> servers) {
+  void check(List<RetryingClient> servers) {
     for (RetryingClient server : servers) {
       checkCommands(server);
       checkModules(server);
-      checkDatabases(server);
+      if (judgesSettings && SourceServer.isRedis(server)) {
+        checkSettings(server);
+        checkDisabledCommands(server);
+      }
       checkEviction(server);
       checkReplication(server);
     }
@@ -63,30 +79,51 @@ final class ServerUsage {
             obstacles.add(
                 Kind.COMMANDS,
                 "%s is missing (%s)"
-                    .formatted(
-                        name.toUpperCase(Locale.ROOT).replace('|', ' '),
-                        RdbLoad.count(calls, "call", "calls"))));
+                    .formatted(shown(name), RdbLoad.count(calls, "call", "calls"))));
+    if (!missingCalls.isEmpty()) {
+      obstacles.advise(
+          "Stop using the missing commands. Then run CONFIG RESETSTAT, and check again later.");
+    }
+    if (!diagnostics.isEmpty()) {
+      settings.report(
+          "Note: Heartwood lacks these diagnostic commands, so monitoring may lose some figures: %s.",
+          String.join(", ", diagnostics));
+    }
+    if (asksForAccesses) {
+      settings.report(
+          "Note: OBJECT is in use. Heartwood keeps no access times, so OBJECT IDLETIME is always 0,"
+              + " and OBJECT FREQ fails. A job that deletes idle keys finds none.");
+    }
     if (!bundledModules.isEmpty()) {
       settings.report(
           "These modules count only if their commands or keys are in use: %s. Remove any loadmodule for them.",
           String.join(", ", bundledModules));
     }
-    return unchecked;
+  }
+
+  private static String shown(String command) {
+    return command.toUpperCase(Locale.ROOT).replace('|', ' ');
   }
 
   private void checkCommands(RetryingClient server) {
     List<MatchResult> commands =
         COMMAND.matcher(section(server, "commandstats")).results().toList();
     if (commands.isEmpty()) { // Even an unused server has counted the importer's commands.
-      unchecked.add("commands in use");
+      obstacles.addUnchecked("commands in use");
       return;
     }
     for (MatchResult command : commands) {
       String name = command.group(1).toLowerCase(Locale.ROOT);
       long calls = Long.parseLong(command.group(2));
-      if (calls > 0
-          && !knownCommands.contains(name)
-          && !NOT_FROM_APPLICATIONS.matcher(name).matches()) {
+      asksForAccesses |= calls > 0 && ASKS_FOR_ACCESSES.matcher(name).matches();
+      if (calls == 0
+          || knownCommands.contains(name)
+          || NOT_FROM_APPLICATIONS.matcher(name).matches()) {
+        continue;
+      }
+      if (DIAGNOSTIC.matcher(name).matches()) {
+        diagnostics.add(shown(name));
+      } else {
         missingCalls.merge(name, calls, Long::sum);
       }
     }
@@ -98,32 +135,70 @@ final class ServerUsage {
   private void checkModules(RetryingClient server) {
     String modules = section(server, "modules");
     if (!modules.contains("# Modules")) {
-      unchecked.add("modules");
+      obstacles.addUnchecked("modules");
     }
     for (MatchResult module : MODULE.matcher(modules).results().toList()) {
       String name = module.group(1).toLowerCase(Locale.ROOT);
       if (BUNDLED_MODULES.contains(name)) {
         bundledModules.add(module.group(1));
       } else if (!BUILT_IN_MODULES.contains(name)) {
-        obstacles.add(
+        addSetting(
             Kind.MODULES, module.group(1) + " cannot be loaded. Only JSON and search are built in");
+        obstacles.advise("Stop using the other modules, and remove their loadmodule.");
       }
     }
   }
 
-  /** A database can be in use while it has no keys. */
-  private void checkDatabases(RetryingClient server) {
-    String count =
-        server.call("CONFIG", "GET", "databases") instanceof Reply.Array setting
-            ? Words.textOrEmpty(Words.field(setting, "databases"))
-            : "";
-    if (!count.matches("\\d{1,18}")) {
-      unchecked.add("the number of databases");
-    } else if (Long.parseLong(count) > Keyspace.DEFAULT_DATABASES) {
-      obstacles.add(
+  /** Adds an obstacle that stops a start, unless the node gets other settings. */
+  private void addSetting(Kind kind, String what) {
+    if (judgesSettings) {
+      obstacles.addRefusal(kind, what, null);
+    } else {
+      obstacles.add(kind, what);
+    }
+  }
+
+  private void checkSettings(RetryingClient server) {
+    if (!(server.call("CONFIG", "GET", "*") instanceof Reply.Array pairs)
+        || pairs.elements().isEmpty()) {
+      obstacles.addUnchecked("the number of databases, and other settings");
+      return;
+    }
+    Map<String, String> values = new TreeMap<>();
+    for (int i = 0; i + 1 < pairs.elements().size(); i += 2) {
+      values.put(
+          Words.textOrEmpty(pairs.elements().get(i)),
+          Words.textOrEmpty(pairs.elements().get(i + 1)));
+    }
+    // Replication has an obstacle of its own. The other names are old ones, for the same values.
+    values.keySet().removeIf(name -> name.matches("replicaof|.*slave.*"));
+    values.forEach(this::checkSetting);
+  }
+
+  private void checkSetting(String name, String value) {
+    String refusal = RedisCommandLine.refusalOf(name, value);
+    if (refusal != null && name.equals("databases")) {
+      addSetting(
           Kind.DATABASES,
           "the setting databases is %s, but Heartwood has %d"
-              .formatted(count, Keyspace.DEFAULT_DATABASES));
+              .formatted(value, Keyspace.DEFAULT_DATABASES));
+      obstacles.advise("Set databases to " + Keyspace.DEFAULT_DATABASES + ".");
+    } else if (refusal != null) {
+      addSetting(Kind.SETTINGS, refusal);
+    }
+  }
+
+  private void checkDisabledCommands(RetryingClient server) {
+    List<String> names = DisabledCommands.of(server);
+    if (names == null) {
+      obstacles.addUnchecked("whether commands are renamed");
+      return;
+    }
+    for (String name : names) {
+      addSetting(
+          Kind.SETTINGS,
+          "the server lacks %s, as after %s"
+              .formatted(shown(name), RedisCommandLine.refusalOf("rename-command", name)));
     }
   }
 
@@ -133,7 +208,7 @@ final class ServerUsage {
         Words.infoFields(server.call("INFO", "stats")).getOrDefault("evicted_keys", "0");
     String policy = memory.get("maxmemory_policy");
     if (policy == null) {
-      unchecked.add("eviction");
+      obstacles.addUnchecked("eviction");
     } else if (!evicted.equals("0")
         || !(policy.equals("noeviction") || "0".equals(memory.get("maxmemory")))) {
       obstacles.add(
@@ -146,10 +221,11 @@ final class ServerUsage {
   private void checkReplication(RetryingClient server) {
     Map<String, String> fields = Words.infoFields(server.call("INFO", "replication"));
     if (!fields.containsKey("role")) {
-      unchecked.add("replication");
+      obstacles.addUnchecked("replication");
     } else if ("slave".equals(fields.get("role"))) {
-      obstacles.add(
+      addSetting(
           Kind.REPLICATION, server + " is a replica, which a node cannot be. Check its master too");
+      obstacles.advise("Switch the master instead, or remove replicaof.");
     } else if (!fields.getOrDefault("connected_slaves", "0").equals("0")) {
       obstacles.add(
           Kind.REPLICATION,

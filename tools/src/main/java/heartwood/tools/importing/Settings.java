@@ -31,6 +31,11 @@ record Settings(
         false, false, skipsUnsupported, false, false, true, "", DEFAULT_BATCH_BYTES, spool, out);
   }
 
+  Settings skippingUnsupported() {
+    return new Settings(
+        replaces, restarts, true, follows, scans, compares, emptyJson, batchBytes, spool, out);
+  }
+
   void report(String format, Object... values) {
     out.println(String.format(Locale.ROOT, format, values));
     out.flush();

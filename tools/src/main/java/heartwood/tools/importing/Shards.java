@@ -50,9 +50,9 @@ final class Shards implements AutoCloseable {
   private static RetryingClient connectFirst(ClientOptions options) {
     SourceServer.requireAnswer(options);
     try {
-      return RetryingClient.connect(List.of(options));
+      return RetryingClient.connectToSource(options);
     } catch (Failure refusal) {
-      RetryingClient guest = RetryingClient.connect(List.of(options.withLogin("", "")));
+      RetryingClient guest = RetryingClient.connectToSource(options.withLogin("", ""));
       if (Sentinel.isSentinel(guest)) {
         return guest;
       }
@@ -131,7 +131,8 @@ final class Shards implements AutoCloseable {
 
   /** Names the source. That of a Redis Cluster changes if slots move. */
   String name() {
-    String url = (first.options().tls() == null ? "redis://" : "rediss://") + first;
+    String scheme = first.options().tls() == null ? "redis://" : "rediss://";
+    String url = (first.options().isUnixSocket() ? "unix://" : scheme) + first;
     if (sentinel != null) {
       return url + " (master " + sentinel.masterName() + ")";
     }

@@ -15,7 +15,6 @@ import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.types.json.text.JsonParser;
 import heartwood.server.types.json.value.JsonDocument;
 import heartwood.server.types.json.value.JsonMeter;
-import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
@@ -23,23 +22,34 @@ import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import heartwood.tools.importing.Obstacles.Kind;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what cannot be imported, without writing. Confined to one thread. */
+/**
+ * Finds what cannot be imported, and its remedy, without writing. {@code --check}, an import and a
+ * drop-in's start all use it. Confined to one thread.
+ */
 final class SourceCheck implements FileVisitor {
   /** Room in a request for the other commands of a batch. */
   private static final int BATCH_RESERVE_BYTES = 1 << 20;
+
+  private static final String SAVE_ADVICE =
+      "Once Redis no longer has that data, run SAVE, or BGREWRITEAOF for an append-only file.";
+
+  static final String REWRITE_ADVICE =
+      "Run BGREWRITEAOF on Redis, with aof-use-rdb-preamble yes. Its append-only file then has the"
+          + " current keys, and no old commands.";
 
   private final Settings settings;
 
   /** Null for a node that does not exist yet. */
   private final @Nullable RetryingClient cluster;
 
-  private final Obstacles obstacles = new Obstacles();
+  private final Obstacles obstacles;
   private final long requestBytes;
   private final long maxElementBytes;
   private final int clusterVersion;
@@ -54,6 +64,16 @@ final class SourceCheck implements FileVisitor {
   private long commandCount;
   private boolean areAllSkippable = true;
   private int streamDatabase;
+  private boolean isUnsaved;
+
+  /** Whether a command is being checked, and not a key or a library of a snapshot. */
+  private boolean isAtCommand;
+
+  /** The file that a drop-in would import, if its obstacles stand beside those of its server. */
+  private @Nullable Path blamedFile;
+
+  /** The keys whose values were not read, and are large enough for an element that is too large. */
+  private NamedCount largeUnread = NamedCount.NONE;
 
   SourceCheck(Settings settings, RetryingClient cluster) {
     this(settings, cluster, cluster.info("all"));
@@ -64,11 +84,17 @@ final class SourceCheck implements FileVisitor {
         settings,
         cluster,
         clusterVersionIn(info),
-        Long.parseLong(info.getOrDefault("raft_command_budget", "0")));
+        Long.parseLong(info.getOrDefault("raft_command_budget", "0")),
+        new Obstacles());
   }
 
   private SourceCheck(
-      Settings settings, @Nullable RetryingClient cluster, int clusterVersion, long budgetBytes) {
+      Settings settings,
+      @Nullable RetryingClient cluster,
+      int clusterVersion,
+      long budgetBytes,
+      Obstacles obstacles) {
+    this.obstacles = obstacles;
     this.settings = settings;
     this.cluster = cluster;
     this.clusterVersion = clusterVersion;
@@ -78,8 +104,23 @@ final class SourceCheck implements FileVisitor {
     maxElementBytes = Math.max(BATCH_RESERVE_BYTES, requestBytes - BATCH_RESERVE_BYTES);
   }
 
-  static SourceCheck forNewNode(Settings settings, long budgetBytes) {
-    return new SourceCheck(settings, null, ClusterVersion.LATEST, budgetBytes);
+  static SourceCheck forNewNode(
+      Settings settings, int clusterVersion, long budgetBytes, Obstacles obstacles) {
+    return new SourceCheck(settings, null, clusterVersion, budgetBytes, obstacles);
+  }
+
+  boolean isForNewNode() {
+    return cluster == null;
+  }
+
+  /** Notes that a start will not find this data in a file. */
+  void markUnsaved() {
+    isUnsaved = true;
+  }
+
+  /** Names a file in the obstacles and in the report. */
+  void blameFile(Path file) {
+    blamedFile = file;
   }
 
   /** What stops an import, and what would fail only afterwards. */
@@ -150,14 +191,7 @@ final class SourceCheck implements FileVisitor {
       @Override
       public void end() {
         dataBytes += stringBytes;
-        if (stringBytes > requestBytes) {
-          obstacles.add(
-              Kind.SIZE,
-              "a string of "
-                  + Progress.bytesText(stringBytes)
-                  + " can be imported, but is too large for one SET",
-              key);
-        }
+        checkString(key, stringBytes);
       }
 
       @Override
@@ -202,6 +236,43 @@ final class SourceCheck implements FileVisitor {
     };
   }
 
+  /**
+   * Takes a key whose value must not be read.
+   *
+   * @param bytes the memory that it uses at the source, or 0
+   */
+  void outline(int database, byte[] key, boolean isString, long bytes) {
+    key(database, key, ValueVisitor.NO_EXPIRY);
+    dataBytes += bytes;
+    if (isString) {
+      checkString(key, bytes);
+    } else if (bytes > maxElementBytes) {
+      largeUnread = largeUnread.plus(KeyText.quote(key));
+    }
+  }
+
+  /** To be called after the last {@link #outline} of a server. */
+  void onValuesUnread(String reason) {
+    obstacles.addUnchecked(
+        "the values, because reading them would reset their idle times (" + reason + ")");
+    if (largeUnread.count() > 0) {
+      obstacles.advise(
+          "Run SAVE, and check dump.rdb too. These keys may have an element that is too large:"
+              + largeUnread.lines());
+    }
+  }
+
+  private void checkString(byte[] key, long bytes) {
+    if (bytes > requestBytes && blamedFile == null) {
+      obstacles.add(
+          Kind.SIZE,
+          "a string of "
+              + Progress.bytesText(bytes)
+              + " can be imported, but is too large for one SET",
+          key);
+    }
+  }
+
   private void checkDocument(byte[] key, byte[] text) {
     boolean hasDocuments = Feature.JSON_PAYLOADS.isIn(clusterVersion);
     String problem = hasDocuments ? null : "a JSON document, which needs cluster version 4";
@@ -225,6 +296,12 @@ final class SourceCheck implements FileVisitor {
   }
 
   void command(int database, List<byte[]> command) {
+    isAtCommand = true;
+    checkCommand(database, command);
+    isAtCommand = false;
+  }
+
+  private void checkCommand(int database, List<byte[]> command) {
     commandCount++;
     dataBytes += byteCount(command);
     jsonRules.onCommand(command);
@@ -295,9 +372,31 @@ final class SourceCheck implements FileVisitor {
       skipped = skipped.plus(description);
     } else {
       problems = problems.plus(description);
-      obstacles.add(kind, what, key);
+      if (isUnsaved) {
+        obstacles.add(kind, what, key);
+      } else if (blamedFile == null) {
+        obstacles.addRefusal(kind, what, key);
+      } else {
+        obstacles.addRefusal(Kind.FILES, blamedFile.getFileName() + " has " + what, key);
+      }
+      obstacles.advise(isAtCommand ? REWRITE_ADVICE : remedy(kind));
+      if (blamedFile != null && !isAtCommand) {
+        obstacles.advise(SAVE_ADVICE);
+      }
       areAllSkippable &= isSkippable;
     }
+  }
+
+  private static String remedy(Kind kind) {
+    return switch (kind) {
+      case SIZE -> "Give Heartwood more memory, or delete the keys that are too large in Redis.";
+      case DATABASES ->
+          "In Redis, MOVE the keys of databases above %d to a lower one, or delete them."
+              .formatted(Keyspace.DEFAULT_DATABASES - 1);
+      case COMMANDS -> "In Redis, correct those function libraries, or delete them.";
+      case MODULES -> "In Redis, drop the indexes and module data that Heartwood cannot hold.";
+      default -> "In Redis, delete the keys that Heartwood cannot hold.";
+    };
   }
 
   /** Fails if anything cannot be imported. Warns of what may differ afterwards. */
@@ -311,6 +410,8 @@ final class SourceCheck implements FileVisitor {
               + RdbLoad.count(problems.count(), "item", "items")
               + ", so nothing was imported:"
               + problems.lines()
+              + "\n"
+              + String.join("\n", obstacles.advice())
               + (areAllSkippable ? "\n" + Unsupported.ADVICE : ""));
     }
     jsonRules.warn(clusterVersion);
@@ -340,6 +441,8 @@ final class SourceCheck implements FileVisitor {
     settings.report(
         "Checked %s. %s can be imported. Nothing was written.",
         counts(), skipped.count() == 0 ? "They" : "What Heartwood supports");
+    obstacles.reportUnchecked(settings);
+    obstacles.advice().forEach(advice -> settings.report("%s", advice));
     if (commandCount > 0 && hasOtherData()) {
       settings.report("A command can still fail on a key that the cluster has already.");
     }
@@ -349,9 +452,20 @@ final class SourceCheck implements FileVisitor {
   /** Reports all but the {@link #obstacles}. */
   void reportForNewNode() {
     jsonRules.warn(clusterVersion);
-    settings.report(
-        "Checked %s, with %s of data. A node needs more on disk, for its log and history.",
-        counts(), Progress.bytesText(dataBytes));
+    if (blamedFile == null) {
+      settings.report(
+          "Checked %s, with %s of data. A node needs more on disk, for its log and history.",
+          counts(), Progress.bytesText(dataBytes));
+    } else {
+      settings.report("Checked %s in %s, which a start would import.", counts(), blamedFile);
+    }
+    if (problems.count() > 0 && areAllSkippable) {
+      obstacles.advise(Unsupported.ADVICE);
+    }
+    if (commandCount > 0) {
+      obstacles.addUnchecked("whether the result of a replayed command is too large");
+      obstacles.advise(REWRITE_ADVICE);
+    }
     reportSkipped();
   }
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** What the URL of a source does not say, as a picocli mixin. Confined to the main thread. */
 final class SourceOptions {
   private static final String CA_OPTION = "--source-cacert";
-  private static final String SENTINEL_VARIABLE = "HEARTWOOD_SENTINEL_AUTH";
+  static final String SENTINEL_VARIABLE = "HEARTWOOD_SENTINEL_AUTH";
 
   @Option(
       names = CA_OPTION,

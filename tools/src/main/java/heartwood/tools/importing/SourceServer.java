@@ -9,7 +9,6 @@ import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
-import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLException;
 
@@ -23,7 +22,13 @@ final class SourceServer {
 
   static RetryingClient connect(ClientOptions options) {
     requireAnswer(options);
-    return RetryingClient.connect(List.of(options));
+    return RetryingClient.connectToSource(options);
+  }
+
+  /** False for Kvrocks and Heartwood. They keep no access times, and have no redis.conf. */
+  static boolean isRedis(RetryingClient server) {
+    Map<String, String> info = Words.infoFields(server.call("INFO", "server"));
+    return !info.containsKey("kvrocks_version") && !info.containsKey("heartwood_version");
   }
 
   /** Asks once, and briefly: the importer has other work. */
@@ -45,7 +50,7 @@ final class SourceServer {
     } catch (IOException e) {
       String advice = "";
       if (options.tls() == null && isConnected) {
-        advice = ". If it uses TLS, write rediss://.";
+        advice = options.isUnixSocket() ? "" : ". If it uses TLS, write rediss://.";
       } else if (isConnected ? !(e instanceof SocketTimeoutException) : isAlert(e)) {
         advice = CERTIFICATE_ADVICE;
       }

@@ -8,8 +8,12 @@ import java.net.URLDecoder;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Reads the URL of a source: {@code redis://[[user]:password@]host[:port]}. Stateless. */
+/**
+ * Reads the URL of a source: {@code redis://[[user]:password@]host[:port]}, or {@code
+ * unix://[[user]:password@]/path}. Stateless.
+ */
 final class SourceUrl {
   static final String PASSWORD_VARIABLE = "HEARTWOOD_SOURCE_AUTH";
 
@@ -18,6 +22,8 @@ final class SourceUrl {
       Pattern.compile(
           "(?:redis|valkey)(s?)://(?:(.*)@)?(?:\\[([^\\]]+)]|([^:/@]+))(?::(\\d{1,5}))?/?");
 
+  private static final Pattern UNIX_URL = Pattern.compile("unix://(?:([^/].*?)@)?(/.+)");
+
   private SourceUrl() {}
 
   static boolean isUrl(String text) {
@@ -25,21 +31,29 @@ final class SourceUrl {
   }
 
   static ClientOptions parse(String text, SourceOptions given) {
+    Matcher unix = UNIX_URL.matcher(text);
     Matcher url = URL.matcher(text);
-    if (!url.matches() || port(url) > ClientOptions.MAX_PORT) {
+    if (!unix.matches() && (!url.matches() || port(url) > ClientOptions.MAX_PORT)) {
       throw Failure.usage( // The text is not shown, because it may have a password.
-          "the source's URL must be redis://[[USER]:PASSWORD@]HOST[:PORT], or rediss:// for TLS."
-              + " It names no database: all are imported.");
+          "the source's URL must be redis://[[USER]:PASSWORD@]HOST[:PORT], or rediss:// for TLS,"
+              + " or unix:///PATH. It names no database: all are imported.");
     }
-    if (url.group(1).isEmpty() && given.needsTls()) {
+    boolean isTls = url.matches() && !url.group(1).isEmpty();
+    if (!isTls && given.needsTls()) {
       throw Failure.usage("--source-cert, --source-key and --source-sni need a rediss:// URL");
     }
-    String login = Objects.requireNonNullElse(url.group(2), "");
+    if (unix.matches()) {
+      return withLogin(ClientOptions.of(unix.group(2), 0), unix.group(1));
+    }
+    String host = Objects.requireNonNullElse(url.group(3), url.group(4));
+    return withLogin(
+        ClientOptions.of(host, port(url)).withTls(isTls ? given.tls() : null), url.group(2));
+  }
+
+  private static ClientOptions withLogin(ClientOptions options, @Nullable String ofUrl) {
+    String login = Objects.requireNonNullElse(ofUrl, "");
     String fallback = Objects.requireNonNullElse(System.getenv(PASSWORD_VARIABLE), "");
     int colon = login.indexOf(':');
-    ClientOptions options =
-        ClientOptions.of(Objects.requireNonNullElse(url.group(3), url.group(4)), port(url))
-            .withTls(url.group(1).isEmpty() ? null : given.tls());
     if (colon >= 0) {
       return options.withLogin(
           decode(login.substring(0, colon)), decode(login.substring(colon + 1)));

@@ -43,23 +43,31 @@ final class ValuePages {
     this.key = key;
   }
 
+  /** The type for a reply to TYPE; null if Heartwood has none. */
+  static @Nullable ValueType typeNamed(String name) {
+    return switch (name) {
+      case "string" -> ValueType.STRING;
+      case "list" -> ValueType.LIST;
+      case "set" -> ValueType.SET;
+      case "zset" -> ValueType.SORTED_SET;
+      case "hash" -> ValueType.HASH;
+      case "stream" -> ValueType.STREAM;
+      case JSON_TYPE -> ValueType.JSON;
+      default -> null;
+    };
+  }
+
+  static String describeType(String name) {
+    return "a value of the type " + name;
+  }
+
   /** False if the key is absent or unsupported. */
   boolean read(long expiry, FileVisitor file) {
     String name = Words.text(call("TYPE", key));
-    ValueType type =
-        switch (name) {
-          case "string" -> ValueType.STRING;
-          case "list" -> ValueType.LIST;
-          case "set" -> ValueType.SET;
-          case "zset" -> ValueType.SORTED_SET;
-          case "hash" -> ValueType.HASH;
-          case "stream" -> ValueType.STREAM;
-          case JSON_TYPE -> ValueType.JSON;
-          default -> null;
-        };
+    ValueType type = typeNamed(name);
     if (type == null) {
       if (!name.equals("none")) {
-        file.unsupported("a value of the type " + name, key, 0);
+        file.unsupported(describeType(name), key, 0);
       }
       return false;
     }

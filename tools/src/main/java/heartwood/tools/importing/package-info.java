@@ -10,7 +10,8 @@
  *
  * <p>{@code ReplicatedForms} translates the commands of a source. {@code SourceCheck} tries them
  * beforehand in a {@code DryRun}, and {@code Comparison} checks the result. {@code SwitchCheck}
- * needs no cluster.
+ * needs no cluster: its {@code PlannedStart} runs a drop-in's own rules on a {@code RedisVolume}.
+ * {@code AccessTimes} says which reads leave a source as it was.
  *
  * <p>The tool's memory does not grow with the data: it holds one element, document, command or page
  * at a time. It acknowledges a write to its source once the cluster has committed it, so WAIT there

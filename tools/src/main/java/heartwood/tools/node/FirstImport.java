@@ -19,13 +19,14 @@ import heartwood.server.recovery.SalvageSpace;
 import heartwood.server.recovery.SelfRepair;
 import heartwood.server.recovery.UnusedData;
 import heartwood.storage.Directories;
-import heartwood.storage.DirectoryLock;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.importing.FileImport;
+import heartwood.tools.importing.RedisVolume;
+import heartwood.tools.importing.StrayData;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -57,6 +58,10 @@ import org.slf4j.LoggerFactory;
 final class FirstImport {
   private static final Logger logger = LoggerFactory.getLogger(FirstImport.class);
 
+  private static final String WAY_BACK =
+      "\nRedis' files are unchanged. To correct the data, start Redis on them again. If they are"
+          + " damaged, put a backup in their place.";
+
   private final Jvm jvm;
   private final RedisCommandLine redis;
   private final RedisVolume volume;
@@ -81,12 +86,7 @@ final class FirstImport {
         ReleasedReplacements.finishLoad(directory);
       }
       NodeData.finishInterrupted(redis.config());
-      if (Files.exists(log)
-          && !NodeFile.STATE.isIn(directory)
-          && !Files.exists(log.resolve(DirectoryLock.FILE_NAME))) {
-        throw Failure.failed(
-            log + " is not a node's log, but the node needs that name. Rename it.");
-      }
+      volume.requireNoForeignLog();
       maybeLoad();
       if (!NodeFile.IMPORTED.isIn(directory)) {
         if (!Files.exists(log)) {
@@ -176,8 +176,7 @@ final class FirstImport {
         && DumpFiles.hasRecord(directory)) {
       return; // A member that has lost its data gets it from the others, and not from its exports.
     }
-    Path source = volume.source();
-    StrayData.requireNone(redis, source != null);
+    Path source = volume.firstSource();
     if (source != null) {
       importFrom(source, Replacement.Kind.IMPORT);
     }
@@ -212,7 +211,11 @@ final class FirstImport {
             isLoad,
             step -> logger.info("reading the old users and settings step=\"{}\"", step));
       }
-      copy(source, next.folder());
+      try {
+        copy(source, next.folder());
+      } catch (Failure e) {
+        throw isLoad ? e : Failure.failed(e.getMessage() + WAY_BACK, e);
+      }
       if (!isLoad && !fingerprints().equals(fingerprints)) {
         throw Failure.failed(source + " has changed during the import. Stop Redis first.");
       } else if (!isLoad && NodeData.exists(config) && !UnusedData.isIn(config)) {
@@ -255,8 +258,7 @@ final class FirstImport {
   private void copy(Path source, Path staging) throws IOException {
     StringWriter report = new StringWriter();
     try {
-      boolean mayBeTruncated = redis.dumpSettings().isAppendOnly() && redis.loadsTruncated();
-      new FileImport(source, mayBeTruncated, redis.skipsUnsupported())
+      FileImport.ofDropIn(source, redis)
           .runInPrivateNode(
               ImportConfig.of(redis.config(), staging, UUID.randomUUID().toString()),
               new PrintWriter(report),

@@ -73,6 +73,18 @@ class FirstImportTest {
   }
 
   @Test
+  void aRefusedCommandOfTheAppendOnlyFileNamesTheRewrite() throws Exception {
+    String unknown = APPEND.replace("APPEND", "BF.ADD");
+    String failsOnlyWithItsKey = APPEND + APPEND.replace("APPEND", "LPUSHX");
+
+    for (String commands : List.of(unknown, failsOnlyWithItsKey)) {
+      write("appendonly.aof", commands);
+      assertThatThrownBy(() -> prepare("--appendonly", "yes"))
+          .hasMessageContainingAll("Run BGREWRITEAOF", "start Redis on them again");
+    }
+  }
+
+  @Test
   void takesANewerVersionUnlessARecordIsUnknown() throws Exception {
     String unknown = DUMP.replace("0009\0", "0018\77");
     write("dump.rdb", unknown);

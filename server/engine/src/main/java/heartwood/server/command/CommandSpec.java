@@ -46,8 +46,7 @@ public final class CommandSpec {
    * @param carried the commands that an internal command carries
    */
   CommandSpec(CommandDescription facts, CommandAction action, @Nullable CarriedCommands carried) {
-    boolean isWrite =
-        facts.flags().contains(CommandFlag.WRITE) || facts.traits().contains(CommandTrait.LOGGED);
+    boolean isWrite = isLogged(facts);
     if ((action instanceof Write || action instanceof Once) != isWrite
         && !(action instanceof Family)) {
       throw new IllegalStateException(
@@ -72,6 +71,11 @@ public final class CommandSpec {
             && (isAdministrative()
                 || (action instanceof Write
                     && (isIn(AclCategory.HISTORY) || isIn(AclCategory.DANGEROUS))));
+  }
+
+  static boolean isLogged(CommandDescription facts) {
+    return facts.flags().contains(CommandFlag.WRITE)
+        || facts.traits().contains(CommandTrait.LOGGED);
   }
 
   /** The number of the command in the log: 1..64999. It never changes. */

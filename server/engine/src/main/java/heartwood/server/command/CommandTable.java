@@ -91,6 +91,22 @@ public final class CommandTable {
     return new CommandTable(GROUPS_AT_SENTINEL);
   }
 
+  /** A table with all described commands, for checking ACL rules without a node. None can run. */
+  public static CommandTable ofDescriptions() {
+    CommandTable table = new CommandTable();
+    KeyspaceCommand none =
+        (args, keyspace, reply) -> {
+          throw new IllegalStateException("this table only describes commands");
+        };
+    // A container comes before its subcommands.
+    for (CommandDescription command : new TreeMap<>(table.facts).values()) {
+      CommandAction reads =
+          command.name().equals("at") ? new CommandAction.ReadPast(table) : new Read(none);
+      table.register(command.name(), CommandSpec.isLogged(command) ? new Write(none) : reads);
+    }
+    return table;
+  }
+
   private CommandTable(List<String> groups) {
     int maxId = 0;
     for (InternalCommand command : InternalCommand.values()) {

@@ -1,4 +1,4 @@
-package heartwood.tools.node;
+package heartwood.tools.importing;
 
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.directory.NodeFile;
@@ -16,10 +16,10 @@ import java.util.List;
  * Finds the data that an empty node of the tag {@code VERSION-redis} would miss, because it has
  * another name, or is in another volume. Stateless.
  */
-final class StrayData {
+public final class StrayData {
   private StrayData() {}
 
-  static void requireNone(RedisCommandLine redis, boolean hasSource) throws IOException {
+  public static void requireNone(RedisCommandLine redis, boolean hasSource) throws IOException {
     List<Path> found = find(redis, hasSource);
     if (!found.isEmpty()) {
       throw Failure.failed(
@@ -31,7 +31,7 @@ final class StrayData {
   /**
    * @param hasSource whether the node has a file to import
    */
-  static List<Path> find(RedisCommandLine redis, boolean hasSource) throws IOException {
+  public static List<Path> find(RedisCommandLine redis, boolean hasSource) throws IOException {
     List<Path> found = new ArrayList<>();
     List<Path> folders = new ArrayList<>(redis.config().container().volumes());
     // Another image's volume becomes dir by itself, although it may be outdated.

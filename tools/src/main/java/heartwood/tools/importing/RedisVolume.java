@@ -1,4 +1,4 @@
-package heartwood.tools.node;
+package heartwood.tools.importing;
 
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.DumpSettings;
@@ -10,9 +10,9 @@ import heartwood.server.export.DumpFiles;
 import heartwood.server.export.StoppedExport;
 import heartwood.server.recovery.SelfRepair;
 import heartwood.storage.Directories;
+import heartwood.storage.DirectoryLock;
 import heartwood.storage.FileFault;
 import heartwood.tools.console.Failure;
-import heartwood.tools.importing.FileDigest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,17 +28,36 @@ import org.slf4j.LoggerFactory;
  * The files that a Redis has left in a node's directory. It changes none of them. A file that
  * cannot be read never counts as missing, because the node would then start empty. Immutable.
  */
-final class RedisVolume {
+public final class RedisVolume {
   private static final Logger logger = LoggerFactory.getLogger(RedisVolume.class);
 
+  private final RedisCommandLine commandLine;
   private final DumpSettings redis;
 
-  RedisVolume(RedisCommandLine redis) {
-    this.redis = redis.dumpSettings();
+  public RedisVolume(RedisCommandLine commandLine) {
+    this.commandLine = commandLine;
+    redis = commandLine.dumpSettings();
+  }
+
+  /** Fails if something else has the name of the node's log. */
+  public void requireNoForeignLog() {
+    Path log = NodeFile.LOG.in(redis.directory());
+    if (Files.exists(log)
+        && !NodeFile.STATE.isIn(redis.directory())
+        && !Files.exists(log.resolve(DirectoryLock.FILE_NAME))) {
+      throw Failure.failed(log + " is not a node's log, but the node needs that name. Rename it.");
+    }
+  }
+
+  /** The {@link #source} of a new node. Fails if that node would miss other data. */
+  public @Nullable Path firstSource() throws IOException {
+    Path source = source();
+    StrayData.requireNone(commandLine, source != null);
+    return source;
   }
 
   /** The file that Redis would load with this configuration; null if there is no data. */
-  @Nullable Path source() {
+  public @Nullable Path source() {
     Path rdb = ifPresent(redis.rdbFile());
     Path aof = ifPresent(redis.manifest());
     aof = aof != null ? aof : ifPresent(redis.singleAppendOnlyFile());
@@ -61,7 +80,7 @@ final class RedisVolume {
   }
 
   /** All data files of Redis, of both kinds. Those that a node has written are not among them. */
-  List<Path> files() throws IOException {
+  public List<Path> files() throws IOException {
     Path parts = redis.appendOnlyFolder();
     if (!Files.notExists(redis.manifest())) {
       require(Files.isReadable(parts) && Files.isExecutable(parts), "read", parts);
@@ -76,7 +95,7 @@ final class RedisVolume {
     return files;
   }
 
-  String fingerprint(Path file) throws IOException {
+  public String fingerprint(Path file) throws IOException {
     return RedisFiles.fingerprint(redis.directory().relativize(file), file);
   }
 
@@ -87,7 +106,7 @@ final class RedisVolume {
    * @param isStrict whether to refuse more than files that Redis has written since the import
    * @return whether Redis has rewritten them, but with the data that the node had exported
    */
-  boolean requireNothingPutBack(boolean isStrict) throws IOException {
+  public boolean requireNothingPutBack(boolean isStrict) throws IOException {
     Path directory = redis.directory();
     List<Path> places = new ArrayList<>();
     for (Path file : files()) {
@@ -158,7 +177,7 @@ final class RedisVolume {
   }
 
   /** Fails with the way out if a file belongs to another user, as those of Redis' image do. */
-  static void require(boolean isAllowed, String action, Path file) throws IOException {
+  public static void require(boolean isAllowed, String action, Path file) throws IOException {
     if (!isAllowed) {
       throw Failure.failed("cannot " + action + " " + file + FileOwner.advice(file));
     }
