@@ -34,7 +34,7 @@ class SetUp(NamedTuple):
 
 
 SET_UPS = {
-    "plain-6": SetUp("6", prints="lacks CLIENT NO-TOUCH"),
+    "plain-6": SetUp("6", gives_config=False, prints="lacks CLIENT NO-TOUCH"),
     "plain-7-unseen": SetUp("7", gives_config=False, prints="does not check redis.conf"),
     "cache": SetUp("8", ["maxmemory 100mb", "maxmemory-policy allkeys-lru"], prints="eviction: "),
     "deleted-string": SetUp("7", [AOF], ["SET large LARGE", "DEL large"], 1),
@@ -68,6 +68,7 @@ class Operator:
         data.mkdir(mode=0o700)
         self.lines = [f"bind {HOST}", f"port {self.port}", f"unixsocket {self.socket}", f"dir {data}", *set_up.lines]
         self.client: Any = redis.Redis(unix_socket_path=str(self.socket), socket_timeout=BOUND_SECONDS)
+        self.client.set_response_callback("OBJECT", int)  # Its own one needs an option of client.object.
         self.heartwood = ["env", MEMORY, *rig.heartwood]
 
     def write_file(self) -> None:
@@ -131,6 +132,9 @@ class Operator:
             self.lines = [re.sub(r"~\* (.*) db=\d+", r"~app:* \1", line) for line in self.lines]
         self.write_file()
         self.write_data(says("un SAVE"), says("Run BGREWRITEAOF"), "aof-use-rdb-preamble yes" in text)
+        if says("To check edited settings, restart Redis"):
+            self.server.stop()
+            self.start_redis()
         return found
 
     def write_data(self, saves: bool, rewrites: bool, with_preamble: bool) -> None:
@@ -160,8 +164,9 @@ def switch_one(rig: Rig, set_up: SetUp) -> None:
             return
         operator.start_redis()
         advice = operator.follow(report)
-        assert any(each in refusal for each in advice) or "Set databases" in report and "Remove this directive" in refusal, \
-            f"the start names none of the remedies {advice}:\n{refusal}"
+        if "Set databases to 16" in advice:  # The start words that remedy for any directive.
+            advice.add("Remove this directive")
+        assert any(each in refusal for each in advice), f"the start names none of the remedies {advice}:\n{refusal}"
         report = operator.check()
     raise AssertionError(f"the advice leads to no start:\n{report}")
 

@@ -174,7 +174,8 @@ public final class RetryingClient implements AutoCloseable {
   public Map<String, String> info(String section) {
     Reply reply = call("INFO", section);
     if (Words.error(reply) != null) {
-      throw Failure.failed(this + " refuses INFO: " + Words.error(reply));
+      String advice = ServerError.of(reply).is("NOPERM") ? ". Give the user +info." : "";
+      throw Failure.failed(this + " refuses INFO: " + Words.error(reply) + advice);
     }
     return Words.infoFields(reply);
   }

@@ -26,6 +26,9 @@ final class DisabledCommands {
   /** Operators often disable these, and Heartwood does not describe them. */
   private static final List<String> ONLY_IN_REDIS = List.of("debug", "migrate", "psync");
 
+  /** Redis 6 has QUIT outside its table, and only Valkey has DELIFEQ. */
+  private static final Set<String> NOT_ALWAYS_LISTED = Set.of("quit", "delifeq");
+
   private DisabledCommands() {}
 
   /** The names in lower case; null if the server does not say. */
@@ -62,6 +65,7 @@ final class DisabledCommands {
         }
       }
     }
+    names.removeAll(NOT_ALWAYS_LISTED);
     return List.copyOf(names);
   }
 

@@ -16,6 +16,9 @@ final class KeyOutlines {
     List<Reply> types =
         server.callAll(database, keys.stream().map(key -> Words.of("TYPE", key)).toList());
     List<Reply> usages = KeySizes.usages(server, database, keys);
+    if (usages.stream().anyMatch(usage -> Words.error(usage) != null)) {
+      check.obstacles().addUnchecked("the sizes of keys, because MEMORY USAGE is refused");
+    }
     for (int i = 0; i < keys.size(); i++) {
       String type = Words.text(types.get(i));
       if (ValuePages.typeNamed(type) != null) {

@@ -153,6 +153,7 @@ final class ServerUsage {
   private void addSetting(Kind kind, String what) {
     if (judgesSettings) {
       obstacles.addRefusal(kind, what, null);
+      obstacles.advise("To check edited settings, restart Redis, or add --config FILE.");
     } else {
       obstacles.add(kind, what);
     }
