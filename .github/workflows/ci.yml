@@ -47,14 +47,14 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 22
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/run ${{ matrix.part }}
       - name: Keep the reports and the nodes' logs
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.part }}-jdk-${{ matrix.java }}
           if-no-files-found: ignore
@@ -87,7 +87,7 @@ jobs:
       - run: env -u CI mvn --batch-mode --no-transfer-progress verify
       - name: Keep the reports and the nodes' logs
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.os }}-jdk-${{ matrix.java }}
           path: |

@@ -31,7 +31,7 @@ jobs:
       - run: tools/dist/checks/docker redis:latest valkey/valkey:latest
       - name: Keep the containers' logs
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs-${{ matrix.os }}
           path: target/check-logs

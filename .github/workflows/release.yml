@@ -50,7 +50,7 @@ jobs:
         env:
           IMAGE_JAVA_HOME: ${{ steps.image-jdk.outputs.path }}
           MAINTAINER: ${{ vars.MAINTAINER }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release-${{ matrix.os }}
           path: target/release
@@ -69,12 +69,12 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           path: target/release
           merge-multiple: true
       - run: .ci/install-packages bzip2 ca-certificates
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

@@ -45,7 +45,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 22
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
@@ -55,7 +55,7 @@ jobs:
           IMAGE_JAVA_HOME: ${{ steps.image-jdk.outputs.path }}
       - name: Keep the output and the nodes' logs
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs-${{ matrix.check }}
           path: |
