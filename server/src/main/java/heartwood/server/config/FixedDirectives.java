@@ -2,6 +2,7 @@ package heartwood.server.config;
 
 import static heartwood.server.config.ValueType.integer;
 import static heartwood.server.config.ValueType.text;
+import static heartwood.server.config.ValueType.yesNo;
 
 /** Redis' directives that clients and tools read. Each has only one value here. */
 public interface FixedDirectives {
@@ -54,4 +55,8 @@ public interface FixedDirectives {
       FIXED_GROUP
           .fixed("latency-tracking", text("yes"), "yes")
           .help("Latencies are always measured.");
+  Directive<Boolean> BITMAP_DEFAULT_ROARING =
+      FIXED_GROUP
+          .fixed("bitmap-default-roaring", yesNo(), "no")
+          .help("A bitmap is an uncompressed string. Leave this directive out.");
 }

@@ -44,16 +44,19 @@ final class RedisValues {
         io-threads-do-reads latency-tracking mptcp repl-mptcp replica-announced replica-read-only
         replica-serve-stale-data slave-read-only slave-serve-stale-data syslog-enabled
         tls-prefer-server-ciphers tls-session-caching""");
+    // NetworkRules always refuses remote peers without TLS, unless peer-insecure permits them.
+    add(BOOLEAN, "cluster-bus-port-protected-mode");
     add(
         NUMBER,
         """
         cluster-announce-bus-port cluster-announce-tls-port commandlog-execution-slower-than
         commandlog-large-reply-max-len commandlog-large-request-max-len commandlog-reply-larger-than
         commandlog-request-larger-than commandlog-slow-execution-max-len databases
-        max-new-tls-connections-per-cycle maxmemory maxmemory-clients min-replicas-to-write
-        min-slaves-to-write repl-diskless-sync-period replica-announce-port shutdown-timeout
-        slave-announce-port slowlog-entry-max-argc slowlog-entry-max-string-len socket-mark-id
-        stream-idmp-duration stream-idmp-maxsize tls-session-cache-size tls-session-cache-timeout""");
+        max-new-tls-connections-per-cycle maxmemory maxmemory-clients maxmemory-scripts
+        min-replicas-to-write min-slaves-to-write repl-diskless-sync-period replica-announce-port
+        shutdown-timeout slave-announce-port slowlog-entry-max-argc slowlog-entry-max-string-len
+        socket-mark-id stream-idmp-duration stream-idmp-maxsize tls-session-cache-size
+        tls-session-cache-timeout""");
     add(
         TEXT,
         """
@@ -65,9 +68,11 @@ final class RedisValues {
     add(oneOf("always everysec no"), "appendfsync");
     add(oneOf("sync best-effort"), "cluster-config-save-behavior");
     add(oneOf("ip hostname unknown-endpoint"), "cluster-preferred-endpoint-type");
+    add(oneOf("no yes if-empty"), "cluster-replica-no-failover cluster-slave-no-failover");
     add(
         oneOf("no yes local"),
         "enable-debug-command enable-module-command enable-protected-configs");
+    add(oneOf("require-fork prefer-forkless"), "forkless-policy");
     add(oneOf("legacy iso8601 milliseconds"), "log-timestamp-format");
     add(
         oneOf(
@@ -77,6 +82,10 @@ final class RedisValues {
     add(oneOf("no yes relative absolute"), "oom-score-adj");
     add(oneOf("ignore panic panic-on-replicas"), "propagation-error-behavior");
     add(oneOf("strict relaxed"), "rdb-version-check");
+    add(oneOf("no yes lzf lz4 zstd"), "rdbcompression");
+    add(
+        new Form(false, "no|yes|lz4|zstd|\\d+", "no, yes, lz4, zstd or a level"),
+        "repl-compression");
     add(oneOf("disabled on-empty-db swapdb flushdb flush-before-load"), "repl-diskless-load");
     add(oneOf("no yes clients"), "sanitize-dump-payload");
     add(oneOf("user local0 local1 local2 local3 local4 local5 local6 local7"), "syslog-facility");

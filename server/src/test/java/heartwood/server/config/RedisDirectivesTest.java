@@ -106,6 +106,52 @@ class RedisDirectivesTest {
         .doesNotContain("tcp-backlog", "slowlog", "maxmemory");
   }
 
+  /** The lines that the stock files of Redis up to 8.12 and of Valkey up to 9.2 add to Debian's. */
+  @Test
+  void stockFilesOfLaterServersAreAccepted() throws Exception {
+    read(
+        DEBIAN
+            + """
+            locale-collate ""
+            set-max-listpack-entries 128
+            set-max-listpack-value 64
+            array-slice-size 4096
+            array-sparse-kmax 10
+            array-sparse-kmin 5
+            hash-min-template-entries 0
+            hash-max-template-entries 0
+            hash-rdb-load-min-template-entries 0
+            hash-rdb-load-max-template-entries 0
+            hash-rdb-load-template-disassembly-threshold 0
+            bitmap-default-roaring no
+            off-cpu-tracking yes
+
+            hide-user-data-from-log yes
+            rdb-version-check strict
+            repl-compression no
+            dual-channel-replication-enabled no
+            repl-throttling-enabled no
+            commandlog-execution-slower-than 10000
+            commandlog-slow-execution-max-len 128
+            commandlog-request-larger-than 1048576
+            commandlog-large-request-max-len 128
+            commandlog-reply-larger-than 1048576
+            commandlog-large-reply-max-len 128
+            """);
+
+    assertThat(remarks).singleElement().asString().contains("off-cpu-tracking", "repl-compression");
+  }
+
+  @Test
+  void laterDirectivesThatChangeDataOrAccessAreRefused() {
+    assertThatThrownBy(() -> read("bitmap-default-roaring yes"))
+        .hasMessageContaining("is always 'no'");
+    assertRefused("preload-file rdb:/backups/dump.rdb");
+    assertRefused("tls-expected-peer-name node.example");
+    assertRefused("role reader ~* +@read");
+    assertRefused("hash-min-template-entry 0");
+  }
+
   @Test
   void directivesForUnsupportedFeaturesAreRefused() {
     assertRefused("rename-command FLUSHALL \"\"");

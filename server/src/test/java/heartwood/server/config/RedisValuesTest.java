@@ -37,6 +37,12 @@ class RedisValuesTest {
       sanitize-dump-payload clients
       cluster-slot-stats-enabled cpu mem
       latency-tracking-info-percentiles ""
+      rdbcompression zstd
+      repl-compression 3
+      repl-compression lz4
+      cluster-replica-no-failover if-empty
+      cluster-bus-port-protected-mode yes
+      maxmemory-scripts 5%
       replicaof no one
       loadmodule /lib/redisearch.so TIMEOUT 500
       """;
