@@ -12,10 +12,10 @@ const FEW = 8;
 const COMPARED = 100;
 
 /** A person should look at events of these kinds. */
-export const ALARMS = ['crash', 'down', 'stall', 'refused', 'disk', 'flush'];
+export const ALARMS = ['crash', 'down', 'stall', 'refused', 'missing', 'disk', 'flush'];
 
 /** These kinds are counted apart, so that they neither push out an election nor are pushed out. */
-const FEW_OF = { slow: 2, stall: 3, admin: 10, refused: 2, crash: 3, down: 3, flush: 3 };
+const FEW_OF = { slow: 2, stall: 3, admin: 10, refused: 2, missing: 3, crash: 3, down: 3, flush: 3 };
 
 /** Events of these kinds belong to an election that follows within this time. */
 const ELECTION_KINDS = ['started', 'stopped', 'silent', 'back', 'leaderless', 'elected'];

@@ -110,8 +110,13 @@ public final class Admission {
     ClientState state = client.state();
     if (spec == null) {
       client.transaction().spoil();
-      return localReplies.error(
-          client, state.isAuthenticated() ? commands.unknown(request) : ErrorReplies.NO_AUTH);
+      if (!state.isAuthenticated()) {
+        return localReplies.error(client, ErrorReplies.NO_AUTH);
+      }
+      // Redis' Sentinel lacks the commands on data too.
+      return commands == table
+          ? localReplies.unknown(client, request, commands.unknown(request))
+          : localReplies.error(client, commands.unknown(request));
     }
     client.onCalled(spec);
     Outcome early = access.awaitUsers(client, spec, request);

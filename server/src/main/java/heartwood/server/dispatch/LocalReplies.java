@@ -147,6 +147,15 @@ public final class LocalReplies {
     return reject(client, null, message);
   }
 
+  /** The same, and reports the command if Redis has it. */
+  Outcome unknown(DispatchedClient client, Request request, String message) {
+    Outcome outcome = error(client, message);
+    if (outcome == Outcome.TAKEN) {
+      observer.unknown(request, client);
+    }
+    return outcome;
+  }
+
   /** Returns a forwarded command to its node, once the client's earlier commands are answered. */
   Outcome giveBack(DispatchedClient forwarded, CommandSpec spec) {
     if (forwarded.awaitsReplies()) {

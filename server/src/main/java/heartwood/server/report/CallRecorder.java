@@ -13,8 +13,10 @@ import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.report.CommandObserver.CallSource;
 import heartwood.server.report.RunningCommand.Code;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -82,6 +84,9 @@ public final class CallRecorder implements CallListener {
 
   /** The errors that the held calls have caused. One that is passed on to a caller counts once. */
   private final List<String> errors = new ArrayList<>();
+
+  /** How often the current command has called each of the {@link MissingNames}. */
+  private final Map<String, Long> missing = new HashMap<>();
 
   public CallRecorder(CommandObserver observer, CommandTable table) {
     this.observer = observer;
@@ -186,6 +191,9 @@ public final class CallRecorder implements CallListener {
     source = CallSource.CLIENT;
     isDiscarded = false;
     isInBackground = false;
+    if (!missing.isEmpty()) {
+      missing.clear();
+    }
     if (running != null || heldBytes > 0 || lastError != null) {
       held.clear();
       errors.clear();
@@ -225,6 +233,9 @@ public final class CallRecorder implements CallListener {
     }
     if (error != null && !error.equals(lastError)) {
       observer.executed().error(error);
+    }
+    if (!missing.isEmpty()) {
+      missing.forEach((name, count) -> observer.incidents().missing.add(name, count, client));
     }
     cancel();
   }
@@ -267,6 +278,14 @@ public final class CallRecorder implements CallListener {
     heldBytes += bytesOf(call);
     if (!call.spec.has(CommandTrait.RUNS_SCRIPT)) {
       held.add(call);
+    }
+  }
+
+  @Override
+  public void onUnknown(Request request) {
+    String name = caller == null ? null : MissingNames.of(request);
+    if (name != null) {
+      missing.merge(name, 1L, Long::sum);
     }
   }
 

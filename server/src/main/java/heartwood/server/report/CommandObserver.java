@@ -1,6 +1,7 @@
 package heartwood.server.report;
 
 import heartwood.resp.EncodedReply;
+import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
 import heartwood.server.command.CarriedCommands;
@@ -241,6 +242,14 @@ public final class CommandObserver {
       incidents.refusals().onWriteError(ErrorCounts.wordOf(message));
     }
     returned(spec, message);
+  }
+
+  /** A client that has logged in has called a command that this server does not have. */
+  public void unknown(Request request, Caller caller) {
+    String name = MissingNames.of(request);
+    if (name != null) {
+      incidents.missing.add(name, 1, caller);
+    }
   }
 
   /** Like {@link #rejected}, for a request that its node may send to the next leader. */

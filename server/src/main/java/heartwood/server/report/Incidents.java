@@ -10,19 +10,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives stalls, administrative commands, refusals and crashes a log line and an event. Events are
- * stored and go into bug reports, so they hold no keys, values, scripts or passwords. Thread-safe.
+ * Gives stalls, administrative commands, refusals, missing commands and crashes a log line and an
+ * event. Events are stored and go into bug reports, so they hold no keys, values, scripts or
+ * passwords. Thread-safe.
  */
 public final class Incidents {
   private static final Logger logger = LoggerFactory.getLogger(Incidents.class);
 
-  /** The period of all rate limits. */
+  /** The usual period of rate limits. */
   private static final long PERIOD_MILLIS = 60_000;
 
   private static final int MAX_NAME_LENGTH = 64;
 
   final Stalls stalls = new Stalls(this);
   final AuditLog audit = new AuditLog(this);
+  final MissingCommands missing = new MissingCommands(this);
 
   private final Refusals refusals = new Refusals(this);
   private final Blockage blockage = new Blockage(this);
@@ -64,6 +66,7 @@ public final class Incidents {
     scripts.tick();
     refusals.tick();
     audit.tick();
+    missing.tick();
   }
 
   /** Ends all periods, so that their counts are not lost. */
@@ -124,7 +127,11 @@ public final class Incidents {
 
   /** Whether a period has ended. A clock that was set back ends it too. */
   boolean hasEnded(long beginMillis) {
-    return isStopping || Math.abs(clock.millis() - beginMillis) >= PERIOD_MILLIS;
+    return hasEnded(beginMillis, PERIOD_MILLIS);
+  }
+
+  boolean hasEnded(long beginMillis, long periodMillis) {
+    return isStopping || Math.abs(clock.millis() - beginMillis) >= periodMillis;
   }
 
   /** A client as it was at one moment, in short and printable text. */

@@ -29,6 +29,7 @@ final class RecentEvents {
   private static final int MAX_EVENTS = 50;
   private static final int MAX_SLOW = 5;
   private static final int MAX_INCIDENTS = 20;
+  private static final int MAX_MISSING = 10;
 
   private final Clock clock;
   private final SlowLog slowLog;
@@ -36,6 +37,7 @@ final class RecentEvents {
   private final ArrayDeque<Event> events = new ArrayDeque<>();
   private final ArrayDeque<Event> slowEvents = new ArrayDeque<>();
   private final ArrayDeque<Event> incidents = new ArrayDeque<>();
+  private final ArrayDeque<Event> missingCommands = new ArrayDeque<>();
   private final ArrayDeque<Event> lastCrash = new ArrayDeque<>();
   private final DataEvents dataEvents = new DataEvents();
   private final Consumer<Event> listener;
@@ -83,6 +85,7 @@ final class RecentEvents {
   synchronized void add(String kind, String text) {
     switch (kind) {
       case "stall", "admin", "refused" -> add(incidents, MAX_INCIDENTS, kind, text);
+      case "missing" -> add(missingCommands, MAX_MISSING, kind, text);
       case "slow" -> add(slowEvents, MAX_SLOW, kind, text);
       case "crash" -> add(lastCrash, 1, kind, text);
       default -> add(events, MAX_EVENTS, kind, text);
@@ -199,7 +202,7 @@ final class RecentEvents {
   }
 
   synchronized List<Event> events() {
-    return Stream.of(events, lastCrash, incidents, slowEvents, dataEvents.events())
+    return Stream.of(events, lastCrash, incidents, missingCommands, slowEvents, dataEvents.events())
         .flatMap(Collection::stream)
         .sorted(Comparator.comparingLong(Event::id))
         .toList();

@@ -333,6 +333,58 @@ class IncidentsTest {
     assertThat(events).hasSizeGreaterThan(400).noneMatch(text -> text.contains("marker"));
   }
 
+  @Test
+  void burstOfAMissingCommandIsOneReportAndLaterCallsGetOneAnHour() {
+    try (LogLines missing = new LogLines(MissingCommands.class)) {
+      for (int i = 0; i < 50; i++) {
+        observer.unknown(Arguments.of("bf.add", "key", "secret"), caller);
+        nowMillis += 100;
+        observer.incidents().tick();
+      }
+      passASecond();
+      assertThat(missing.all())
+          .containsExactly(
+              "missing command node=n1 command=\"BF.ADD\" count=50 client=127.0.0.1:1 name=\"job\" user=ada");
+
+      for (int minute = 0; minute < 119; minute++) {
+        observer.unknown(Arguments.of("BF.ADD"), caller);
+        passAMinute();
+      }
+
+      assertThat(missing.all()).hasSize(2);
+      assertThat(events)
+          .containsExactly(
+              "n1 refused 50 calls of BF.ADD, which Heartwood lacks" + BY,
+              "n1 refused 60 more calls of BF.ADD, which Heartwood lacks" + BY);
+    }
+  }
+
+  @Test
+  void missingCommandThatNeverPausesIsReportedAfterTenSeconds() {
+    for (int i = 0; i <= 20; i++) {
+      observer.unknown(Arguments.of("VADD"), caller);
+      observer.incidents().tick();
+      nowMillis += 500;
+    }
+
+    assertThat(events).containsExactly("n1 refused 21 calls of VADD, which Heartwood lacks" + BY);
+  }
+
+  @Test
+  void tenMissingCommandsAreReportedAMinuteAndNoneIsLost() {
+    MissingNames.ALL.stream()
+        .limit(25)
+        .forEach(name -> observer.unknown(Arguments.of(name.split(" ", -1)), caller));
+
+    passASecond();
+    passASecond();
+    assertThat(events).hasSize(10);
+
+    passAMinute();
+    passAMinute();
+    assertThat(events).hasSize(25).doesNotHaveDuplicates();
+  }
+
   private void run(String name, long millis, @Nullable String error, String words) {
     nowMillis += millis;
     Arguments args = Arguments.of((name + " " + words).split("[| ]", -1));

@@ -152,7 +152,7 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
           && first.firstRevision() <= second.revision()
           && second.firstRevision() <= first.revision();
     }
-    if (List.of("stall", "admin", "refused", "crash").contains(one.kind())) {
+    if (List.of("stall", "admin", "refused", "missing", "crash").contains(one.kind())) {
       return false; // Only one node reports these.
     }
     // A term has one leader, but a node that was away learns of it late.

@@ -200,7 +200,7 @@ final class Frame {
         all.stream()
             .sorted(
                 Comparator.comparingInt(
-                    event -> List.of("stall", "admin", "slow").indexOf(event.kind())))
+                    event -> List.of("missing", "stall", "admin", "slow").indexOf(event.kind())))
             .limit(count)
             .collect(Collectors.toSet());
     List<String> events =

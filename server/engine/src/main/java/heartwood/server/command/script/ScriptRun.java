@@ -331,6 +331,7 @@ final class ScriptRun {
       }
       keyspace.calls().onReturn(reply.errorAt(0));
     } else {
+      keyspace.calls().onUnknown(args);
       callOwn(args, false, reply);
     }
     meter.compute(keyspace.has(Feature.CHARGED_DECIMALS) ? args.parsingSteps() : 0);

@@ -24,6 +24,9 @@ public interface CallListener {
    */
   default void onReturn(@Nullable String error) {}
 
+  /** A script has called a command that does not exist. The request is valid during this call. */
+  default void onUnknown(Request request) {}
+
   /** A script begins. The array does not change. */
   default void onScript(byte[] sha1) {}
 

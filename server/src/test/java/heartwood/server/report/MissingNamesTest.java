@@ -1,0 +1,51 @@
+package heartwood.server.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.RealRedis;
+import heartwood.server.local.FakeNode;
+import heartwood.testsupport.RealServer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class MissingNamesTest {
+  private final CommandTable table = new FakeNode().table;
+
+  MissingNamesTest() throws Exception {}
+
+  @Test
+  void everyNameIsUnknownHereAndIsFound() {
+    assertThat(MissingNames.ALL)
+        .isNotEmpty()
+        .allSatisfy(
+            name -> {
+              Arguments call = Arguments.of((name + " key").split(" ", -1));
+              assertThat(table.lookup(call)).isNull();
+              assertThat(MissingNames.of(call)).isEqualTo(name);
+            });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REDIS_7_0", "REDIS_8_8", "VALKEY_9_1"})
+  void everyCommandOfARealServerExistsOrIsListed(RealServer server) throws Exception {
+    List<String> names;
+    try (RealRedis redis = RealRedis.start(server)) {
+      names =
+          redis.send("COMMAND", "LIST").lines().filter(line -> !line.matches("[*$]\\d+")).toList();
+    }
+
+    assertThat(names).hasSizeGreaterThan(300);
+    assertThat(names)
+        .filteredOn(
+            name -> {
+              Arguments call = Arguments.of(name.split("\\|", -1));
+              return table.lookup(call) == null && MissingNames.of(call) == null;
+            })
+        .filteredOn(name -> !name.startsWith("commandlog"))
+        .isEmpty();
+  }
+}
