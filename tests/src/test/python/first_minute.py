@@ -74,6 +74,9 @@ def check_misfits(host: Host) -> None:
     for flag in OTHER_FLAGS:
         serve(host, {"HEARTWOOD_OPTS": flag})
     serve(host, {"JAVA_TOOL_OPTIONS": "-XX:+UseZGC"})
+    assert not serve(host, {"_JAVA_OPTIONS": "-Xshare:off"})
+    for name in "HEARTWOOD_OPTS", "JAVA_TOOL_OPTIONS":
+        assert serve(host, {name: "-XX:MaxRAMFraction=2 -XX:-UseBiasedLocking"}), "flags of JDK 17 should be ignored"
     (host.image.root / "opt/heartwood/lib/heartwood.jar").touch()  # Some builders set all times.
     assert not serve(host, {})
 

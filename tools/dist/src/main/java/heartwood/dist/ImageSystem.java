@@ -24,10 +24,17 @@ import java.util.stream.Stream;
 final class ImageSystem {
   static final String JAVA = "opt/java";
 
-  /** TLS needs jdk.crypto.ec. Agents, jcmd and the flight recorder are for operators. */
+  /**
+   * TLS needs jdk.crypto.ec. Agents, jcmd and the flight recorder are for operators. Prometheus'
+   * JMX agent needs the last line, of which java.desktop has java.beans.
+   */
   private static final String MODULES =
       "java.base,java.instrument,java.logging,java.naming,java.net.http,java.xml,jdk.crypto.ec,"
-          + "jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported";
+          + "jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,"
+          + "java.desktop,java.management.rmi,jdk.httpserver";
+
+  /** The native code of java.desktop would bring libraries for X11, fonts and sound. */
+  private static final String WITHOUT_GRAPHICS = "--exclude-files=/java.desktop/lib/**";
 
   private static final String ADVICE = " To build only the other packages, add --only tar,deb.";
 
@@ -88,6 +95,7 @@ final class ImageSystem {
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "jlink").toString(),
             "--add-modules=" + MODULES,
+            WITHOUT_GRAPHICS,
             "--strip-debug",
             "--no-header-files",
             "--no-man-pages",

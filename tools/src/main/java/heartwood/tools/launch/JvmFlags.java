@@ -1,6 +1,5 @@
 package heartwood.tools.launch;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.RedisCommandLine;
@@ -9,7 +8,6 @@ import heartwood.server.directory.MeteredMark;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -49,6 +47,8 @@ public final class JvmFlags {
   /** A later G1 also shrinks the heap by that ratio, until collections take half of all time. */
   private static final int LAST_JDK_WITH_LESS_GROWTH = 25;
 
+  private static final String UNLOCK_EXPERIMENTAL = "-XX:+UnlockExperimentalVMOptions";
+
   private static final Pattern SETS_INITIAL_HEAP =
       Pattern.compile("-Xms|-XX:(InitialHeapSize|InitialRAM|MinHeapSize)");
 
@@ -71,6 +71,7 @@ public final class JvmFlags {
               + "|SharedArchiveFile|ArchiveClassesAtExit|AOT)");
 
   private final Map<String, String> environment;
+  private final UsersFlags given;
   private final int jdk;
 
   JvmFlags(Map<String, String> environment) {
@@ -79,13 +80,16 @@ public final class JvmFlags {
 
   JvmFlags(Map<String, String> environment, int jdk) {
     this.environment = environment;
+    this.given = new UsersFlags(environment);
     this.jdk = jdk;
   }
 
   /** Prints one flag on each line, between the lines {@code flags:} and {@code end}. */
   public static void main(String[] arguments) {
     try {
-      List<String> flags = new JvmFlags(System.getenv()).of(List.of(arguments));
+      JvmFlags chooser = new JvmFlags(System.getenv());
+      List<String> flags = chooser.of(List.of(arguments));
+      chooser.given.warnings().forEach(text -> Stdio.err().println("heartwood: warning: " + text));
       // A flag may hold a path, so use the encoding of paths.
       Charset encoding = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
       Stdio.out()
@@ -140,7 +144,7 @@ public final class JvmFlags {
   }
 
   private List<String> ofNode(NodeSize size, String nodeFlags) {
-    List<String> flags = new ArrayList<>(size.flags(nodeFlags + " " + flagsForAllJvms()));
+    List<String> flags = new ArrayList<>(size.flags(nodeFlags + " " + given.forAllJvms()));
     flags.addAll(NativeLibraries.flags());
     flags.addAll(words(nodeFlags));
     flags.add("-D" + NODE_FLAGS_PROPERTY + "=" + nodeFlags); // A node may restart another one.
@@ -150,16 +154,16 @@ public final class JvmFlags {
   /** A replay runs the commands that a node ran, so it needs a node's heap. */
   private String replayHeap() {
     NodeSize size = NodeSize.of(Machine.detect(), 1, () -> true);
-    return String.join(" ", size.heapFlags(usersFlags() + " " + flagsForAllJvms()));
+    return String.join(" ", size.heapFlags(given.own() + " " + given.forAllJvms()));
   }
 
   private List<String> ofTool(String toolFlags, String nodeFlags) {
     List<String> flags = words(commonFlags() + " " + toolFlags);
     flags.addAll(NativeLibraries.flags());
-    if (!choosesCollector(usersFlags() + " " + flagsForAllJvms())) {
+    if (!choosesCollector(given.own() + " " + given.forAllJvms())) {
       flags.add("-XX:+UseSerialGC");
     }
-    words(usersFlags()).stream()
+    words(given.own()).stream()
         .filter(flag -> !ONLY_FOR_NODES.matcher(flag).lookingAt())
         .forEach(flags::add);
     if (!nodeFlags.isEmpty()) {
@@ -170,6 +174,9 @@ public final class JvmFlags {
 
   private String commonFlags() {
     String flags = OPENS + " -Dio.netty.leakDetection.level=disabled";
+    if (given.needsLenientJvm()) {
+      flags += " -XX:+IgnoreUnrecognizedVMOptions";
+    }
     return jdk < 24
         ? flags
         : flags + " --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
@@ -177,23 +184,26 @@ public final class JvmFlags {
 
   /** The user's flags come last, so they override the others. */
   private String nodeFlags() {
-    String own = usersFlags();
+    String own = given.own();
     List<String> flags = words(commonFlags() + " " + LESS_INLINING);
     // A node without memory stops, so that another node takes its place.
     flags.add("-XX:+ExitOnOutOfMemoryError");
-    if (!SETS_INITIAL_HEAP.matcher(flagsForAllJvms()).find()) {
+    if (!SETS_INITIAL_HEAP.matcher(given.forAllJvms()).find()) {
       flags.add("-Xms16m");
     }
     flags.addAll(words("-XX:NewSize=8m -XX:MaxNewSize=40m -XX:MetaspaceSize=96m"));
+    if (own.contains(UNLOCK_EXPERIMENTAL)) {
+      flags.add(UNLOCK_EXPERIMENTAL); // In some JDKs, the next option then exists as an experiment.
+    }
     if (hasOption("TrimNativeHeapInterval")) {
       flags.add("-XX:TrimNativeHeapInterval=10000"); // Returns the compilers' memory to the system.
     }
     if (hasOption("PerfDataSamplingInterval")) {
       flags.add("-XX:PerfDataSamplingInterval=1000"); // For jstat; the default is 50 ms.
     }
-    if (!choosesCollector(own + " " + flagsForAllJvms())) {
+    if (!choosesCollector(own + " " + given.forAllJvms())) {
       flags.addAll(words("-XX:+UseG1GC -XX:MaxTenuringThreshold=1"));
-      if (!SETS_GROWTH.matcher(own + " " + flagsForAllJvms()).find()) {
+      if (!SETS_GROWTH.matcher(own + " " + given.forAllJvms()).find()) {
         flags.addAll(words(EARLY_MARKING));
         if (jdk <= LAST_JDK_WITH_LESS_GROWTH) {
           flags.add(LESS_GROWTH);
@@ -207,31 +217,12 @@ public final class JvmFlags {
     return String.join(" ", flags);
   }
 
-  private String usersFlags() {
-    return environment.getOrDefault("HEARTWOOD_OPTS", "");
-  }
-
-  private String flagsForAllJvms() {
-    return String.join(
-        " ",
-        environment.getOrDefault("JAVA_TOOL_OPTIONS", ""),
-        environment.getOrDefault("JDK_JAVA_OPTIONS", ""));
-  }
-
   private static boolean choosesCollector(String flags) {
     return Pattern.compile("-XX:\\+Use\\w+GC\\b").matcher(flags).find();
   }
 
   private static boolean hasOption(String name) {
-    try {
-      HotSpotDiagnosticMXBean jvm =
-          ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-      return System.getProperty("os.name").equals("Linux")
-          && jvm != null
-          && jvm.getVMOption(name) != null;
-    } catch (IllegalArgumentException | LinkageError e) {
-      return false;
-    }
+    return System.getProperty("os.name").equals("Linux") && UsersFlags.has(name);
   }
 
   private static boolean hasHugePagesOnRequest() {

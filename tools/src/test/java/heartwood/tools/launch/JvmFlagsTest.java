@@ -66,6 +66,32 @@ class JvmFlagsTest {
     }
   }
 
+  /** No JDK from 17 on has these flags. */
+  @Test
+  void flagsThatJavaLacksAreLeftOutAndDecideNothing() {
+    String unknown = "-XX:MaxRAMShare=2 -XX:+UseConcMarkSweepGC";
+    List<String> usual = new JvmFlags(Map.of("HEARTWOOD_OPTS", "-Da=b")).of(List.of("demo"));
+
+    assertThat(new JvmFlags(Map.of("HEARTWOOD_OPTS", unknown + " -Da=b")).of(List.of("demo")))
+        .isEqualTo(usual);
+    for (String variable : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+      JvmFlags flags = new JvmFlags(Map.of(variable, unknown));
+      assertThat(flags.of(List.of("demo")))
+          .contains(usual.get(0), "-XX:+UseG1GC", "-XX:+IgnoreUnrecognizedVMOptions");
+      assertThat(flags.of(List.of("status"))).contains("-XX:+IgnoreUnrecognizedVMOptions");
+    }
+  }
+
+  @Test
+  void onlyFlagsThatJavaLacksGetAWarning() {
+    String flags = "-XX:+UseG1GC -XX:MaxRAMPercentage=50.0 -XX:Flags=file -Xmx1g -XX:-Gone";
+
+    assertThat(new UsersFlags(Map.of("JAVA_TOOL_OPTIONS", flags)).warnings())
+        .singleElement()
+        .asString()
+        .endsWith("the flag Gone, so it is ignored. Remove it from JAVA_TOOL_OPTIONS.");
+  }
+
   @Test
   void onlyTestedJdksGetTheTimeRatio() {
     assertThat(new JvmFlags(Map.of(), 25).of(List.of("server"))).contains("-XX:GCTimeRatio=1");
