@@ -7,6 +7,8 @@
 ARG DEBIAN_IMAGE=debian:bookworm
 # Any image with a JDK for glibc in /opt/java/openjdk.
 ARG JDK_IMAGE=eclipse-temurin:25-jdk
+# With the value secret, Maven gets a settings.xml from --secret id=maven,src=FILE. No layer has that file.
+ARG MAVEN_SETTINGS=none
 
 FROM ${JDK_IMAGE} AS jdk
 
@@ -22,7 +24,14 @@ COPY . .
 # A copy from Windows may have CRLF and no file modes.
 RUN grep -rIlZP '\r$' . | xargs -0r sed -i 's/\r$//' && find . -type f -exec chmod 644 {} +
 
-FROM sources AS build
+FROM sources AS settings-none
+
+# Docker's legacy builder runs every stage, and refuses a mount. ONBUILD runs only if this stage is chosen.
+FROM sources AS settings-secret
+ONBUILD RUN --mount=type=secret,id=maven,target=/root/.m2/settings.xml,required=true bash heartwood --version
+
+# buildah skips the chosen stage unless the default is repeated here.
+FROM settings-${MAVEN_SETTINGS:-none} AS build
 # In a small VM, Java's default heap could not hold the image.
 RUN HEARTWOOD_OPTS=-Xmx1g bash heartwood dist --only image --out /packages \
  && mkdir /layout /image \
