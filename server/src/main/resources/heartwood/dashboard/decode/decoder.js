@@ -26,7 +26,7 @@ const BINARY_COST = 400;
 const BUSY_MILLIS = 100;
 let pausedAt = 0;
 
-export const UNKNOWN = 'the format is unknown, or the value is damaged';
+export const UNKNOWN = 'the format is unknown';
 
 /** @type {(reason: string) => Decoded} */
 export const notDecoded = reason => ({ note: `Not decoded: ${reason}.` });
@@ -60,7 +60,7 @@ export class Decoder {
       const printer = new Printer(budget);
       const { names, content } = await unwrap(bytes, budget);
       if (names.length === 0) {
-        return format.isVague ? unknown() : notDecoded(`it begins like ${format.name}, but is truncated, damaged or of another kind`);
+        return format.isVague ? unknown() : notDecoded(`it begins like ${format.name}, but is truncated or does not follow that format`);
       }
       await printer.printContent(content, '', 0);
       return { text: printer.text, note: `Decoded as ${names.join(' → ')}` };

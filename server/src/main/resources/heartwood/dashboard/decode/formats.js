@@ -1,16 +1,22 @@
 // Guesses the format of a value from its first bytes. A guess holds only if the reader then accepts all of them.
 
 import { textOf } from '../bytes.js';
+import { IGBINARY_MAGIC, readIgbinary } from './igbinary.js';
 import { inflate } from './inflate.js';
+import { JAVA_MAGIC, readJava } from './java.js';
+import { MARSHAL_MAGIC, readMarshal } from './marshal.js';
 import { readMessagePack } from './msgpack.js';
 import { readPhp, readPhpSession } from './php.js';
 import { readPickle } from './pickle.js';
+import { beginsAsRailsEntry, readRailsEntry } from './rails.js';
 
 /**
+ * @typedef {import('./values.js').Value} Value
+ *
  * @typedef {object} Format
  * @property {string} name
  * @property {(head: string) => boolean} begins
- * @property {(bytes: string, budget: import('./values.js').Budget) => import('./values.js').Value | Promise<string>} read
+ * @property {(bytes: string, budget: import('./values.js').Budget) => Value | Promise<Value | string>} read
  * @property {boolean} [mayBeText] otherwise, valid UTF-8 is never read as this format
  * @property {boolean} [isVague] whether other values often begin so too
  */
@@ -22,11 +28,21 @@ export const HEAD_BYTES = 256;
 const FORMATS = [
   { name: 'gzip', begins: head => head.startsWith('\x1f\x8b\x08'), read: (bytes, budget) => inflate('gzip', bytes, budget) },
   { name: 'zlib', begins: beginsAsZlib, read: (bytes, budget) => inflate('deflate', bytes, budget), isVague: true },
-  { name: 'pickle', begins: head => head[0] === '\x80' && head[1] >= '\x02' && head[1] <= '\x05', read: readPickle },
+  { name: 'pickle', begins: beginsAsPickle, read: readPickle },
+  { name: 'pickle', begins: head => head[0] === '!' && beginsAsPickle(head.slice(1)), read: (bytes, budget) => readPickle(bytes.slice(1), budget) }, // Flask-Caching
+  { name: 'Java', begins: head => head.startsWith(JAVA_MAGIC), read: readJava },
+  { name: 'Marshal', begins: head => head.startsWith(MARSHAL_MAGIC), read: readMarshal, mayBeText: true, isVague: true },
+  { name: 'Rails cache', begins: beginsAsRailsEntry, read: readRailsEntry, mayBeText: true, isVague: true },
+  { name: 'igbinary', begins: head => head.startsWith(IGBINARY_MAGIC), read: readIgbinary, mayBeText: true, isVague: true },
   { name: 'MessagePack', begins: beginsAsMessagePack, read: readMessagePack, isVague: true },
   { name: 'PHP', begins: head => /^(a:\d+:\{([is]:\d|i:-|\})|[sOCE]:\d+:")/.test(head), read: readPhp, mayBeText: true },
   { name: 'PHP session', begins: head => /^[^|"\n]+\|(N;|[bid]:[-+.\dEINFA]+;|[asOCE]:\d+:[{"])/.test(head), read: readPhpSession, mayBeText: true }
 ];
+
+/** @param {string} head */
+function beginsAsPickle(head) {
+  return head[0] === '\x80' && head[1] >= '\x02' && head[1] <= '\x05';
+}
 
 /**
  * RFC 1950 §2.2: deflate, a window of up to 32 KB, and a checksum.

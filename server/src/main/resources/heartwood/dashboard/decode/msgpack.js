@@ -1,6 +1,6 @@
 // Reads MessagePack with its timestamps, and with the records, sets, large integers and undefined of msgpackr.
 
-import { Cursor, ITEM_COST, Malformed, container, expect, float, literal, requireDepth } from './values.js';
+import { Cursor, ITEM_COST, Malformed, container, expect, float, instant, literal, requireDepth } from './values.js';
 
 /** @typedef {import('./values.js').Value} Value */
 
@@ -88,6 +88,6 @@ function timestampOf(data) {
   }
   const bits = new Cursor(data).integer(data.length, false);
   const [nanos, seconds] = data.length === 12 ? [bits >> 64n, BigInt.asIntN(64, bits)] : [bits >> 34n, BigInt.asUintN(34, bits)];
-  const time = new Date(Number(seconds) * 1000).toJSON();
-  return time && nanos < 1e9 ? literal(time.replace('.000', `.${String(nanos).padStart(9, '0').replace(/(000){1,2}$/, '')}`)) : null;
+  const millis = Number(seconds) * 1000;
+  return new Date(millis).toJSON() && nanos < 1e9 ? literal(instant(millis, Number(nanos))) : null;
 }

@@ -94,14 +94,10 @@ class Reader {
     for (let left = this.#count(':{'); left > 0; left--) {
       const code = this.#cursor.take(2);
       expect(code === 'i:' || code === 's:');
-      const key = this.#begin(code);
-      value.entries.push([value.name ? propertyOf(key, value.name) : key, this.read(depth + 1)]);
+      value.entries.push([this.#begin(code), this.read(depth + 1)]);
     }
     this.#cursor.skip('}');
-    // With its indexes, an insertion into a list would change all later lines.
-    if (!value.name && value.entries.every(([key], i) => key.literal === String(i))) {
-      Object.assign(value, container('[]', value.entries.map(([, item]) => item)));
-    }
+    Object.assign(value, keyedAsInPhp(value.entries, value.name, this.#budget));
   }
 
   #word(/** @type {RegExp} */ pattern, /** @type {string} */ end) {
@@ -119,6 +115,20 @@ class Reader {
     this.#cursor.skip(close);
     return bytes;
   }
+}
+
+/**
+ * An object, or an array if there is no class.
+ *
+ * @type {(entries: import('./values.js').Entry[], className: string, budget: Budget) => Value}
+ */
+export function keyedAsInPhp(entries, className, budget) {
+  if (className) {
+    entries.forEach(([key]) => budget.spend(key.bytes?.length ?? 0)); // igbinary can repeat a long name in two bytes.
+    return container('{}', [], className, entries.map(([key, item]) => [propertyOf(key, className), item]));
+  }
+  // With its indexes, an insertion into a list would change all later lines.
+  return entries.every(([key], i) => key.literal === String(i)) ? container('[]', entries.map(([, item]) => item)) : container('{}', [], '', entries);
 }
 
 /** @type {(key: Value, className: string) => Value} */

@@ -3,7 +3,7 @@
 // A pickle is a program for a stack machine. Where it would call a function, this reader only notes the name and the arguments.
 
 import { textOf } from '../bytes.js';
-import { Cursor, ITEM_COST, Malformed, container, expect, float, literal } from './values.js';
+import { Cursor, ITEM_COST, Malformed, container, expect, float, literal, pairsOf } from './values.js';
 
 /** @typedef {import('./values.js').Value} Value */
 
@@ -209,12 +209,6 @@ class Machine {
     }
     return keywords ? this.#add(keywords.entries, call) : call;
   }
-}
-
-/** @type {(items: Value[]) => import('./values.js').Entry[]} */
-function pairsOf(items) {
-  expect(items.length % 2 === 0);
-  return Array.from({ length: items.length / 2 }, (_, i) => [items[2 * i], items[2 * i + 1]]);
 }
 
 /**

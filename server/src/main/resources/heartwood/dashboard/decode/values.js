@@ -51,8 +51,26 @@ export const literal = word => ({ literal: String(word) });
 /** @type {(number: number) => Value} */
 export const float = number => literal((Object.is(number, -0) ? '-0' : String(number)).replace(/^-?\d+$/, '$&.0'));
 
-/** @type {(brackets: string, items?: Value[], name?: string) => Value} */
-export const container = (brackets, items = [], name = '') => ({ brackets, name, entries: items.map(item => [null, item]) });
+/** @type {(brackets: string, items?: Value[], name?: string, entries?: Entry[]) => Value} the entries follow the items */
+export const container = (brackets, items = [], name = '', entries = []) =>
+  ({ brackets, name, entries: items.map(item => /** @type {Entry} */ ([null, item])).concat(entries) });
+
+/** @type {(items: Value[]) => Entry[]} */
+export function pairsOf(items) {
+  expect(items.length % 2 === 0);
+  return Array.from({ length: items.length / 2 }, (_, i) => [items[2 * i], items[2 * i + 1]]);
+}
+
+/**
+ * A time in UTC, as in 2026-01-31T10:00:00.000Z. Outside the range of dates, it is the number of milliseconds.
+ *
+ * @param {number} millis since 1970
+ * @param {number} nanos the fraction of the second, if `millis` has none
+ */
+export function instant(millis, nanos = 0) {
+  const time = new Date(millis).toJSON() ?? `${millis} ms`;
+  return time.replace('.000', `.${String(nanos).padStart(9, '0').replace(/(000){1,2}$/, '')}`);
+}
 
 /** Bounds the time and memory for one value, with all values inside it. */
 export class Budget {
@@ -84,6 +102,15 @@ export class Cursor {
 
   get isAtEnd() {
     return this.#offset === this.#bytes.length;
+  }
+
+  /** The byte that would be read next; empty at the end. */
+  get next() {
+    return this.#bytes.charAt(this.#offset);
+  }
+
+  rest() {
+    return this.take(this.#bytes.length - this.#offset);
   }
 
   /** @param {number} length */

@@ -1,14 +1,20 @@
 package heartwood.tests.compat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.ClusterPerClass;
 import heartwood.testsupport.Installed;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.ObjectOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
 
 /**
  * The dashboard of one node, with the values that real applications write. {@code
@@ -60,13 +67,22 @@ class DecodedValuesTest extends ClusterPerClass {
       redis.set('profile:17', load('msgpackr').pack(profile)).then(() => redis.quit());
       """;
 
+  /** A compressed entry in the format 7.1. Debian 12 has only an older Rails. */
+  private static final String RAILS_ENTRY =
+      """
+      require 'zlib'
+      value = Zlib.deflate(Marshal.dump({ 'plan' => ARGV[0], 'roles' => [:buyer] }))
+      puts ([0, 0x11, 0x81, 1769853600.0, -1].pack('CCCEl<') + value).unpack1('H*')
+      """;
+
   @AutoClose private Browser browser;
   private DataPage page;
   private String beforeDeploy;
 
   @BeforeAll
-  void start() {
+  void start() throws IOException {
     Installed.require("chromium");
+    Installed.require("ruby");
     NodeScript.requireInstalled();
     Installed.require(RedisTool.require("php").run("-m").contains("redis"), "php-redis");
     Installed.require(
@@ -82,11 +98,28 @@ class DecodedValuesTest extends ClusterPerClass {
     page = new DataPage(browser);
   }
 
-  private String runApplications(String plan) {
+  private String runApplications(String plan) throws IOException {
     int port = cluster.address(1).proxyPort();
     RedisTool.require("php").run("-r", PHP_SESSION, port, plan);
     RedisTool.require("node").run("-e", MSGPACKR, port, plan);
+    try (Jedis client = new Jedis("127.0.0.1", port)) {
+      client.hset(
+          "spring:session:sessions:7".getBytes(UTF_8),
+          Map.of(
+              "creationTime".getBytes(UTF_8), serialized(1_769_853_600_000L),
+              "sessionAttr:user".getBytes(UTF_8), serialized(new HashMap<>(Map.of("plan", plan)))));
+      String entry = RedisTool.require("ruby").run("-e", RAILS_ENTRY, plan);
+      client.set("views:17".getBytes(UTF_8), HexFormat.of().parseHex(entry.strip()));
+    }
     return python(DJANGO_AND_RQ + "now()", plan).get(0);
+  }
+
+  private static byte[] serialized(Object value) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
+      out.writeObject(value);
+    }
+    return bytes.toByteArray();
   }
 
   @AfterEach
@@ -96,7 +129,7 @@ class DecodedValuesTest extends ClusterPerClass {
 
   @Test
   void decodersAgreeWithTheRealEncoders() {
-    assertThat(NodeScript.run("decoders.mjs")).contains("pass 8", "fail 0");
+    assertThat(NodeScript.run("decoders.mjs")).contains("pass 13", "fail 0");
   }
 
   @ParameterizedTest
@@ -104,6 +137,8 @@ class DecodedValuesTest extends ClusterPerClass {
     "django, :1:customer:17, zlib → pickle, datetime.date(2024-03-09), 78 9c",
     "rq, rq:job:7, zlib → pickle, billing.charge, 78 9c",
     "php, PHPREDIS_SESSION:ada, PHP session, <img src=x><b>Grüße</b>, 75 73 65 72 7c",
+    "spring, spring:session:sessions:7, Java, 1769853600000, ac ed 00 05",
+    "rails, views:17, Rails cache, expires_at: 2026-01-31T10:00:00.000Z, 00 11 81",
     "msgpackr, profile:17, MessagePack, 1152921504606846976, de 00 03"
   })
   void changeOfOneFieldShowsAsThatField(
@@ -115,7 +150,7 @@ class DecodedValuesTest extends ClusterPerClass {
         .contains("Decoded as " + format, content, "\"plan\": \"gold\"");
     page.awaitCount("#rows :is(img, b)", 0);
     page.awaitTexts("#formats [aria-pressed=true]", "Decoded");
-    browser.awaitText("#keys", " bytes · TTL 1 h");
+    browser.awaitText("#keys", " bytes · TTL 1 h ");
     requireFit(name);
 
     page.click("#formats [value=hex]");
