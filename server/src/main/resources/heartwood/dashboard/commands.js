@@ -12,6 +12,7 @@ export const DATABASE_COUNT = 16;
 
 /** A request has at most 8 KB. The rest is for the login and the other fields. */
 const BATCH_BYTES = 7000;
+const ARGUMENT_BYTES = BATCH_BYTES - 500;
 const TIMEOUT_SECONDS = 20;
 
 /** How long the cluster may be unavailable before a command that can be repeated fails. */
@@ -124,6 +125,25 @@ function firstBatch(commands) {
   let bytes = 0;
   const end = commands.findIndex(words => (bytes += formOf(words).length + 1) > BATCH_BYTES);
   return end < 0 ? commands : commands.slice(0, Math.max(1, end));
+}
+
+/**
+ * Divides arguments into parts that fit into a request, with a few other words. A longer argument stands alone.
+ *
+ * @param {string[]} words
+ */
+export function divideWords(words) {
+  const parts = [];
+  let bytes = Infinity;
+  for (const word of words) {
+    const more = `word=${encoded(word)}&`.length;
+    if ((bytes += more) > ARGUMENT_BYTES) {
+      parts.push([]);
+      bytes = more;
+    }
+    parts.at(-1).push(word);
+  }
+  return parts;
 }
 
 /**

@@ -24,6 +24,13 @@ export function duration(millis) {
   return '';
 }
 
+/** A TTL in its two largest units, such as "1 h 59 min". One unit alone would hide up to half of it. */
+export function ttlText(millis) {
+  const [seconds, minutes, hours, days] = [1000, 60_000, 3_600_000, 86_400_000].map(unit => Math.floor(millis / unit));
+  const [rest, unit] = days >= 2 ? [hours % 24, 'h'] : hours > 0 ? [minutes % 60, 'min'] : minutes > 0 ? [seconds % 60, 's'] : [0, ''];
+  return `TTL ${duration(millis)}${rest > 0 ? ` ${rest} ${unit}` : ''}`;
+}
+
 /** A size as a number and its unit, such as ['1.5', 'GB']. */
 export function size(bytes) {
   const units = ['MB', 'GB', 'TB'];

@@ -52,7 +52,7 @@ export function makeRow({ left, right, differs }, types, { format, search }, dec
     const isMarked = differs && cell && cell.marks?.length !== 0;
     const kind = `${side === 0 ? 'old' : 'new'} ${!cell ? 'absent' : isMarked ? 'marked' : ''}`;
     const nameBytes = !cell || types[side].hidesNames ? '' : cell.name;
-    const name = decodings.get(nameBytes)?.text ?? readable(nameBytes);
+    const name = decodings.get(nameBytes)?.text ?? readable((format === 'json' && types[side]?.hasPlainValues && indented(nameBytes)) || nameBytes);
     const notes = new Set(cell ? valuesOf(cell).flatMap(bytes => decodings.get(bytes)?.note ?? []) : []);
     if (notes.size > 0 && isPair && texts[0] === texts[1]) {
       notes.add('Only the encoding differs.');

@@ -56,7 +56,9 @@ export class KeyChanged extends Error {}
  */
 
 const needed = key => [['TIMELINE', 'WATCH', 'now', key], ['TIMELINE', 'REVISION', key], ['MULTI'], ['EXEC']];
-const check = async (commands, database) => (await callAll(commands.map(words => ['ACL', 'CHECK', ...words]), { database })).map(({ reply }) => reply);
+
+/** For each command, `OK` or the right that the user lacks. */
+export const check = async (commands, database) => (await callAll(commands.map(words => ['ACL', 'CHECK', ...words]), { database })).map(({ reply }) => reply);
 
 /**
  * The revision of a key, which is 0 if it is absent, and the user's rights on it. Read this before the value, so that it
@@ -78,12 +80,16 @@ export async function targetOf(database, key) {
   return { database, key, revision: revisions.reply[0], rights, noUndo };
 }
 
+const fieldOf = (info, name) => info[info.indexOf(name) + 1];
+
+/** Takes the reply to TIMELINE INFO. Empty if history is on. */
+export const retentionWarning = info => (fieldOf(info, 'history-retention-ms') === 0 ? 'This cannot be undone: history is turned off.' : '');
+
 async function missingHistory(database, key, info = []) {
-  const field = name => info[info.indexOf(name) + 1];
-  if (field('history-retention-ms') === 0) {
-    return 'This cannot be undone: history is turned off.';
+  if (retentionWarning(info)) {
+    return retentionWarning(info);
   }
-  const [{ error }] = await callAll([['AT', `@${field('last-revision') - 1}`, 'TYPE', key]], { database });
+  const [{ error }] = await callAll([['AT', `@${fieldOf(info, 'last-revision') - 1}`, 'TYPE', key]], { database });
   return error?.includes('history-exclude-pattern') ? 'This cannot be undone: history-exclude-pattern keeps no history of this key.' : '';
 }
 

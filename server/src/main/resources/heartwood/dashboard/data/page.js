@@ -3,6 +3,7 @@
 //   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js or query.js; results.js has the table
 //                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws, editor.js and edits.js write
 //                             ├─ versions.js  the history of the key; revision.js draws what one write changed
+//                             ├─ deleter.js   the count and the run of deletes.js, for the keys of a pattern
 //                             └─ restore.js   the preview and the run of rewind.js, with writers.js, conflicts.js and groups.js
 //
 // ../decode/decoder.js turns serialized and compressed values into text. decoded.js shows that text in the dialogs.
@@ -15,6 +16,7 @@ import { FlushNotice } from '../flushes.js';
 import { Login } from '../login.js';
 import { TokenNeeded, status } from '../nodes.js';
 import { html, say, set } from '../svg.js';
+import { DeleteDialog } from './deleter.js';
 import { byId, counted } from './elements.js';
 import { Moments, at } from './moments.js';
 import { QueryForm } from './query.js';
@@ -68,6 +70,7 @@ const restore = new RestoreDialog({
   },
   addresses: () => clientAddresses
 });
+const deleter = new DeleteDialog({ onWritten: refresh, onUndo: plan => restore.open(plan), addresses: () => clientAddresses });
 
 function refresh() {
   isStale = true;
@@ -106,6 +109,8 @@ function drawTree() {
   byId('query-form').hidden = shownList !== 'query';
   byId('restore-changes').hidden = shownList !== 'changes' || !isComparing;
   byId('change-writers').replaceChildren();
+  const isSearchOfNow = shownList === 'keys' && first.word === null && search.name !== null;
+  deleter.offer(isSearchOfNow ? { database: selectedDatabase(), pattern: search.pattern, type: byId('key-type').value } : null);
   if (shownList === 'keys') {
     tree.show(new KeyScan(selectedDatabase(), first, { ...search, type: byId('key-type').value }));
   } else if (shownList === 'query') {

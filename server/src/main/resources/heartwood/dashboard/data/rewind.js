@@ -36,7 +36,7 @@ const TIMEOUT_SECONDS = 600;
 /**
  * @typedef {object} Plan
  * @property {number} to the last revision at which the data was right
- * @property {number | null} until keys that were written after it are kept. Null only for one key
+ * @property {number | null} until keys that were written after it are kept. Null only for one key, and in a printed command
  * @property {number | null} database null for all
  * @property {string} [key] the only key; otherwise there is a pattern
  * @property {string} [pattern]
@@ -286,16 +286,18 @@ export const keyCommand = ({ key, to, until }) =>
 export const lastRevision = async () => (await call(['TIMELINE', 'NOW']))[0];
 
 /** Differs from the name that `heartwood rewind` uses, so that neither removes the other's pin. */
-const pinOf = ({ to, until }) => `page-rewind-${to}-${until}${suffixOf(keptLogin().user)}`;
+const pinOf = ({ to, until }) => `page-rewind-${to}-${until ?? 'now'}${suffixOf(keptLogin().user)}`;
 
 /** A pin belongs to its user, so each user needs a name of its own. A user's name may be too long. */
 const suffixOf = user =>
   user === '' ? '' : `-${[...user].reduce((hash, letter) => (hash * 31 + letter.codePointAt(0)) >>> 0, 0).toString(16)}`;
 
+export const pinCommand = (plan, seconds) => ['TIMELINE', 'PIN', pinOf(plan), `@${plan.to}`, 'EX', seconds];
+
 /** Keeps the old values in the history. A REWIND of one key does that by itself. */
 export async function pin(plan, seconds) {
   if (plan.key === undefined) {
-    await call(['TIMELINE', 'PIN', pinOf(plan), `@${plan.to}`, 'EX', seconds]);
+    await call(pinCommand(plan, seconds));
   }
 }
 
@@ -336,7 +338,7 @@ export function commandOf(plan, addresses) {
   const option = (name, bytes) => (bytes === undefined ? '' : ` --${name} ${forShell(bytes)}`);
   const match = /[^ -~]/.test(plan.pattern) ? ` --escaped${option('match', escapedPattern(plan.pattern))}` : option('match', plan.pattern);
   return `heartwood rewind -p ${addresses}${plan.pattern === '*' ? '' : match}`
-    + ` ${plan.database === null ? '--all' : `--db ${plan.database}`} --to @${plan.to} --until @${plan.until}`
+    + ` ${plan.database === null ? '--all' : `--db ${plan.database}`} --to @${plan.to}${plan.until === null ? '' : ` --until @${plan.until}`}`
     + (plan.isOnlyRewound ? ' --only-rewound' : '') + option('by', plan.by) + option('client', plan.client) + option('blocked-in', plan.blockedIn)
     + (plan.onConflict === undefined ? '' : ` --on-conflict ${plan.onConflict}`);
 }

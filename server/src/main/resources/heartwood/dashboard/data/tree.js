@@ -2,7 +2,7 @@
 
 import { quoted } from '../bytes.js';
 import { html, say, set } from '../svg.js';
-import { duration } from '../words.js';
+import { ttlText } from '../words.js';
 import { button, byId, byName } from './elements.js';
 
 /** Folders, and keys, that a level shows at a time. */
@@ -155,7 +155,7 @@ export class Tree {
     unknown.forEach((key, i) => this.#details.set(key, described.then(all => all[i])));
     for (const each of buttons) {
       this.#details.get(each.dataset.key).then(({ label = '', size = '', ttlMillis = -1 } = {}) => {
-        say(each.lastChild, [label, size, ttlMillis >= 0 && `TTL ${duration(ttlMillis)}`].filter(Boolean).join(' · '));
+        say(each.lastChild, [label, size, ttlMillis >= 0 && ttlText(ttlMillis)].filter(Boolean).join(' · '));
         set(each.lastChild, { class: label });
       });
     }

@@ -4,7 +4,7 @@ import { quoted, readable } from '../bytes.js';
 import { call, callAll, replyOf } from '../commands.js';
 import { Decoder } from '../decode/decoder.js';
 import { html, say, set } from '../svg.js';
-import { count, duration } from '../words.js';
+import { count, ttlText } from '../words.js';
 import { decodeRow, makeNote, makeRow } from './cells.js';
 import { mapInTurn } from './decoded.js';
 import { documentRows, readPart } from './documents.js';
@@ -136,7 +136,8 @@ export class ValuePane {
     byId('formats').hidden = hasDocument && values.every(value => value.type === DOCUMENT || value.type === 'none');
     byId('only-differences').parentElement.hidden = !isComparing;
     const names = types.some(type => type?.hasNames) ? 'named' : types.some(type => type && !type.hidesNames) ? 'numbered' : 'unnamed';
-    set(byId('value-table'), { class: `${names} ${values.length === 2 ? 'two' : 'one'}${hasDocument ? ' document' : ''}` });
+    const layout = hasDocument ? ' document' : types.every(type => !type || type.hasPlainValues) && names === 'named' ? ' scored' : '';
+    set(byId('value-table'), { class: `${names} ${values.length === 2 ? 'two' : 'one'}${layout}` });
     byId('columns').replaceChildren(...values.flatMap(() => [html('col', { class: 'name' }), html('col')]));
     this.#clear('');
     byId('sides').append(...values.map(value => makeHead(value, values, format)));
@@ -281,7 +282,7 @@ function makeHead({ moment, type, size, expiry, memoryBytes, decoded }, values, 
   if (!TYPES[type]) {
     return html('th', { colspan: 2, scope: 'colgroup' }, title, html('span', {}, 'The key does not exist.'));
   }
-  const ttl = expiry < 0 ? 'no TTL' : `TTL ${duration(Math.max(0, expiry - moment.millis))}`;
+  const ttl = expiry < 0 ? 'no TTL' : ttlText(Math.max(0, expiry - moment.millis));
   const isChanged = values.some(other => TYPES[other.type] && other.expiry !== expiry);
   const stored = memoryBytes === null || TYPES[type].units[0] === 'byte' ? '' : `about ${bytesText(memoryBytes)} · `;
   return html('th', { colspan: 2, scope: 'colgroup' }, title,

@@ -86,6 +86,11 @@ final class Browser implements AutoCloseable {
     ask("Emulation.setEmulatedMedia", new JSONObject().put("features", List.of(scheme)));
   }
 
+  /** Gives the window its own size again. */
+  void endEmulation() {
+    ask("Emulation.clearDeviceMetricsOverride", new JSONObject());
+  }
+
   /** The window as a PNG file. */
   byte[] screenshot() {
     return Base64.getDecoder()

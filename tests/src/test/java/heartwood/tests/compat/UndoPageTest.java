@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Flushes a shop under traffic, and runs the recipe of docs/undo.md in a shell. Only its port and
- * its revisions are changed.
+ * Runs the recipes of docs/undo.md in a shell, such as that for a flushed shop under traffic. Only
+ * their port and their revisions are changed.
  */
 @Tag("slow")
 @Tag("long")
@@ -93,6 +93,27 @@ class UndoPageTest {
       assertThat(Replied.text(call("HGET session:" + order + " order"))).isEqualTo(order);
       assertThat(Replied.number(call("TTL session:" + order))).isPositive();
     }
+  }
+
+  @Test
+  void keysOfAPatternAreDeletedAndRestored() throws IOException {
+    cluster.awaitVersion();
+    call("EVAL for\ti=1,1100\tdo\tredis.call('SET','session:'..i,'old')end 0");
+    call("EVAL redis.call('MSET','session:\\255\\0\\n\\32\"%s','old','other','old') 0");
+    List<String> steps =
+        DocPages.codeBlocks(DocPages.section("undo.md", "## Delete the keys of a pattern"), "sh")
+            .stream()
+            .map(step -> step.replace("6379", "" + port))
+            .toList();
+
+    assertThat(shell("", steps.get(0)).split("\\s+", -1))
+        .containsSubsequence("1101", "500", "500", "101");
+    assertThat(Replied.texts(call("KEYS *"))).containsExactly("other");
+
+    call("SET session:1 new");
+    shell("y\n", steps.get(1));
+    assertThat(Replied.number(call("DBSIZE"))).isEqualTo(1102);
+    assertThat(Replied.texts(call("MGET session:1 session:2"))).containsExactly("new", "old");
   }
 
   @Test
