@@ -22,12 +22,10 @@ run_maven() {
   output=$(mvn --global-settings "$copy" "$@" 2>&1) && exit
   if [[ $output == *"Could not transfer"* ]]; then
     output+=$'\n'"Maven has used the proxy of https_proxy or http_proxy, except for the hosts in no_proxy."
-    # A mirror often works only without the proxy. Maven's own settings have one address, which blocks plain HTTP.
-    if [[ ${settings//<url>http:\/\/0.0.0.0/} == *"<url>"* ]]; then
-      echo "a download has failed, and settings.xml names a repository: trying again without the proxy…"
-      mvn "$@" && exit
-      output="The first attempt had failed like this:"$'\n'$output
-    fi
+    # The variables may be meant for other programs, and a mirror often works only without the proxy.
+    echo "a download has failed: trying again without the proxy…"
+    mvn "$@" && exit
+    output="The first attempt had failed like this:"$'\n'$output
   fi
   printf '%s\n' "$output"
   exit 1
@@ -47,8 +45,8 @@ xml_in() {
 
 # Whether the user has given Maven a proxy, or settings in another file.
 has_own_proxy() {
-  local named='proxyHost| (-s|-gs|--settings|--global-settings)'
-  [[ $settings == *"<proxy>"* || " ${MAVEN_ARGS:-} ${MAVEN_CONFIG:-} ${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-}" =~ $named ]]
+  local named=' (-s|-gs|--settings|--global-settings)'
+  [[ $settings == *"<proxy>"* || " ${MAVEN_ARGS:-} ${MAVEN_CONFIG:-}" =~ $named ]]
 }
 
 # add_proxy PROTOCOL URL: appends to proxies. No message shows the URL, because it may have a password.

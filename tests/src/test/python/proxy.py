@@ -105,7 +105,7 @@ def proxy(rig: Rig) -> None:
 
     outcome = site.build(https_proxy=site.url, no_proxy="localhost,::1,[::1],10.0.0.0/8")
     assert outcome.proxy == {"CONNECT"} and site.proxy.logins == {f"{USER}:{PASSWORD}"}, (outcome, site.proxy.logins)
-    assert "no_proxy" in outcome.output and "trying again" not in outcome.output, outcome.output
+    assert "no_proxy" in outcome.output and "trying again" in outcome.output, outcome.output
     print("ok: the requests reach the proxy, with its password")
 
     for settings, hosts in (named, "example.test, .corp.test:80"), (named, "*"), (site.mirror_at(HOST), "126.0.0.0/7"):

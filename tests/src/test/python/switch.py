@@ -51,7 +51,9 @@ SET_UPS = {
     "idle-times": SetUp("8", [], ["OBJECT IDLETIME kept"], prints="OBJECT IDLETIME is always 0"),
     "far-database": SetUp("7", ["databases 32"], ["SET far 1", "MOVE far 20"], 1, gives_config=False),
     "vectors": SetUp("8", [], [VADD], 1),
-    "large-element": SetUp("7", [], ["RPUSH list LARGE"], 1, prints="may have an element that is too large"),
+    "large-element": SetUp("7", [], ["RPUSH list LARGE"], 1, gives_config=False),
+    "large-element-of-a-cache": SetUp("7", ["maxmemory 1gb", "maxmemory-policy allkeys-lru"], ["RPUSH list LARGE"], 1,
+                                      prints="may have an element that is too large"),
     "user-of-one-database": SetUp("valkey", ["user app on >secret ~* +@all db=1"], refusals=1),
     "needs-replicas": SetUp("valkey", ["replica-serve-stale-data no"], refusals=1, gives_config=False),
 }

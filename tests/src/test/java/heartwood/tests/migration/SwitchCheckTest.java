@@ -181,7 +181,8 @@ class SwitchCheckTest {
               "the server lacks " + name,
               "the ACL rule -" + name.toLowerCase(Locale.ROOT),
               "would not start");
-      assertThat(check(redis.url(), 0, "--config", config())).contains("would start");
+      assertThat(check(redis.url(), 0, "--config", config()))
+          .contains("why the server lacks " + name, "would start, as far as");
     }
   }
 
@@ -228,10 +229,17 @@ class SwitchCheckTest {
   }
 
   @Test
-  void anAppendOnlyFileMayEndInsideACommandAsAtAStart() throws IOException {
-    Path file = Files.writeString(directory.resolve("appendonly.aof"), "*2\r\n$4\r\nINCR\r\n$1");
+  void commandsThatAManagedServiceDisablesAreNoObstacle() throws IOException {
+    try (Redis redis =
+        new Redis(directory, "--rename-command", "CONFIG", "", "--rename-command", "PSYNC", "")) {
+      assertThat(check(redis.url(), 0)).contains("why the server lacks CONFIG, PSYNC");
+    }
+  }
 
-    assertThat(check(file, 0)).contains("ends inside a command");
+  @Test
+  void aPasswordInTheQueryOfASocketIsNotShown() {
+    assertThat(check("unix://" + directory + "/socket?password=hidden", 2))
+        .doesNotContain("hidden");
   }
 
   @Test

@@ -72,8 +72,8 @@ class UntouchedSourceTest extends MigrationRig {
     "REDIS_7_0, FREQ, lacks CLIENT NO-TOUCH",
     "REDIS_8_8, FREQ, the user lacks +client|no-touch"
   })
-  void withoutNoTouchOnlyAScanReadsValuesAndItWarns(RealServer server, String use, String reason)
-      throws IOException {
+  void withoutNoTouchOnlyAScanOrAComparisonReadsValuesAndItWarns(
+      RealServer server, String use, String reason) throws IOException {
     try (Redis redis = cache(server, use)) {
       redis.client.run("ACL SETUSER default -client");
 
@@ -81,7 +81,7 @@ class UntouchedSourceTest extends MigrationRig {
           .contains("Checked 1,000 keys", "Could not check: the values", reason);
       assertThat(importing(redis.url(), "--check").expect(0))
           .contains("Could not check: the values");
-      assertThat(importing(redis.url()).expect(0)).contains("Did not compare the keys", reason);
+      assertThat(importing(redis.url(), "--no-compare").expect(0)).doesNotContain("idle time");
       assertThat(touchedCount(redis, use)).isZero();
 
       heartwood.run("FLUSHALL");
@@ -92,12 +92,10 @@ class UntouchedSourceTest extends MigrationRig {
   }
 
   @Test
-  void aServerThatEvictsNothingIsStillCompared() throws IOException {
+  void anImportIsCompleteOnlyAfterItsComparison() throws IOException {
     try (Redis redis = cache(RealServer.REDIS_7_0, "IDLETIME")) {
-      redis.client.run("CONFIG SET maxmemory 0");
-
       assertThat(importing(redis.url()).expect(0))
-          .contains("the comparison resets the idle time", "Compared 1,000 keys");
+          .contains("--no-compare, the comparison resets the idle time", "Compared 1,000 keys");
     }
   }
 

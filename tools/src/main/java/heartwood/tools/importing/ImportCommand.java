@@ -172,8 +172,7 @@ public final class ImportCommand implements Callable<Integer> {
   private Source open(@Nullable Path file, String destination, Settings settings)
       throws IOException {
     if (file != null) {
-      // Like Redis, a drop-in leaves out an incomplete command at the end.
-      return new FileSource(file, !connect.isNamed(), destination, settings);
+      return new FileSource(file, false, destination, settings);
     }
     Shards shards = Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions);
     return new LiveSource(shards, settings);

@@ -58,12 +58,12 @@ final class LiveSource implements Source {
   public void check(SourceCheck check) {
     requireCurrent();
     for (RetryingClient server : shards.servers()) {
-      if (Libraries.areDenied(server)) {
+      // An import with this user would stop at a denial. A drop-in's start needs no user.
+      if (check.isForNewNode() && Libraries.areDenied(server)) {
         check.obstacles().addUnchecked("function libraries (the user lacks +function|list)");
       } else {
         Libraries.of(server).forEach(check::function);
       }
-      // An import with this user would stop at a denial. A drop-in's start needs no user.
       if (check.isForNewNode() && RemoteIndexes.areDenied(server)) {
         check.obstacles().addUnchecked("search indexes (the user lacks +ft._list)");
       } else {
@@ -89,11 +89,18 @@ final class LiveSource implements Source {
       if (reason == null) {
         values.readAll(check, progress::add);
       } else {
+        boolean evicts = AccessTimes.decideEviction(server);
         RemoteValues.scanAll(
             server,
-            (database, keys) -> KeyOutlines.check(server, database, keys, check),
+            (database, keys) -> {
+              List<byte[]> large = KeyOutlines.check(server, database, keys, !evicts, check);
+              values.read(database, large, check);
+            },
             progress::add);
         check.onValuesUnread(reason);
+        if (evicts) {
+          AccessTimes.warnIfReadsTouch(server, "a comparison or a copy with SCAN", settings);
+        }
       }
     }
     values.warnOfUnknownRecords(settings);
@@ -114,6 +121,10 @@ final class LiveSource implements Source {
     if (writer.mark(0).origin().equals(ScanCopy.ORIGIN) || (settings.scans() && isAtStart)) {
       scan(writer, unsupported);
       return;
+    }
+    if (settings.compares() && !settings.follows()) {
+      String step = "unless you add --no-compare, the comparison";
+      shards.servers().forEach(server -> AccessTimes.warnIfReadsTouch(server, step, settings));
     }
     try {
       replicateUntilDone(writer, unsupported);
@@ -202,13 +213,11 @@ final class LiveSource implements Source {
     catchUp(writer, lag);
     long clientWrites = clientWriteCount();
     long quietUntilNanos = System.nanoTime() + (writer.confirmed().followed() ? QUIET_NANOS : 0);
-    if (settings.compares() && isHarmlessToCompare()) {
-      compare(
-          writer,
-          IntStream.range(0, replicas.size())
-              .mapToObj(i -> new ChangedKeys(replicas.get(i), writer.mark(i)))
-              .toList());
-    }
+    compare(
+        writer,
+        IntStream.range(0, replicas.size())
+            .mapToObj(i -> new ChangedKeys(replicas.get(i), writer.mark(i)))
+            .toList());
     while (System.nanoTime() - quietUntilNanos < 0 && clientWriteCount() == clientWrites) {
       advance(writer, lag);
     }
@@ -280,24 +289,6 @@ final class LiveSource implements Source {
     } catch (Failure e) {
       lag.onUnknown(String.valueOf(e.getMessage()));
     }
-  }
-
-  /** A snapshot has touched no key, so the comparison alone could make a server evict hot keys. */
-  private boolean isHarmlessToCompare() {
-    for (RetryingClient server : shards.servers()) {
-      String reason = AccessTimes.whyReadsTouch(server);
-      if (reason != null && AccessTimes.decideEviction(server)) {
-        settings.report(
-            "Did not compare the keys, because %s. Reading them would change which keys the server"
-                + " evicts. An import compares them if the source has maxmemory 0.",
-            reason);
-        return false;
-      }
-    }
-    shards
-        .servers()
-        .forEach(each -> AccessTimes.warnIfReadsTouch(each, "the comparison", settings));
-    return true;
   }
 
   private void compare(BatchWriter writer, List<ChangedKeys> changes) {

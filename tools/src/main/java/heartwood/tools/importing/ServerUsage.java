@@ -67,8 +67,10 @@ final class ServerUsage {
     for (RetryingClient server : servers) {
       checkCommands(server);
       checkModules(server);
-      if (judgesSettings && SourceServer.isRedis(server)) {
-        checkSettings(server);
+      if (SourceServer.isRedis(server)) {
+        if (judgesSettings) {
+          checkSettings(server);
+        }
         checkDisabledCommands(server);
       }
       checkEviction(server);
@@ -192,7 +194,16 @@ final class ServerUsage {
   private void checkDisabledCommands(RetryingClient server) {
     List<String> names = DisabledCommands.of(server);
     if (names == null) {
-      obstacles.addUnchecked("whether commands are renamed");
+      if (judgesSettings) {
+        obstacles.addUnchecked("whether commands are renamed");
+      }
+      return;
+    }
+    // A managed service disables these two, and its users have no redis.conf to correct.
+    if (!names.isEmpty() && (!judgesSettings || names.containsAll(List.of("config", "psync")))) {
+      obstacles.addUnchecked(
+          "why the server lacks %s (a drop-in refuses any setting that disables a command)"
+              .formatted(shown(String.join(", ", names))));
       return;
     }
     for (String name : names) {

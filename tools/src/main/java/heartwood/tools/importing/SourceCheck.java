@@ -246,9 +246,13 @@ final class SourceCheck implements FileVisitor {
     dataBytes += bytes;
     if (isString) {
       checkString(key, bytes);
-    } else if (bytes > maxElementBytes) {
+    } else if (mayHaveLargeElement(bytes)) {
       largeUnread = largeUnread.plus(KeyText.quote(key));
     }
+  }
+
+  boolean mayHaveLargeElement(long keyBytes) {
+    return keyBytes > maxElementBytes;
   }
 
   /** To be called after the last {@link #outline} of a server. */

@@ -22,7 +22,7 @@ final class SourceUrl {
       Pattern.compile(
           "(?:redis|valkey)(s?)://(?:(.*)@)?(?:\\[([^\\]]+)]|([^:/@]+))(?::(\\d{1,5}))?/?");
 
-  private static final Pattern UNIX_URL = Pattern.compile("unix://(?:([^/].*?)@)?(/.+)");
+  private static final Pattern UNIX_URL = Pattern.compile("unix://(?:([^/].*?)@)?(/[^?]+)");
 
   private SourceUrl() {}
 
