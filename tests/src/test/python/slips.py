@@ -303,7 +303,11 @@ class User:
                 self.project.stop(self._running())
                 self.project.use(self.right_file)
                 assert self.run(line)[0], "the advised restore fails"
-                self._run_on(["redis-2", "redis-3"], shown)
+                if "Each node must return to its own old files" in shown:
+                    for name in THREE[1:]:
+                        assert self.run(line.replace(" redis restore ", f" {name} restore "))[0], "the advised return fails"
+                else:
+                    self._run_on(["redis-2", "redis-3"], shown)
                 return True
             elif " logs " in line:  # The guide says not to go on without that line.
                 self.followed.append("start and stop once more")
