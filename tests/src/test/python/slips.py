@@ -27,6 +27,7 @@ DOWN = "docker compose down"
 THREE = "redis", "redis-2", "redis-3"
 SERVES = "docker compose ps    # until each running node takes writes"  # No Docker command runs for it.
 SPLIT = "Two clusters claim the same nodes"
+REMOVED = "was removed from the cluster"
 RETURN = re.compile("still waiting .* stop this node, run heartwood (.*?) and start it again")
 WITHOUT_SLIPS = "before-you-switch", "undo-a-mistake", "upgrade", "upgrade-three-nodes"
 MAX_REMEDIES = 5
@@ -208,6 +209,7 @@ class User:
         self.right_file = ""
         self.began_nanos = time.time_ns()
         self.ways_back: dict[str, str] = {}  # The last command for each service that returns to its old files.
+        self.removed: set[str] = set()  # The services that the user has given up, although the file still has them.
         self.followed: list[str] = []
 
     def follow(self, actions: list[str]) -> None:
@@ -264,7 +266,7 @@ class User:
         return sorted(filter(self.project.is_running, self.project.containers))
 
     def _services(self) -> list[str]:
-        return [name for name in self.project.file["services"] if name.startswith("redis")]
+        return [name for name in self.project.file["services"] if name.startswith("redis") and name not in self.removed]
 
     def _has_tls(self, name: str) -> bool:
         return "HEARTWOOD_TLS_CLIENTS" in self.project.containers[name].service.get("environment", {})
@@ -377,6 +379,8 @@ class User:
                 return name, status
             if "still waiting to found or join" in (last := self._log(name).splitlines()[-1]):
                 return name, last
+            if "there is no leader" in last and REMOVED in self._status(name)[1]:
+                return name, REMOVED
         return False
 
     def _status(self, name: str) -> tuple[bool, str]:
@@ -388,6 +392,10 @@ class User:
             return
         if SPLIT in message:
             self._keep_a_side(message)
+        elif message == REMOVED:
+            self.followed.append(f"stop the removed {name}")
+            self.project.stop([name])
+            self.removed.add(name)
         elif advice := RETURN.search(message):
             self.followed.append("return before any recovery")
             self.project.stop([name])

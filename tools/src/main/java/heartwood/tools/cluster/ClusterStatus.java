@@ -201,8 +201,25 @@ record ClusterStatus(
     }
     Health health = health();
     return health == null || health.state() == State.HEALTHY
+        ? adviceForUnlisted()
+        : (health.cause() + " " + health.advice() + " " + adviceForUnlisted()).strip();
+  }
+
+  /** A node that stops during its removal never learns of it, and keeps looking for a leader. */
+  private String adviceForUnlisted() {
+    MemberStatus leader = leader();
+    List<String> unlisted =
+        members.stream()
+            .filter(each -> !each.hasLeader() && each.commitIndex() > 0)
+            .filter(
+                each ->
+                    leader != null && !leader.members().contains(each.host() + ":" + each.port()))
+            .map(MemberStatus::address)
+            .toList();
+    return unlisted.isEmpty()
         ? ""
-        : (health.cause() + " " + health.advice()).strip();
+        : "The leader does not list %s. Stop a node that was removed from the cluster. It can join again only with an empty directory."
+            .formatted(String.join(" or ", unlisted));
   }
 
   /**

@@ -60,6 +60,16 @@ class MemberStatusTest {
   }
 
   @Test
+  void nodeThatHasMissedItsRemovalIsNamed() {
+    Map<String, String> info = Map.of("raft_role", "follower", "raft_commit_index", "100");
+    MemberStatus leader = member(7001, "leader", 7, 120, 120);
+
+    assertThat(status(leader, MemberStatus.of("127.0.0.1", 7003, info)).advice())
+        .startsWith("The leader does not list 127.0.0.1:7003.");
+    assertThat(status(leader, MemberStatus.of("::1", 7002, info)).advice()).isEmpty();
+  }
+
+  @Test
   void blockedMemberMakesTheClusterDegraded() {
     Map<String, String> info =
         Map.of("raft_role", "leader", "raft_has_leader", "1", "warning_NodeBlocked", "By EVAL.");
