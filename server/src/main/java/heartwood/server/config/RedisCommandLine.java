@@ -70,8 +70,8 @@ public final class RedisCommandLine {
 
   /**
    * Why a start refuses one setting that CONFIG GET of a Redis shows, with the remedy; null if it
-   * does not. CONFIG GET also shows settings that nobody has given, so an unknown name passes. So
-   * do the settings that only the whole configuration or the node's machine can decide.
+   * does not. CONFIG GET also shows settings that the user has not set, so an unknown name passes.
+   * So do the settings that only the whole configuration or the node's machine can decide.
    */
   public static @Nullable String refusalOf(String name, String value) {
     if (!LiveConfig.knows(name)

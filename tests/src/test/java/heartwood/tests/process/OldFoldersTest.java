@@ -80,7 +80,7 @@ class OldFoldersTest {
     String printed = restore(older);
 
     assertThat(printed)
-        .contains(older + " again. ", "Their last write: " + beforeDrill)
+        .contains(older + " again. ", "These files' last write: " + beforeDrill)
         .contains(named(newer, afterDrill) + " has later writes")
         .doesNotContain("an earlier restore");
     assertThat(run("restore", older, "--replace", "--dir", first.data).text())

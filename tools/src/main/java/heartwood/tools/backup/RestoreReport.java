@@ -120,7 +120,7 @@ final class RestoreReport {
   void returned(Path earlier, @Nullable Path kept) {
     OldFolder present = Waiting.during("reading the files", () -> OldFolder.read(directory));
     out.printf(
-        "The node has the files of %s again. %s Their last write: %s%n",
+        "The node has the files of %s again. %s These files' last write: %s%n",
         earlier,
         kept == null // It may have waited for peers that still have their data.
             ? "If other nodes have put their data aside too, return on each of them."

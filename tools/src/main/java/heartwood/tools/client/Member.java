@@ -9,7 +9,7 @@ import java.util.List;
  * @param node its name, such as n1
  * @param proxyPort 0 if it has none
  */
-public record Member(String node, boolean isVoter, String host, int redirectPort, int proxyPort) {
+public record Member(String node, String vote, String host, int redirectPort, int proxyPort) {
   /** Reads the reply to RAFT MEMBERS, which must not be an error. */
   public static List<Member> allOf(Reply reply) {
     return Words.list(reply).stream().map(Member::of).toList();
@@ -18,10 +18,14 @@ public record Member(String node, boolean isVoter, String host, int redirectPort
   private static Member of(Reply fields) {
     return new Member(
         Words.text(Words.field(fields, "node")),
-        Words.text(Words.field(fields, "vote")).equals("voter"),
+        Words.text(Words.field(fields, "vote")),
         Words.text(Words.field(fields, "host")),
         (int) Words.number(Words.field(fields, "redirect-port")),
         (int) Words.number(Words.field(fields, "proxy-port")));
+  }
+
+  public boolean isVoter() {
+    return vote.equals("voter");
   }
 
   /** The port that needs the fewest redirects. */

@@ -208,12 +208,13 @@ record ClusterStatus(
   /** A node that stops during its removal never learns of it, and keeps looking for a leader. */
   private String adviceForUnlisted() {
     MemberStatus leader = leader();
+    if (leader == null) {
+      return "";
+    }
     List<String> unlisted =
         members.stream()
             .filter(each -> !each.hasLeader() && each.commitIndex() > 0)
-            .filter(
-                each ->
-                    leader != null && !leader.members().contains(each.host() + ":" + each.port()))
+            .filter(each -> !leader.members().contains(each.host() + ":" + each.port()))
             .map(MemberStatus::address)
             .toList();
     return unlisted.isEmpty()

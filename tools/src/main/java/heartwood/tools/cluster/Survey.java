@@ -2,8 +2,8 @@ package heartwood.tools.cluster;
 
 import heartwood.resp.Reply;
 import heartwood.server.report.NodeReport;
-import heartwood.server.report.NodeReport.Member;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.Member;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.ToolRights;
@@ -134,14 +134,9 @@ final class Survey {
     }
     try (RedisClient client = new RedisClient(node.withTimeout(timeout))) {
       List<String> nonVoters =
-          Words.list(Words.requireNoError(client.call("RAFT", "MEMBERS"))).stream()
-              .filter(each -> Affiliation.isNoVote(Words.text(Words.field(each, "vote"))))
-              .map(
-                  each ->
-                      ClientOptions.of(
-                              Words.text(Words.field(each, "host")),
-                              (int) Words.number(Words.field(each, "redirect-port")))
-                          .address())
+          Member.allOf(Words.requireNoError(client.call("RAFT", "MEMBERS"))).stream()
+              .filter(each -> Affiliation.isNoVote(each.vote()))
+              .map(each -> ClientOptions.of(each.host(), each.redirectPort()).address())
               .toList();
       return new Affiliation(known.address(), known.replicationId(), nonVoters);
     } catch (IOException e) {
@@ -210,7 +205,7 @@ final class Survey {
       return;
     }
     MemberStatus.of(sight.host(), report).membersWith(login).forEach(this::answer);
-    for (Member member : report.members()) {
+    for (NodeReport.Member member : report.members()) {
       if (member.adminPort() != 0 && !member.node().equals(report.node())) {
         report(StatusSource.adminAddress(member), login);
       }

@@ -188,7 +188,7 @@ public final class EraseCommand implements Callable<Integer> {
                         node, folder)));
     for (String node : unsureNodes) {
       out.printf(
-          "WARNING: %s has not named its old files. It is silent, or runs an earlier release. It deletes each folder such as before-load.%n",
+          "WARNING: %s has not named its old files. It is silent, or runs an earlier release. If the erasure reaches it, it deletes each folder such as before-load.%n",
           node);
     }
   }
