@@ -58,7 +58,13 @@ class FeatureVersionsTest {
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED = "";
+  private static final String UNRELEASED =
+      """
+      EXPIRED_UNDOS
+      CACHE
+      STRING_DIFFERENCES
+      EARLY_FLUSH_SWEEPS
+      """;
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

@@ -322,7 +322,19 @@ public enum Feature {
   SCRIPT_CAPS(9),
 
   /** A node of a sorted set splits in the middle, unless the whole set has grown at its end. */
-  EVEN_SCORE_SPLITS(9);
+  EVEN_SCORE_SPLITS(9),
+
+  /** An undo can delete or renew keys whose old value has expired. */
+  EXPIRED_UNDOS(10),
+
+  /** The cluster can have a cache, whose keys have no history and may be evicted. */
+  CACHE(10),
+
+  /** A string that is replaced keeps its object, so history stores only the difference. */
+  STRING_DIFFERENCES(10),
+
+  /** A sweep frees the flushed rows of keys without history, before the horizon reaches them. */
+  EARLY_FLUSH_SWEEPS(10);
 
   private final int since;
 
