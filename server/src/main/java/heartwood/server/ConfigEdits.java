@@ -87,6 +87,15 @@ final class ConfigEdits {
             ? ConfiguredUsers.ofLines(config, core.table)
             : configured;
     Map<SharedSetting, String> settings = FirstValues.given(config);
+    // A line for a later version stays unrecorded, so the first start with that version applies it.
+    settings
+        .keySet()
+        .removeIf(
+            each -> each.isOfCache() && !each.isIn(config.get(Directives.CLUSTER_VERSION_MAX)));
+    Feature needed =
+        settings.keySet().stream().anyMatch(SharedSetting::isOfCache)
+            ? Feature.CACHE
+            : Feature.USERS;
     settings.forEach(
         (setting, text) ->
             now.put(setting.setting(), LastConfiguration.fingerprint(List.of(text))));
@@ -98,12 +107,12 @@ final class ConfigEdits {
           () ->
               core.node.isLeader()
                   && state.appliedTerm() == core.node.core().currentTerm()
-                  && state.applied().has(Feature.USERS));
+                  && state.applied().has(needed));
       if (core.hasFailed()) {
         return; // The node stops, and says why.
       }
       file.markEdited("", now);
-      applyEdits(users, settings, last == null ? now : last, now);
+      applyEdits(users, settings, last == null ? assumedRecord(now) : last, now);
     }
     if (core.hasFailed()) {
       return;
@@ -111,6 +120,20 @@ final class ConfigEdits {
     warnOfDifferences(users, settings, last)
         .forEach(key -> now.put(UNAPPLIED + key, LastConfiguration.EDITED));
     file.write(now);
+  }
+
+  /** Without a record no line counts as edited, except those of a cache that was never set. */
+  private Map<String, String> assumedRecord(Map<String, String> now) {
+    Map<String, String> assumed = new TreeMap<>(now);
+    if (state.cache().status().settings().isUnset()) {
+      assumed.keySet().removeIf(ConfigEdits::isOfCache);
+    }
+    return assumed;
+  }
+
+  private static boolean isOfCache(String key) {
+    SharedSetting setting = SharedSetting.named(key);
+    return setting != null && setting.isOfCache();
   }
 
   private void applyEdits(
@@ -138,6 +161,12 @@ final class ConfigEdits {
     changed
         .keySet()
         .removeIf(setting -> !edited.contains(setting.setting()) || !setting.isIn(version));
+    // A cache that outlived its lines would go on evicting.
+    for (SharedSetting each : SharedSetting.values()) {
+      if (each.isOfCache() && each.isIn(version) && removed.contains(each.setting())) {
+        changed.put(each, each.defaultText());
+      }
+    }
     changed.forEach(
         (setting, text) -> entry.add(setting.commandIn(core.table), setting.request(text)));
     if (!entry.isEmpty()) {
@@ -163,7 +192,9 @@ final class ConfigEdits {
     warn(
         "LineRemoved",
         "These lines were removed from the configuration, but their values stay: ",
-        removed.stream().filter(key -> !key.startsWith(USER) || key.equals(DEFAULT_USER)).toList(),
+        removed.stream()
+            .filter(key -> key.startsWith(USER) ? key.equals(DEFAULT_USER) : !isOfCache(key))
+            .toList(),
         "To change a value, add its line with the new value, and restart.");
   }
 

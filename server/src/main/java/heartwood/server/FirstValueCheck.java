@@ -7,6 +7,7 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.report.StandingWarnings;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -21,15 +22,18 @@ final class FirstValueCheck {
 
   private final CommandEngine engine;
   private final Map<SharedSetting, String> given;
+  private final CacheLinesCheck cacheLines;
   private boolean isDone;
 
-  FirstValueCheck(CommandEngine engine, ServerConfig config) {
+  FirstValueCheck(CommandEngine engine, ServerConfig config, StandingWarnings warnings) {
     this.engine = engine;
     this.given = FirstValues.given(config);
+    this.cacheLines = new CacheLinesCheck(engine, config, warnings);
     this.isDone = given.isEmpty();
   }
 
   void tick() {
+    cacheLines.tick();
     if (!isDone && engine.leadership().present().isKnown() && engine.state().applied().isBorn()) {
       isDone = true;
       engine.afterCatchUp(this::compare);
@@ -37,7 +41,12 @@ final class FirstValueCheck {
   }
 
   private void compare() {
-    differing(engine.state(), given)
+    cacheLines.onCaughtUp();
+    Map<SharedSetting, String> compared = new TreeMap<>(given);
+    if (engine.state().cache().status().settings().isUnset()) {
+      compared.keySet().removeIf(SharedSetting::isOfCache);
+    }
+    differing(engine.state(), compared)
         .forEach(
             (setting, shared) ->
                 logger.warn(
@@ -52,7 +61,10 @@ final class FirstValueCheck {
       ReplicatedKeyspace state, Map<SharedSetting, String> given) {
     HistorySettings history = HistorySettings.read(state.store().read());
     Map<SharedSetting, String> shared = new TreeMap<>(given);
-    shared.replaceAll((setting, text) -> setting.text(history, state.applied().sharedLimits()));
+    shared.replaceAll(
+        (setting, text) ->
+            setting.text(
+                history, state.cache().status().settings(), state.applied().sharedLimits()));
     DiskLimit limit = DiskLimit.read(state.store().read());
     SharedSetting size = SharedSetting.HISTORY_MAX_BYTES;
     // While nothing is logged, the default size in the leader's configuration still counts.

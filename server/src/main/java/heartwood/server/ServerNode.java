@@ -239,7 +239,7 @@ public final class ServerNode implements AutoCloseable {
         .divideSlotsBy(slot -> Shard.isOwn(slot, observability.clusterState.topology()));
     rivals = new RivalWatch(core, this::openClientPorts);
     toRivals.connect(rivals);
-    firstValues = new FirstValueCheck(core.engine, config.current());
+    firstValues = new FirstValueCheck(core.engine, config.current(), data.warnings());
     lastConfiguration = new LastConfiguration(data.directory());
     users =
         new UserSharing(

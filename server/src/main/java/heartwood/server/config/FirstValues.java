@@ -30,6 +30,22 @@ public final class FirstValues {
         "PATTERN …",
         "Patterns of keys that have no history. Several lines add up.");
     define(
+        SharedSetting.CACHE_KEYS,
+        "PATTERN …",
+        "Patterns of cache keys, in any database. They have no history, and may be evicted. Several lines add up.");
+    define(
+        SharedSetting.CACHE_DATABASES,
+        "N …",
+        "Databases that have only cache keys. Several lines add up.");
+    define(
+        SharedSetting.CACHE_MAX_BYTES,
+        "BYTES",
+        "Stored size of the cache above which its keys are evicted; 0: none are.");
+    define(
+        SharedSetting.CACHE_EVICTS,
+        "all|expiring",
+        "Whether all cache keys may be evicted, or only those with an expiry.");
+    define(
         SharedSetting.MAX_DATA_BYTES,
         "BYTES",
         "Size of the data above which writes that add data are refused; 0: no limit.");

@@ -325,7 +325,7 @@ abstract class ValueType<T> {
 
       @Override
       boolean isList() {
-        return setting == SharedSetting.HISTORY_EXCLUDE_PATTERN;
+        return setting.isList();
       }
 
       @Override

@@ -19,7 +19,10 @@ import heartwood.server.dispatch.blocking.ReplicationWaits;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.BoundedStaleness;
+import heartwood.server.dispatch.consensus.CacheBackpressure;
 import heartwood.server.dispatch.consensus.ClusterUpgrade;
+import heartwood.server.dispatch.consensus.Evictor;
+import heartwood.server.dispatch.consensus.FirstCacheSettings;
 import heartwood.server.dispatch.consensus.FirstEntry;
 import heartwood.server.dispatch.consensus.LogTimeAdvancer;
 import heartwood.server.dispatch.consensus.MembershipRequests;
@@ -88,6 +91,8 @@ public final class CommandEngine {
   private final TrackingTable trackingTable;
   private final WritePath writes;
   private final SweepThrottle sweepThrottle;
+  private final Evictor evictor;
+  private final FirstCacheSettings firstCacheSettings;
   private final ExpiryListeners expiryListeners;
   private final Routes routes;
   private final LogTimeAdvancer logTimeAdvancer;
@@ -158,6 +163,7 @@ public final class CommandEngine {
     BatchCompletion completion = local.completion;
     Relay<WritePath.Retries> retries = new Relay<>();
     Relay<WritePath> toWrites = new Relay<>();
+    CacheBackpressure backpressure = new CacheBackpressure(clock::monotonicNanos);
     writes =
         new WritePath(
             node,
@@ -171,8 +177,21 @@ public final class CommandEngine {
             state.applied()::clusterVersion,
             completion,
             new TrialRunner(local, freeSpace, pause, toWrites, seed),
+            backpressure,
             seed);
     toWrites.connect(writes);
+    evictor =
+        new Evictor(
+            state,
+            leadership,
+            backpressure,
+            apply,
+            clock::monotonicNanos,
+            () -> pause.mode() == ClientPause.Mode.NONE && hasSpaceToDelete(),
+            (victims, onEnd) -> raftLoop.execute(() -> writes.proposeEviction(victims, onEnd)));
+    state.applied().onProgress(evictor::maybeStart);
+    firstCacheSettings =
+        new FirstCacheSettings(node, state, local.table, settings.firstValues(), logClock::millis);
     BlockedClients blocked =
         new BlockedClients(
             node,
@@ -292,6 +311,7 @@ public final class CommandEngine {
     routes.reads().tick();
     logTimeAdvancer.tick();
     upgrade.tick();
+    firstCacheSettings.tick();
     subscribers.tick(count);
     routes.waits().check();
     routes.blocked().tick(tickNanos);
@@ -360,7 +380,7 @@ public final class CommandEngine {
     boolean backfills = state.sweeper().wantsBackfill() && hasSpace;
     HistoryFactor factor = state.sweeper().wantedFactor(hasSpace && !isTight);
     boolean wantsSweep =
-        (!isTight || sweepThrottle.tryFit(hasSpace ? freeSpace.headroomBytes().getAsLong() : 0))
+        hasSpaceToDelete()
             && (backfills || factor != null || limit != null || state.sweeper().wantsSweep());
     // A blocked XREADGROUP gets an error when its stream is swept.
     boolean hasListeners = expiryListeners.exist() || routes.blocked().groupKeyCount() > 0;
@@ -385,6 +405,12 @@ public final class CommandEngine {
                 writes.proposeSweep();
               }
             });
+  }
+
+  private boolean hasSpaceToDelete() {
+    return !freeSpace.isTight().getAsBoolean()
+        || sweepThrottle.tryFit(
+            freeSpace.refusal() == null ? freeSpace.headroomBytes().getAsLong() : 0);
   }
 
   private void measureHistory() {
@@ -416,6 +442,7 @@ public final class CommandEngine {
     state.listeners().maybeReportPastFlushes();
     state.reads().dropExpiredCursors();
     state.feeds().hidden().sample();
+    evictor.maybeStart();
   }
 
   // ---- What Raft reports ----
@@ -513,6 +540,15 @@ public final class CommandEngine {
 
   public ReplicatedKeyspace state() {
     return state;
+  }
+
+  /** Raft loop. */
+  public FirstCacheSettings firstCacheSettings() {
+    return firstCacheSettings;
+  }
+
+  public Evictor evictor() {
+    return evictor;
   }
 
   public Logins logins() {

@@ -253,7 +253,8 @@ final class ClientCommands {
   }
 
   /**
-   * CLIENT NO-TOUCH ON | OFF: accepted without effect, because this server records no access times.
+   * CLIENT NO-TOUCH ON | OFF: whether the client's reads on this node protect cache keys from
+   * eviction.
    */
   private static void noTouch(Arguments args, Connection connection, ReplySink reply) {
     connection.state().noTouch(onOrOff(args));

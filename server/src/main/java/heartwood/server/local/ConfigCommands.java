@@ -113,7 +113,11 @@ final class ConfigCommands {
         });
     for (SharedSetting each : shared) {
       reply.bulk(each.setting());
-      reply.bulk(each.text(statistics.history().settings(), statistics.sharedLimits()));
+      reply.bulk(
+          each.text(
+              statistics.history().settings(),
+              statistics.cache().settings(),
+              statistics.sharedLimits()));
     }
   }
 

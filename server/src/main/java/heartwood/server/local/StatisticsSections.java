@@ -328,7 +328,10 @@ final class StatisticsSections {
     for (SharedSetting each : SharedSetting.values()) {
       if (each.isOfHistory()) {
         String field = each.setting().replace('-', '_');
-        lines.put(field, each.text(history.settings(), statistics.sharedLimits()));
+        lines.put(
+            field,
+            each.text(
+                history.settings(), statistics.cache().settings(), statistics.sharedLimits()));
       }
     }
     lines.put("history_revision", storage.revision());

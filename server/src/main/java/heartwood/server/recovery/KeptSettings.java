@@ -17,6 +17,7 @@ import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.LostRows;
+import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SettingRow;
 import heartwood.server.replication.CommandHeader;
@@ -155,6 +156,11 @@ public final class KeptSettings {
         state.write(
             keyspace ->
                 keyspace.history().change(HistorySettings.read(keyspace.reads()), keyspace));
+        if (rows.containsKey(SettingRow.CACHE.rawKey())) {
+          state.write(
+              keyspace ->
+                  keyspace.history().change(CacheSettings.read(keyspace.reads()), keyspace));
+        }
         CommandTable table = ReplayCommands.table();
         source.log.forEach(entry -> replaySettings(entry, table, state));
         // A gap ends at the clock's number. Only earlier gaps of a wrong clock can be above that.

@@ -41,6 +41,11 @@ public interface Client extends Caller {
     return false;
   }
 
+  /** Whether the client's reads are no use of a cache key (CLIENT NO-TOUCH). Any thread. */
+  default boolean isNoTouch() {
+    return false;
+  }
+
   /** The ticket with which another node has forwarded the next command. */
   default Ticket ticket() {
     return Ticket.NONE;

@@ -28,6 +28,7 @@ import java.util.zip.CRC32C;
  *       or, with flag 1 only: the {@code DiskLimit} of history(8), since version 8
  *       or, in format 3, without flags and commands: kind(1), since version 9
  *                      1: skip the revisions up to the time in the seed
+ *                      2: evict the cache keys that follow: see {@code Eviction}; since version 10
  *
  *   command = header arguments        see {@link CommandHeader} and {@code Arguments}
  * </pre>
@@ -63,6 +64,7 @@ public final class EntryFormat {
   private static final byte KIND_FORMAT = 3;
 
   private static final byte REVISION_GAP = 1;
+  private static final byte EVICTION = 2;
   private static final int VERSION_OFFSET = 2;
   private static final int STAMP_OFFSET = 4;
   private static final int SEED_OFFSET = 12;
@@ -125,9 +127,23 @@ public final class EntryFormat {
 
   /** The payload of an entry that skips revisions as a new incarnation does, but keeps the old. */
   public static byte[] revisionGap(long clockMillis) {
-    byte[] payload = new byte[HEADER_BYTES + 1];
-    payload[HEADER_BYTES] = REVISION_GAP;
-    seal(payload, 0, Feature.COPY_GAPS.since(), 0, clockMillis * 1000, 0);
+    return ofKind(REVISION_GAP, new byte[0], Feature.COPY_GAPS.since(), 0, clockMillis * 1000);
+  }
+
+  /** The payload of an entry that evicts cache keys. */
+  public static byte[] eviction(byte[] victims, int version, long stampMillis, long seed) {
+    return ofKind(EVICTION, victims, version, stampMillis, seed);
+  }
+
+  public static boolean evicts(byte[] payload) {
+    return payload[0] == KIND_FORMAT && payload[HEADER_BYTES] == EVICTION;
+  }
+
+  private static byte[] ofKind(byte kind, byte[] body, int version, long stampMillis, long seed) {
+    byte[] payload = new byte[HEADER_BYTES + 1 + body.length];
+    payload[HEADER_BYTES] = kind;
+    System.arraycopy(body, 0, payload, HEADER_BYTES + 1, body.length);
+    seal(payload, 0, version, stampMillis, seed, 0);
     payload[0] = KIND_FORMAT;
     Bytes.putInt(payload, CHECKSUM_OFFSET, checksum(payload));
     return payload;
@@ -204,6 +220,7 @@ public final class EntryFormat {
   /** Whether reports of subscribers follow the header. */
   public static boolean hasSubscribers(byte[] payload) {
     return commandCount(payload) == 0
+        && payload[0] != KIND_FORMAT
         && payload[1] == 0
         && payload.length > commandsOffset(payload)
         && Feature.SCRIPTS_SEE_SUBSCRIBERS.isIn(version(payload));

@@ -152,6 +152,14 @@ public final class EntryProposal implements Proposal {
     EntryFormat.seal(payload, flags, version, stampMillis, seed, 0);
   }
 
+  /** Creates a proposal without commands from its sealed payload. */
+  public EntryProposal(byte[] payload, Consumer<EntryProposal> onFate) {
+    this.batches = new ArrayList<>();
+    this.tries = List.of();
+    this.onFate = onFate;
+    this.payload = payload;
+  }
+
   /** Creates a sweep that first sets the factor for the size of history. */
   public static EntryProposal ofHistoryFactor(
       int percent, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {

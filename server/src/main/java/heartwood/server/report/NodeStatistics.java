@@ -1,5 +1,6 @@
 package heartwood.server.report;
 
+import heartwood.server.cache.CacheStatus;
 import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.keyspace.settings.HistorySettings;
@@ -38,6 +39,8 @@ public interface NodeStatistics {
   History history();
 
   SharedLimit.Values sharedLimits();
+
+  CacheStatus cache();
 
   LimitCounts limitCounts();
 

@@ -1,6 +1,7 @@
 package heartwood.server.status;
 
 import heartwood.raft.node.RaftNode;
+import heartwood.server.cache.CacheStatus;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.keyspace.settings.SharedLimit;
@@ -320,6 +321,11 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public SharedLimit.Values sharedLimits() {
     return state.applied().sharedLimits();
+  }
+
+  @Override
+  public CacheStatus cache() {
+    return state.cache().status();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package heartwood.server.local;
 
 import heartwood.server.backup.BackupCommands;
+import heartwood.server.cache.CacheStatus;
 import heartwood.server.command.Acknowledgements;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.ClientPause;
@@ -395,6 +396,11 @@ public final class FakeNode
   @Override
   public boolean startedWithoutState() {
     return false;
+  }
+
+  @Override
+  public CacheStatus cache() {
+    return CacheStatus.NONE;
   }
 
   @Override

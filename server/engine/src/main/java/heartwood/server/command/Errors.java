@@ -32,6 +32,11 @@ public final class Errors {
 
   private Errors() {}
 
+  public static CommandException tooManyExclusions() {
+    return new CommandException(
+        "ERR the patterns were changed too often: try again after history-retention has passed");
+  }
+
   public static CommandException syntax() {
     return new CommandException(SYNTAX);
   }

@@ -13,6 +13,9 @@ public final class RevisionCauses {
   /** Expired keys and fields were removed. */
   public static final int EXPIRED = ExpirySweep.OPERATION;
 
+  /** Cache keys were evicted. */
+  public static final int EVICTED = EXPIRED + 1;
+
   private static final int UNKNOWN = 0;
 
   private RevisionCauses() {}
@@ -21,6 +24,9 @@ public final class RevisionCauses {
   public static String name(int operation, CommandTable table) {
     if (operation == EXPIRED) {
       return "expired";
+    }
+    if (operation == EVICTED) {
+      return "evicted";
     }
     CommandSpec command = operation == UNKNOWN ? null : table.byId(operation);
     return command == null ? "unknown" : command.name();

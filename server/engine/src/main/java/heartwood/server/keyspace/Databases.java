@@ -139,6 +139,11 @@ public final class Databases {
     return database;
   }
 
+  /** The database that has a namespace, or {@link Namespaces#NO_DATABASE}. */
+  public int numberOf(int namespace) {
+    return namespaces().databaseOf(namespace);
+  }
+
   /** The namespace of the selected database, with its counts. */
   public NamespaceCounts counts() {
     return selectedCounts;

@@ -4,31 +4,65 @@ import heartwood.server.keyspace.name.GlobPattern;
 import java.util.Arrays;
 
 /**
- * A span of revisions in which keys that match a pattern were excluded from history. Versions that
- * were written and replaced within the span are deleted at once, with their elements and their rows
- * in the expiry indexes. So no moment within the span can be read for these keys.
+ * A span of revisions in which some keys were excluded from history. Versions that were written and
+ * replaced within the span are deleted at once, with their elements and their rows in the expiry
+ * indexes. So no moment within the span can be read for these keys.
  *
  * <p>Immutable.
  *
- * @param fromRevision the revision that set the pattern; older versions are kept
+ * @param fromRevision the revision that set the scope; older versions are kept
  * @param untilRevision the revision that removed it, or {@link #ACTIVE}
  * @param firstObjectId the lowest id of the objects that were created since {@code fromRevision}
  */
-record Exclusion(
-    byte[] pattern, GlobPattern glob, long fromRevision, long untilRevision, long firstObjectId) {
-
+record Exclusion(Scope scope, long fromRevision, long untilRevision, long firstObjectId) {
   static final long ACTIVE = Long.MAX_VALUE;
 
-  Exclusion(byte[] pattern, long fromRevision, long untilRevision, long firstObjectId) {
-    this(pattern, new GlobPattern(pattern), fromRevision, untilRevision, firstObjectId);
+  /**
+   * The keys of an exclusion, and the setting that names them.
+   *
+   * @param isCache whether a setting of the cache names them, and not history-exclude-pattern
+   * @param database the only database, or {@link #ALL_DATABASES}
+   */
+  record Scope(boolean isCache, int database, GlobPattern glob) {
+    static final int ALL_DATABASES = -1;
+
+    static Scope ofPattern(boolean isCache, byte[] pattern) {
+      return new Scope(isCache, ALL_DATABASES, new GlobPattern(pattern));
+    }
+
+    static Scope ofCacheDatabase(int database) {
+      return new Scope(true, database, new GlobPattern(new byte[] {'*'}));
+    }
+
+    /** An unknown database, {@link Namespaces#NO_DATABASE}, may be any. */
+    boolean mayInclude(int other) {
+      return database == ALL_DATABASES || other == Namespaces.NO_DATABASE || database == other;
+    }
+
+    boolean mayInclude(int other, byte[] key) {
+      return mayInclude(other) && (database != ALL_DATABASES || glob.matches(key));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Scope that
+          && isCache == that.isCache
+          && database == that.database
+          && Arrays.equals(glob.bytes(), that.glob.bytes());
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(glob.bytes()) + database;
+    }
   }
 
   boolean isActive() {
     return untilRevision == ACTIVE;
   }
 
-  boolean hasPattern(byte[] other) {
-    return Arrays.equals(pattern, other);
+  FloorReason reason() {
+    return FloorReason.EXCLUDED;
   }
 
   /** Whether some versions of a moment may be deleted. The last revision is always complete. */
@@ -36,21 +70,8 @@ record Exclusion(
     return revision >= fromRevision && revision < Math.min(untilRevision, lastRevision);
   }
 
-  /** Returns a copy of this exclusion that ends at the revision that removed its pattern. */
+  /** Returns a copy of this exclusion that ends at the revision that removed its scope. */
   Exclusion endedIn(long revision) {
-    return new Exclusion(pattern, glob, fromRevision, revision, firstObjectId);
-  }
-
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof Exclusion that
-        && fromRevision == that.fromRevision
-        && untilRevision == that.untilRevision
-        && Arrays.equals(pattern, that.pattern);
-  }
-
-  @Override
-  public int hashCode() {
-    return Arrays.hashCode(pattern) + Long.hashCode(fromRevision);
+    return new Exclusion(scope, fromRevision, revision, firstObjectId);
   }
 }

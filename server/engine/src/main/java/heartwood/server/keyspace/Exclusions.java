@@ -1,10 +1,13 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.Exclusion.Scope;
+import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   01 │ 08   →   format 1 (1 byte), then for each exclusion:
  *                 from 8 │ until 8 │ first object id 8 │ length 2 │ pattern
+ *             →   format 2, if one is of the cache. Each then begins with:
+ *                 is of the cache 1 │ database 1, or FF for all
  * </pre>
+ *
+ * <p>A method that asks about a moment takes the number that the database had at that moment.
  */
 public final class Exclusions {
   static final Exclusions NONE = new Exclusions(List.of());
@@ -23,12 +30,16 @@ public final class Exclusions {
   static final int MAX_EXCLUSIONS = 256;
 
   private static final byte FORMAT = 1;
+  private static final byte CACHE_FORMAT = 2;
   private static final int HEAD_BYTES = 26;
+  private static final int CACHE_HEAD_BYTES = HEAD_BYTES + 2;
 
   private final List<Exclusion> all;
+  private final boolean namesDatabases;
 
   private Exclusions(List<Exclusion> all) {
     this.all = all;
+    namesDatabases = all.stream().anyMatch(each -> each.scope().database() != Scope.ALL_DATABASES);
   }
 
   static Exclusions read(ReadTxn txn) {
@@ -38,28 +49,37 @@ public final class Exclusions {
     }
     ByteBuffer value = row.value().duplicate();
     byte format = value.get();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != CACHE_FORMAT) {
       throw new IllegalStateException("format of the exclusions: " + format);
     }
     List<Exclusion> all = new ArrayList<>();
     while (value.hasRemaining()) {
+      boolean isCache = format == CACHE_FORMAT && value.get() != 0;
+      int database = format == CACHE_FORMAT ? value.get() : Scope.ALL_DATABASES;
       long from = value.getLong();
       long until = value.getLong();
       long firstObjectId = value.getLong();
       byte[] pattern = new byte[value.getShort() & 0xffff];
       value.get(pattern);
-      all.add(new Exclusion(pattern, from, until, firstObjectId));
+      Scope scope = new Scope(isCache, database, new GlobPattern(pattern));
+      all.add(new Exclusion(scope, from, until, firstObjectId));
     }
     return new Exclusions(all);
   }
 
   void write(Keyspace keyspace) {
-    int bytes = all.stream().mapToInt(each -> HEAD_BYTES + each.pattern().length).sum();
-    ByteBuffer value = ByteBuffer.allocate(1 + bytes).put(FORMAT);
+    boolean hasCache = all.stream().anyMatch(each -> each.scope().isCache());
+    int headBytes = hasCache ? CACHE_HEAD_BYTES : HEAD_BYTES;
+    int bytes = all.stream().mapToInt(each -> headBytes + each.scope().glob().bytes().length).sum();
+    ByteBuffer value = ByteBuffer.allocate(1 + bytes).put(hasCache ? CACHE_FORMAT : FORMAT);
     for (Exclusion each : all) {
+      if (hasCache) {
+        value.put((byte) (each.scope().isCache() ? 1 : 0)).put((byte) each.scope().database());
+      }
       value.putLong(each.fromRevision()).putLong(each.untilRevision());
       value.putLong(each.firstObjectId());
-      value.putShort((short) each.pattern().length).put(each.pattern());
+      byte[] pattern = each.scope().glob().bytes();
+      value.putShort((short) pattern.length).put(pattern);
     }
     keyspace.writer().putRow(rawKey(), value.array());
   }
@@ -69,24 +89,25 @@ public final class Exclusions {
   }
 
   /**
-   * Returns the exclusions after a revision has set the patterns, or null if there would be too
-   * many.
+   * Returns the exclusions after the present revision has ended some and begun others, or null if
+   * there would be too many. Those that ended before the horizon are dropped.
    *
-   * @param horizon exclusions that ended before it are dropped
+   * @param ends chooses among the active ones
+   * @param scopes each begins an exclusion, unless it has one that goes on
    */
-  @Nullable Exclusions with(
-      List<byte[]> patterns, long revision, long firstObjectId, long horizon) {
+  @Nullable Exclusions with(Predicate<Scope> ends, List<Scope> scopes, Keyspace keyspace) {
+    long revision = keyspace.context().revision();
     List<Exclusion> changed = new ArrayList<>();
     for (Exclusion each : all) {
-      boolean goesOn = !each.isActive() || patterns.stream().anyMatch(each::hasPattern);
-      Exclusion kept = goesOn ? each : each.endedIn(revision);
-      if (kept.untilRevision() > horizon) {
+      Exclusion kept = each.isActive() && ends.test(each.scope()) ? each.endedIn(revision) : each;
+      if (kept.untilRevision() > keyspace.past().horizon()) {
         changed.add(kept);
       }
     }
-    for (byte[] pattern : patterns) {
-      if (changed.stream().noneMatch(each -> each.isActive() && each.hasPattern(pattern))) {
-        changed.add(new Exclusion(pattern, revision, Exclusion.ACTIVE, firstObjectId));
+    for (Scope scope : scopes) {
+      if (changed.stream().noneMatch(each -> each.isActive() && each.scope().equals(scope))) {
+        long firstObjectId = keyspace.state().nextObjectId().now();
+        changed.add(new Exclusion(scope, revision, Exclusion.ACTIVE, firstObjectId));
       }
     }
     return changed.size() > MAX_EXCLUSIONS ? null : new Exclusions(List.copyOf(changed));
@@ -96,10 +117,29 @@ public final class Exclusions {
     return all.isEmpty();
   }
 
+  /** Whether some exclusion has only one database. If not, callers need not find a key's. */
+  boolean namesDatabases() {
+    return namesDatabases;
+  }
+
+  /** Whether the active exclusions of these scopes all began together. */
+  boolean haveSameStart(List<Scope> scopes) {
+    return all.stream()
+            .filter(each -> each.isActive() && scopes.contains(each.scope()))
+            .map(each -> List.of(each.fromRevision(), each.firstObjectId()))
+            .distinct()
+            .count()
+        <= 1;
+  }
+
   /** The exclusion that keeps a key out of history now, or null. */
-  @Nullable Exclusion activeOf(byte[] key) {
+  @Nullable Exclusion activeOf(int database, byte[] key) {
     for (Exclusion each : all) {
-      if (each.isActive() && each.glob().matches(key)) {
+      Scope scope = each.scope();
+      if (each.isActive()
+          && (scope.database() == Scope.ALL_DATABASES
+              ? scope.glob().matches(key)
+              : scope.database() == database)) {
         return each;
       }
     }
@@ -110,52 +150,71 @@ public final class Exclusions {
    * The exclusion that hides a key at the given revision, or null. If there are several, the one
    * that ends last.
    */
-  @Nullable Exclusion hiding(byte[] key, long revision, long lastRevision) {
+  @Nullable Exclusion hiding(int database, byte[] key, long revision, long lastRevision) {
     Exclusion last = null;
     for (Exclusion each : all) {
-      boolean isLater = last == null || each.untilRevision() > last.untilRevision();
-      if (isLater && each.hides(revision, lastRevision) && each.glob().matches(key)) {
+      if (endsLater(each, last)
+          && each.hides(revision, lastRevision)
+          && each.scope().mayInclude(database, key)) {
         last = each;
       }
     }
     return last;
   }
 
-  /** An exclusion that may hide keys with one of these prefixes at the given revision, or null. */
-  @Nullable Exclusion hidingSome(List<byte[]> prefixes, long revision, long lastRevision) {
+  /** The exclusion of a key that ends last, or null. */
+  @Nullable Exclusion lastOf(int database, byte[] key) {
+    Exclusion last = null;
+    for (Exclusion each : all) {
+      if (endsLater(each, last) && each.scope().mayInclude(database, key)) {
+        last = each;
+      }
+    }
+    return last;
+  }
+
+  /** Of two that end together, the cache's counts. */
+  private static boolean endsLater(Exclusion one, @Nullable Exclusion other) {
+    return other == null
+        || one.untilRevision() > other.untilRevision()
+        || (one.untilRevision() == other.untilRevision() && one.scope().isCache());
+  }
+
+  /** The exclusions that hide keys of a database at the given revision. */
+  List<Exclusion> hidingIn(int database, long revision, long lastRevision) {
     return all.stream()
-        .filter(
-            each ->
-                each.hides(revision, lastRevision)
-                    && prefixes.stream().anyMatch(each.glob()::mayMatchWith))
-        .findFirst()
-        .orElse(null);
+        .filter(each -> each.hides(revision, lastRevision) && each.scope().mayInclude(database))
+        .toList();
   }
 
   /** Whether any exclusion hides keys at the given revision. */
   public boolean hideSome(long revision, long lastRevision) {
-    return all.stream().anyMatch(each -> each.hides(revision, lastRevision));
+    return !hidingIn(Namespaces.NO_DATABASE, revision, lastRevision).isEmpty();
   }
 
-  /** The patterns of the exclusions that hide keys at the given revision. */
+  /** Whether the cache hides keys at the given revision. */
+  public boolean hideCache(long revision, long lastRevision) {
+    return hidingIn(Namespaces.NO_DATABASE, revision, lastRevision).stream()
+        .anyMatch(each -> each.scope().isCache());
+  }
+
+  /** The values of history-exclude-pattern that hide keys at the given revision. */
   public List<byte[]> patternsHiding(long revision, long lastRevision) {
-    return all.stream()
-        .filter(each -> each.hides(revision, lastRevision))
-        .map(Exclusion::pattern)
+    return hidingIn(Namespaces.NO_DATABASE, revision, lastRevision).stream()
+        .filter(each -> !each.scope().isCache())
+        .map(each -> each.scope().glob().bytes())
         .toList();
   }
 
   /**
-   * The last revision at which an exclusion of a key ends, or the last revision of all if one is
-   * active; 0 if there is none.
+   * Where the history of a key begins after its last exclusion; null if no exclusion ends after the
+   * given revision.
    */
-  public long untilOf(byte[] key, long lastRevision) {
-    long until = 0;
-    for (Exclusion each : all) {
-      if (each.glob().matches(key)) {
-        until = Math.max(until, Math.min(each.untilRevision(), lastRevision));
-      }
-    }
-    return until;
+  public @Nullable Floor floorAfter(long revision, int database, byte[] key, Keyspace keyspace) {
+    Exclusion last = lastOf(database, key);
+    long until = last == null ? 0 : Math.min(last.untilRevision(), keyspace.lastRevision());
+    return last == null || until <= revision
+        ? null
+        : new Floor(last.reason(), until, keyspace.stampOf(until));
   }
 }

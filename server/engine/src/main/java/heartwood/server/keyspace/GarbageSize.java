@@ -156,7 +156,8 @@ public final class GarbageSize {
     return storedBytes(row.key().remaining(), row.value().remaining());
   }
 
-  static long storedBytes(int keyBytes, int valueBytes) {
+  /** The space that a row takes in the state's file. */
+  public static long storedBytes(int keyBytes, int valueBytes) {
     long restBytes = (long) valueBytes + ROW_OVERHEAD_BYTES;
     boolean hasOwnPages = keyBytes + restBytes > PAGE_BYTES / 2;
     return keyBytes + (hasOwnPages ? (restBytes / PAGE_BYTES + 1) * PAGE_BYTES : restBytes);

@@ -1,10 +1,15 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.Exclusion.Scope;
+import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SettingRow;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,32 +18,45 @@ import org.jspecify.annotations.Nullable;
  * #keep} commits the change, {@link #discard} undoes it. Confined to the thread of its keyspace.
  */
 public final class HistoryRules {
+  private final Namespaces namespaces;
   private HistorySettings settings;
   private HistorySettings keptSettings;
+  private CacheSettings cache;
+  private CacheSettings keptCache;
   private Exclusions exclusions;
   private Exclusions keptExclusions;
 
   /** The number of floors in the state. While it is 0, lookups of floors are skipped. */
   private final StoredCounter floorCount = new StoredCounter(0);
 
-  private HistoryRules(HistorySettings settings, Exclusions exclusions) {
+  private HistoryRules(
+      Namespaces namespaces, HistorySettings settings, CacheSettings cache, Exclusions exclusions) {
+    this.namespaces = namespaces;
     this.settings = settings;
     this.keptSettings = settings;
+    this.cache = cache;
+    this.keptCache = cache;
     this.exclusions = exclusions;
     this.keptExclusions = exclusions;
   }
 
-  static HistoryRules read(ReadTxn txn) {
-    HistoryRules rules = new HistoryRules(HistorySettings.read(txn), Exclusions.read(txn));
+  static HistoryRules read(ReadTxn txn, Namespaces namespaces) {
+    HistoryRules rules =
+        new HistoryRules(
+            namespaces, HistorySettings.read(txn), CacheSettings.read(txn), Exclusions.read(txn));
     rules.floorCount.read(txn, KeyLayout.COUNTER_FLOORS, 0);
     return rules;
   }
 
   /** A copy for another thread, between two revisions. */
-  HistoryRules copy() {
-    HistoryRules copy = new HistoryRules(settings, exclusions);
+  HistoryRules copy(Namespaces copiedNamespaces) {
+    HistoryRules copy = new HistoryRules(copiedNamespaces, settings, cache, exclusions);
     copy.floorCount.set(floorCount.now());
     return copy;
+  }
+
+  public CacheSettings cache() {
+    return cache;
   }
 
   public HistorySettings settings() {
@@ -56,12 +74,10 @@ public final class HistoryRules {
    *     kept until the horizon has passed them
    */
   public boolean change(HistorySettings newSettings, Keyspace keyspace) {
+    List<Scope> scopes =
+        newSettings.rawPatterns().stream().map(each -> Scope.ofPattern(false, each)).toList();
     Exclusions newExclusions =
-        exclusions.with(
-            newSettings.rawPatterns(),
-            keyspace.context().revision(),
-            keyspace.state().nextObjectId().now(),
-            keyspace.past().horizon());
+        exclusions.with(each -> !each.isCache() && !scopes.contains(each), scopes, keyspace);
     if (newExclusions == null) {
       return false;
     }
@@ -69,6 +85,39 @@ public final class HistoryRules {
     newExclusions.write(keyspace);
     set(newSettings, newExclusions);
     return true;
+  }
+
+  /** The same for the settings of the cache, whose keys have no history. */
+  public boolean change(CacheSettings newCache, Keyspace keyspace) {
+    List<Scope> scopes = new ArrayList<>();
+    newCache.databases().forEach(each -> scopes.add(Scope.ofCacheDatabase(each)));
+    newCache.rawPatterns().forEach(each -> scopes.add(Scope.ofPattern(true, each)));
+    if (!tryChange(each -> each.isCache() && !scopes.contains(each), scopes, keyspace)) {
+      return false;
+    }
+    keyspace.writer().putRow(SettingRow.CACHE.rawKey(), newCache.encode());
+    cache = newCache;
+    return true;
+  }
+
+  /**
+   * Prepares a swap of two cache databases. If one has been a cache for longer, its exclusion would
+   * drop versions that belong to the history of the other. So both exclusions begin again.
+   *
+   * @return false, without any change, if there would be too many exclusions
+   */
+  public boolean prepareSwap(int first, int second, Keyspace keyspace) {
+    List<Scope> scopes = List.of(Scope.ofCacheDatabase(first), Scope.ofCacheDatabase(second));
+    return exclusions.haveSameStart(scopes) || tryChange(scopes::contains, scopes, keyspace);
+  }
+
+  private boolean tryChange(Predicate<Scope> ends, List<Scope> scopes, Keyspace keyspace) {
+    Exclusions changed = exclusions.with(ends, scopes, keyspace);
+    if (changed != null) {
+      changed.write(keyspace);
+      exclusions = changed;
+    }
+    return changed != null;
   }
 
   /** Sets the rules that hold from this revision on, without storing them. */
@@ -79,7 +128,7 @@ public final class HistoryRules {
 
   /** The exclusion that keeps a key out of history now, or null. */
   @Nullable Exclusion exclusionOf(KeyEntry entry) {
-    return exclusions.isEmpty() ? null : entry.exclusion(exclusions);
+    return exclusions.isEmpty() ? null : entry.exclusion(exclusions, namespaces);
   }
 
   /**
@@ -125,12 +174,14 @@ public final class HistoryRules {
 
   void keep() {
     keptSettings = settings;
+    keptCache = cache;
     keptExclusions = exclusions;
     floorCount.keep();
   }
 
   void discard() {
     settings = keptSettings;
+    cache = keptCache;
     exclusions = keptExclusions;
     floorCount.discard();
   }

@@ -439,9 +439,13 @@ public final class KeyEntry {
   }
 
   /** The exclusion that keeps the key out of history now, or null. */
-  @Nullable Exclusion exclusion(Exclusions exclusions) {
+  @Nullable Exclusion exclusion(Exclusions exclusions, Namespaces namespaces) {
     if (searchedExclusions != exclusions) {
-      exclusion = exclusions.activeOf(key);
+      int database =
+          exclusions.namesDatabases()
+              ? namespaces.databaseOf(counts.namespace)
+              : Namespaces.NO_DATABASE;
+      exclusion = exclusions.activeOf(database, key);
       searchedExclusions = exclusions;
     }
     return exclusion;

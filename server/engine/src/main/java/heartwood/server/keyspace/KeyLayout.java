@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 07                                         → see HistorySettings
  *              01 │ 08                                         → see Exclusions
  *              01 │ 09                                         → see KeyEventFlags
+ *              01 │ 0A                                         → see CacheSettings
  *              01 │ 10                                         → see SharedLimit
  *              01 │ 19                                         → see SharedLimit
  *              01 │ 1B                                         → see ImportMode
@@ -115,7 +116,7 @@ public final class KeyLayout {
 
   private static final byte FIRST_WITHOUT_PAST = 0x40;
 
-  // The kinds 07, 09, 10 and 19 are in SettingRow.
+  // The kinds 07, 09, 0A, 10 and 19 are in SettingRow.
   static final byte META_CLUSTER = 1;
   public static final byte META_DATABASE = 2;
   static final byte META_COUNTS = 3;
@@ -410,6 +411,21 @@ public final class KeyLayout {
     byte[] raw = metadataKey.clone();
     putInt(raw, 1, namespace);
     return raw;
+  }
+
+  /** The namespace in a metadata key, or in the position of a namespace. */
+  public static int namespaceOf(byte[] metadataKey) {
+    return (int) INT.get(metadataKey, 1);
+  }
+
+  /** The hash of the key in a metadata key. */
+  public static long hashOf(byte[] metadataKey) {
+    return (long) LONG.get(metadataKey, 7);
+  }
+
+  /** The object id in the raw key of an element. */
+  static long objectIdOf(byte[] elementKey) {
+    return (long) LONG.get(elementKey, 1);
   }
 
   public static byte[] metaKey(byte kind) {

@@ -1,6 +1,7 @@
 package heartwood.server.keyspace;
 
 import heartwood.storage.ReadTxn;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -57,6 +58,14 @@ public interface KeyType {
    * revision of its key, stay the same.
    */
   default void clearRemains(Keyspace keyspace, KeyEntry entry) {}
+
+  /**
+   * How many of the rows that {@link #rowsOf} counts an element row stands for. The cache
+   * extrapolates the size of a large value from its first rows with it.
+   */
+  default double weightOf(ByteBuffer row) {
+    return 1;
+  }
 
   /** About how many element rows a value of this size has. It limits the pages of a rewind. */
   default long rowsOf(long size) {

@@ -337,6 +337,7 @@ public final class KeyWriter {
       entry.storedObjectId = entry.objectId();
     }
     recorder.onSave(entry.rawKey, row != null, txn);
+    keyspace.cache().onSave(entry, row);
     if (row != null) {
       txn.put(entry.rawKey, row, isFormerKept);
       storedItems.add(1);
@@ -484,6 +485,7 @@ public final class KeyWriter {
   public void putElement(KeyEntry entry, byte[] rawKey, byte[] value) {
     writeCount++;
     writtenBytes += value.length;
+    keyspace.cache().onElement(entry, rawKey, value);
     keyspace.writes().put(rawKey, value, isElementKept(entry, rawKey));
     storedItems.add(1);
     journals.onWrite(rawKey);
@@ -500,6 +502,7 @@ public final class KeyWriter {
     keyspace.importMode().requireWritable();
     writeCount++;
     writtenBytes += value.length;
+    keyspace.cache().onElement(entry, rawKey, value);
     keyspace.writes().put(rawKey, value, isElementKept(entry, rawKey));
     count(entry, rawKey.length + value.length);
   }
@@ -545,6 +548,7 @@ public final class KeyWriter {
                 || (isFirstOldest && !isElementKept(entry, from)));
     boolean isForgotten = isExcluded || (floor != null && floor.revision() >= revision);
     onGarbage();
+    keyspace.cache().onUnlink(entry, from, to);
     UnlinkedRanges.add(
         this, entry.objectId(), isForgotten ? GarbageQueue.PURGED : revision, from, to);
   }
@@ -556,6 +560,7 @@ public final class KeyWriter {
 
   private void deleteElementRow(KeyEntry entry, byte[] rawKey, boolean exists) {
     writeCount++;
+    keyspace.cache().onElement(entry, rawKey, null);
     delete(keyspace.writes(), rawKey, isElementKept(entry, rawKey), exists);
     footprints.onWrite(entry, rawKey);
     count(entry, rawKey.length);

@@ -77,6 +77,7 @@ public final class Keyspace {
   private final DestructiveWrites destructiveWrites = new DestructiveWrites();
   private final ImportMode importMode = new ImportMode(this);
   private final ScriptState scripts = new ScriptState(this);
+  private final CacheAccess cache = new CacheAccess(this);
   private KeyIndexes indexes = KeyIndexes.NONE;
 
   /** Null until an initialized store is loaded. */
@@ -195,6 +196,7 @@ public final class Keyspace {
     changes.followSnapshotOf(other.changes);
     scripts.followSnapshotOf(other.scripts);
     scriptClock.followSnapshotOf(other.scriptClock);
+    cache.followSnapshotOf(other.cache);
     indexes = other.indexes.forSnapshot();
     loaded = snapshot;
     past = pastOfSnapshot;
@@ -248,6 +250,7 @@ public final class Keyspace {
     steps.beginCommand();
     writer.begin();
     writer.recorder().begin(writeTxn != null && has(Feature.WRITE_MARKS));
+    cache.begin();
     foundCount = 0;
     missedCount = 0;
     isAmending = false;
@@ -314,6 +317,7 @@ public final class Keyspace {
     scripts.keep();
     importMode.keep();
     indexes.keep();
+    cache.keep();
   }
 
   private void maybeRecordAuthor(WriteTxn txn) {
@@ -335,6 +339,7 @@ public final class Keyspace {
     scripts.discard();
     importMode.discard();
     indexes.discard();
+    cache.discard();
     destructiveWrites.discard();
     calls.onDiscard();
     state().discard();
@@ -484,6 +489,10 @@ public final class Keyspace {
     return indexes;
   }
 
+  public CacheAccess cache() {
+    return cache;
+  }
+
   public Databases databases() {
     return databases;
   }
@@ -517,6 +526,31 @@ public final class Keyspace {
   /** Finds a key of the selected database. */
   public KeyEntry find(byte[] key) {
     return find(databases.counts(), key);
+  }
+
+  /** Like {@link #find(byte[])}, for a command that Redis does not count as a use of its key. */
+  public KeyEntry peek(byte[] key) {
+    boolean wasTouching = cache.touch(false);
+    try {
+      return find(key);
+    } finally {
+      cache.touch(wasTouching);
+    }
+  }
+
+  /**
+   * Opens the key of a metadata row, so that a sweep can delete it. Returns null if there is no
+   * such row.
+   */
+  public @Nullable KeyEntry findSwept(NamespaceCounts counts, byte[] rawKey) {
+    Row row = reads().get(rawKey);
+    if (row == null) {
+      return null;
+    }
+    byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
+    KeyEntry entry = decode(key, rawKey, counts, row, context.stampMillis());
+    entry.isSwept = true;
+    return entry;
   }
 
   /** Finds a key of any database. */
@@ -553,6 +587,7 @@ public final class Keyspace {
     } else {
       missedCount++;
     }
+    cache.onLookup(entry);
     return entry;
   }
 

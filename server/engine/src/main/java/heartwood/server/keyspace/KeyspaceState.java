@@ -60,15 +60,16 @@ record KeyspaceState(
             : KeyLayout.incarnation(secret);
     StoredCounter nextObjectId = new StoredCounter(1);
     nextObjectId.read(txn, KeyLayout.COUNTER_NEXT_OBJECT, 1);
+    Namespaces namespaces = new Namespaces(txn, databaseCount);
     return new KeyspaceState(
         new KeyLayout(secret),
         incarnation,
         isRecovered
             ? RevisionGaps.decode(cluster.value().duplicate().position(position + GAPS_OFFSET))
             : RevisionGaps.NONE,
-        new Namespaces(txn, databaseCount),
+        namespaces,
         nextObjectId,
-        HistoryRules.read(txn));
+        HistoryRules.read(txn, namespaces));
   }
 
   /** The secret in the first row. It never changes. */
@@ -98,13 +99,14 @@ record KeyspaceState(
 
   /** A copy for a reader on another thread, between two revisions. */
   KeyspaceState copy() {
+    Namespaces copied = namespaces.copy();
     return new KeyspaceState(
         layout,
         incarnation,
         gaps,
-        namespaces.copy(),
+        copied,
         new StoredCounter(nextObjectId.now()),
-        history.copy());
+        history.copy(copied));
   }
 
   void keep() {

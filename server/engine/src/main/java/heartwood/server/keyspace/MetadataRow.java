@@ -156,7 +156,7 @@ public final class MetadataRow {
   }
 
   /** {@link KeyEntry#goneAt} of a row. */
-  static long goneAtOf(ByteBuffer row) {
+  public static long goneAtOf(ByteBuffer row) {
     long expiry = expiryOf(row);
     if (!mayElementsExpire(row)) {
       return expiry;
@@ -171,7 +171,7 @@ public final class MetadataRow {
   }
 
   /** The size of a value that has an object. */
-  static long sizeOf(ByteBuffer row) {
+  public static long sizeOf(ByteBuffer row) {
     return row.getLong(row.position() + objectOffset(flags(row)) + 8);
   }
 

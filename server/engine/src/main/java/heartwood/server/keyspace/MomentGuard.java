@@ -5,6 +5,7 @@ import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -22,6 +23,9 @@ public final class MomentGuard {
 
   /** The last revision whose history may have been removed. */
   private final long lastRevision;
+
+  /** The namespaces of the moment; null until an exclusion needs a key's database. */
+  private @Nullable Namespaces namespaces;
 
   public MomentGuard(Keyspace present, long revision) {
     this.present = present;
@@ -58,10 +62,9 @@ public final class MomentGuard {
    */
   public @Nullable FloorReason reasonToHide(ReadTxn view, byte[] rawKey, byte @Nullable [] key) {
     Floor floor = floorAbove(rawKey, key, null);
-    if (floor == null
-        && key == null
-        && present.history().exclusions().hideSome(revision, lastRevision)) {
-      return FloorReason.EXCLUDED;
+    FloorReason ofAnyName = floor == null && key == null ? reasonToExcludeSome(rawKey) : null;
+    if (ofAnyName != null) {
+      return ofAnyName;
     }
     Row row = floor == null ? view.get(rawKey) : null;
     floor = row == null ? floor : floorAbove(rawKey, null, row.value());
@@ -84,8 +87,11 @@ public final class MomentGuard {
    */
   public void requireKept(
       int namespace, List<byte[]> prefixes, Predicate<ByteBuffer> mayHavePrefix) {
-    requireKeptOrPurged(
-        floorOf(present.history().exclusions().hidingSome(prefixes, revision, lastRevision)));
+    for (Exclusion each : hidingIn(namespace)) {
+      if (prefixes.stream().anyMatch(each.scope().glob()::mayMatchWith)) {
+        requireKeptOrPurged(floorOf(each));
+      }
+    }
     byte[] from = KeyLayout.floorKey(KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace));
     try (Cursor cursor = present.latest().scan(from, KeyLayout.after(from))) {
       while (cursor.next()) {
@@ -135,7 +141,8 @@ public final class MomentGuard {
       byte[] rawKey, byte @Nullable [] key, @Nullable ByteBuffer row) {
     Floor floor = ofRows(rawKey);
     if (floor == null && key != null) {
-      floor = ofName(key); // Before the object, because only some nodes have an excluded row.
+      floor =
+          ofName(rawKey, key); // Before the object, because only some nodes have an excluded row.
     }
     if (floor == null && row != null) {
       long objectId = MetadataRow.objectIdOf(row);
@@ -149,8 +156,38 @@ public final class MomentGuard {
     return floor != null && floor.revision() > revision ? floor : null;
   }
 
-  private @Nullable Floor ofName(byte[] key) {
-    return floorOf(present.history().exclusions().hiding(key, revision, lastRevision));
+  private @Nullable Floor ofName(byte[] rawKey, byte[] key) {
+    int database = databaseOf(KeyLayout.namespaceOf(rawKey));
+    return floorOf(present.history().exclusions().hiding(database, key, revision, lastRevision));
+  }
+
+  private List<Exclusion> hidingIn(int namespace) {
+    return present.history().exclusions().hidingIn(databaseOf(namespace), revision, lastRevision);
+  }
+
+  /** The database that had a namespace at the moment, if that matters to an exclusion. */
+  private int databaseOf(int namespace) {
+    if (!present.history().exclusions().namesDatabases()) {
+      return Namespaces.NO_DATABASE;
+    }
+    if (namespaces == null) {
+      namespaces = present.namespacesAt(revision);
+    }
+    return namespaces.databaseOf(namespace);
+  }
+
+  /**
+   * Why exclusions hide keys of the namespace in a raw key; null if none does. The cache is the
+   * reason only if it explains all such keys.
+   */
+  private @Nullable FloorReason reasonToExcludeSome(byte[] rawKey) {
+    return hidingIn(KeyLayout.namespaceOf(rawKey)).stream()
+        .min(
+            Comparator.comparing(
+                    (Exclusion each) -> each.scope().database() == Exclusion.Scope.ALL_DATABASES)
+                .thenComparing(each -> each.scope().isCache()))
+        .map(Exclusion::reason)
+        .orElse(null);
   }
 
   private @Nullable Floor floorOf(@Nullable Exclusion hiding) {
@@ -158,7 +195,7 @@ public final class MomentGuard {
       return null;
     }
     long first = Math.min(hiding.untilRevision(), lastRevision);
-    return new Floor(FloorReason.EXCLUDED, first, present.stampOf(first));
+    return new Floor(hiding.reason(), first, present.stampOf(first));
   }
 
   /** Whether the counts of a namespace may include keys that must not be shown. */
@@ -166,8 +203,8 @@ public final class MomentGuard {
     Past past = present.past();
     long entryEnd = KeyCountDelta.entryEndBefore(past, revision);
     Exclusions exclusions = present.history().exclusions();
-    if (exclusions.hideSome(revision, lastRevision)
-        || exclusions.hideSome(entryEnd, lastRevision)) {
+    if (!hidingIn(namespace).isEmpty()
+        || !exclusions.hidingIn(databaseOf(namespace), entryEnd, lastRevision).isEmpty()) {
       return true;
     }
     return floorIn(KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace), entryEnd) != null;
@@ -177,9 +214,8 @@ public final class MomentGuard {
    * Why the moment may hide some of the keys whose raw keys have a prefix; null if it hides none.
    */
   public @Nullable FloorReason reasonToHideSome(byte[] prefix) {
-    return present.history().exclusions().hideSome(revision, lastRevision)
-        ? FloorReason.EXCLUDED
-        : floorIn(prefix, revision);
+    FloorReason excluded = reasonToExcludeSome(prefix);
+    return excluded != null ? excluded : floorIn(prefix, revision);
   }
 
   private @Nullable FloorReason floorIn(byte[] prefix, long above) {

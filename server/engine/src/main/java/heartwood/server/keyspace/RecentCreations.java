@@ -71,6 +71,7 @@ public record RecentCreations(Keyspace keyspace) {
     return lacksHistory(entry)
         && !hasSince(database, entry, revision)
         && !isWrittenSince(SettingRow.HISTORY.rawKey(), revision)
+        && !isWrittenSince(SettingRow.CACHE.rawKey(), revision)
         && !isWrittenSince(rawKey(KeyLayout.COUNTER_SWAPS, database), revision)
         && bucketOf(hashOf(database, entry.key)).getLong(0) <= revision;
   }

@@ -172,6 +172,11 @@ public abstract class DispatchedClient implements Client {
   }
 
   @Override
+  public boolean isNoTouch() {
+    return state().isNoTouch();
+  }
+
+  @Override
   public RespVersion version() {
     return state().version();
   }

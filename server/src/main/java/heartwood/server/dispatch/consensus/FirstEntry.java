@@ -46,6 +46,7 @@ public final class FirstEntry {
     this.state = state;
     this.table = table;
     this.values.putAll(values);
+    this.values.keySet().removeIf(SharedSetting::isOfCache); // See FirstCacheSettings.
   }
 
   /** Whether other entries must wait. */

@@ -78,6 +78,7 @@ public final class WritePath {
   private final IntSupplier clusterVersion;
   private final BatchCompletion completion;
   private final TrialHost trialHost;
+  private final CacheBackpressure cache;
   private final SplitMix64 seeds;
 
   private WriteQueue queue;
@@ -128,6 +129,7 @@ public final class WritePath {
       IntSupplier clusterVersion,
       BatchCompletion completion,
       TrialHost trialHost,
+      CacheBackpressure cache,
       long seed) {
     this.node = node;
     this.first = first;
@@ -140,6 +142,7 @@ public final class WritePath {
     this.clusterVersion = clusterVersion;
     this.completion = completion;
     this.trialHost = trialHost;
+    this.cache = cache;
     this.seeds = new SplitMix64(seed);
     limitSteps(StepBudget.DEFAULT);
   }
@@ -266,6 +269,19 @@ public final class WritePath {
     propose(List.of(), flags, clockMillis.getAsLong());
   }
 
+  /**
+   * Proposes an entry that evicts cache keys.
+   *
+   * @param onEnd runs on the apply thread, once the entry is applied or has failed
+   */
+  public void proposeEviction(byte[] victims, Runnable onEnd) {
+    byte[] payload =
+        EntryFormat.eviction(victims, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong());
+    EntryProposal proposal = new EntryProposal(payload, this::onFate);
+    proposal.followUp(onEnd);
+    propose(proposal);
+  }
+
   /** Whether a sweep is proposed and not finished. Clients are served between two sweeps. */
   public boolean isSweeping() {
     return lastSweep != null && lastSweep.outcome() == Outcome.OPEN;
@@ -285,7 +301,8 @@ public final class WritePath {
       do {
         advance();
       } while (tryProposeCommands());
-      isAwaitingApply = queue.hasTurns() || !queue.mayPropose() || !node.isLeader();
+      isAwaitingApply =
+          queue.hasTurns() || !queue.mayPropose() || !node.isLeader() || cache.isDelaying();
     } finally {
       isProposing = false;
     }
@@ -336,7 +353,7 @@ public final class WritePath {
     }
     beforeCommands.accept(queue.admitted());
     int count = nextEntryCount();
-    if (count < 0) {
+    if (count < 0 || cache.shouldDelay(queue.admitted(), count, proposed)) {
       return false;
     }
     proposeCommands(queue.take(count));

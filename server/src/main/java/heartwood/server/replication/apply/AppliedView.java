@@ -23,6 +23,7 @@ public final class AppliedView {
   private volatile Point present = new Point(0, 0);
   private volatile long incarnation = UNBORN;
   private volatile RevisionGaps gaps = RevisionGaps.NONE;
+  private volatile long foundedMillis;
   private volatile int clusterVersion;
   private volatile int expectedVersion;
   private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
@@ -45,6 +46,15 @@ public final class AppliedView {
   /** Whether the state exists. The first entry of a cluster creates it. */
   public boolean isBorn() {
     return incarnation != UNBORN;
+  }
+
+  /** The timestamp of the cluster's first entry, if this process has applied it; otherwise 0. */
+  public long foundedMillis() {
+    return foundedMillis;
+  }
+
+  void setFoundedMillis(long stampMillis) {
+    foundedMillis = stampMillis;
   }
 
   /** The version by which entries are applied: see {@link ClusterVersion}. */

@@ -10,6 +10,7 @@ import heartwood.raft.node.StateMachine;
 import heartwood.raft.node.ThreadCheck;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
+import heartwood.server.cache.Cache;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandSpec;
@@ -101,6 +102,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final Reads reads;
   private final Sweeper sweeper;
   private final DiskLimiter diskLimiter;
+  private final Cache cache = new Cache();
   private final KeyspaceStatistics statistics;
   private final BlockedExecution blocking;
   private final FeedReaders feeds;
@@ -192,6 +194,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     listeners.onLoaded();
     sweeper.onLoaded();
     diskLimiter.onLoaded();
+    cache.attachTo(state.keyspace());
     configuration = stored.configuration();
     digests.put(stored.index(), stored.digest());
     applied.setClusterVersion(newStore.rules());
@@ -199,6 +202,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     applied.setSharedLimits(SharedLimit.Values.read(newStore.read()));
     applied.setSubscriberNodes(SubscriberTable.nodes(newStore.read()));
     if (state.isInitialized()) {
+      cache.endEntry(stored.revision());
       applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
     }
     applied.set(stored.revision(), stored.stamp());
@@ -271,6 +275,10 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   public Sweeper sweeper() {
     return sweeper;
+  }
+
+  public Cache cache() {
+    return cache;
   }
 
   public DiskLimiter diskLimiter() {
@@ -390,6 +398,11 @@ public final class ReplicatedKeyspace implements StateMachine {
     proposal.applied(cut);
   }
 
+  /** Whether an import is running. */
+  public boolean isImporting() {
+    return state.keyspace().importMode().isOn();
+  }
+
   /** Whether commands are skipped until the leader resumes. */
   public boolean isCut() {
     return state.keyspace().steps().isCut();
@@ -495,6 +508,11 @@ public final class ReplicatedKeyspace implements StateMachine {
     } else if (EntryFormat.hasSubscribers(payload)) {
       countSubscribers(ByteBuffer.wrap(payload).position(offset));
       offset = payload.length;
+    } else if (EntryFormat.evicts(payload)) {
+      if (state.revision() < lastRevision) {
+        counters.evictedKeys.add(sweeper.evict(ByteBuffer.wrap(payload).position(offset), seed));
+      }
+      offset = payload.length;
     } else if (EntryFormat.setsDiskLimit(payload)) {
       sweeper.setDiskLimit(new DiskLimit(EntryFormat.diskLimit(payload)));
       offset = payload.length;
@@ -539,6 +557,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     long storedItems = keyspace.writer().storedItemCount() - storedBefore;
     sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, storedItems, seed, lastRevision);
     applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
+    cache.endEntry(state.revision());
     statistics.countWrites(executedCount, storedItems);
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,
@@ -595,6 +614,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     txn.commit();
     txn.close();
     state.loadKeyspace();
+    applied.setFoundedMillis(state.stampMillis());
     applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
   }
 

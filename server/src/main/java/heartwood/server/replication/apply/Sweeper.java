@@ -1,5 +1,6 @@
 package heartwood.server.replication.apply;
 
+import heartwood.server.cache.Eviction;
 import heartwood.server.command.RevisionCauses;
 import heartwood.server.command.once.OnceTokens;
 import heartwood.server.keyspace.CommandContext;
@@ -15,6 +16,7 @@ import heartwood.server.search.index.Backfill;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.WriteTxn;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -218,12 +220,27 @@ public final class Sweeper {
         : 0;
   }
 
-  private int sweepExpired(int items, long seed) {
+  /** Deletes the victims of an entry, and returns how many keys it has evicted. */
+  long evict(ByteBuffer victims, long seed) {
+    Keyspace keyspace = begin(RevisionCauses.EVICTED, seed);
+    Eviction eviction = new Eviction(keyspace);
+    eviction.run(victims);
+    sweptBytes += eviction.rowBytes();
+    keyspace.commit();
+    return eviction.evictedCount();
+  }
+
+  private Keyspace begin(int cause, long seed) {
     long revision = state.nextRevision();
     Keyspace keyspace = state.keyspace();
     keyspace.begin(
-        state.store().write(revision, RevisionCauses.EXPIRED),
+        state.store().write(revision, cause),
         new CommandContext(state.stampMillis(), seed, revision));
+    return keyspace;
+  }
+
+  private int sweepExpired(int items, long seed) {
+    Keyspace keyspace = begin(RevisionCauses.EXPIRED, seed);
     ExpirySweep sweep = new ExpirySweep(keyspace);
     int swept = sweep.run(items);
     sweptBytes += sweep.rowBytes();

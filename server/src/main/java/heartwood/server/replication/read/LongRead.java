@@ -158,7 +158,7 @@ final class LongRead {
       reply.clear();
       reply.sink().error(error);
     }
-    counters.onRead(runner.foundCount(), runner.missedCount());
+    runner.countIn(counters);
     Arguments arguments = batch.arguments(operation, runner.arguments());
     long nanos = System.nanoTime() - beginNanos;
     BatchReplies.report(calls, batch, operation, arguments, nanos, reply.error(), reply.length());

@@ -34,7 +34,13 @@ final class PreparedReads {
    *
    * @param foundCount how many of its lookups found a key
    */
-  record Result(byte[] reply, long nanos, int foundCount, int missedCount) {}
+  record Result(
+      byte[] reply,
+      long nanos,
+      int foundCount,
+      int missedCount,
+      int cacheFoundCount,
+      int cacheMissedCount) {}
 
   private final ReadBatch reads;
   private final CommandBatch batch;
@@ -124,7 +130,14 @@ final class PreparedReads {
       boolean isError = reply[0] == '-';
       if (freeBytes >= 0 && !isError && !runner.isOutdated(reads)) {
         long nanos = System.nanoTime() - begin;
-        results[i] = new Result(reply, nanos, runner.foundCount(), runner.missedCount());
+        results[i] =
+            new Result(
+                reply,
+                nanos,
+                runner.foundCount(),
+                runner.missedCount(),
+                runner.cacheFoundCount(),
+                runner.cacheMissedCount());
       }
     }
   }

@@ -82,6 +82,7 @@ final class ReadAnswers {
     PreparedReads.Result result = prepared == null ? null : prepared.resultOf(operation);
     if (result != null) {
       counters.onRead(result.foundCount(), result.missedCount());
+      counters.onCacheRead(result.cacheFoundCount(), result.cacheMissedCount());
       counters.parallelReads.increment();
       replies.end(
           commands, operation, commands.arguments(operation), result.reply(), result.nanos());
@@ -96,7 +97,7 @@ final class ReadAnswers {
       replies.cancel();
       return false;
     }
-    counters.onRead(runner.foundCount(), runner.missedCount());
+    runner.countIn(counters);
     replies.end(commands, operation, runner.arguments(), begin);
     runner.arguments().clear();
     return true;
@@ -113,7 +114,7 @@ final class ReadAnswers {
       reply.clear();
       return !mustBeSmall && tryStartLongRead(read);
     }
-    counters.onRead(runner.foundCount(), runner.missedCount());
+    runner.countIn(counters);
     replies.end(read.batch.commands, read.operation, runner.arguments(), begin, reply);
     runner.arguments().clear();
     return true;

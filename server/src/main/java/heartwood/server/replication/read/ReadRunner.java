@@ -16,6 +16,7 @@ import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.ReadableState;
@@ -102,10 +103,15 @@ final class ReadRunner {
     batch.arguments(operation, arguments);
     hasMoment = batch.isPastRead(operation);
     hasClock = clockMillis != 0;
-    if (hasMoment) {
-      runAtMoment(batch, operation, rights, clockMillis, reply);
-    } else {
-      runCurrent(batch.spec(operation), batch.database(operation), rights, clockMillis, reply);
+    state.keyspace().cache().touch(!hasMoment && !batch.client(operation).isNoTouch());
+    try {
+      if (hasMoment) {
+        runAtMoment(batch, operation, rights, clockMillis, reply);
+      } else {
+        runCurrent(batch.spec(operation), batch.database(operation), rights, clockMillis, reply);
+      }
+    } finally {
+      state.keyspace().cache().touch(true);
     }
   }
 
@@ -238,6 +244,21 @@ final class ReadRunner {
 
   int missedCount() {
     return last == null ? 0 : last.missedCount();
+  }
+
+  /** The same for cache keys. */
+  int cacheFoundCount() {
+    return last == null ? 0 : last.cache().foundCount();
+  }
+
+  int cacheMissedCount() {
+    return last == null ? 0 : last.cache().missedCount();
+  }
+
+  /** Adds the lookups of the last read to the node's counters. */
+  void countIn(KeyspaceCounters counters) {
+    counters.onRead(foundCount(), missedCount());
+    counters.onCacheRead(cacheFoundCount(), cacheMissedCount());
   }
 
   /**

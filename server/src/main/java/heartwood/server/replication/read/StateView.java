@@ -25,6 +25,7 @@ public final class StateView implements AutoCloseable {
     this.check = check;
     this.onClosed = onClosed;
     snapshot = new ReaderSnapshot(state, state.store().snapshot(this::onRow));
+    snapshot.keyspace().cache().listener(null); // An export is no use of a key.
   }
 
   /** Begins to read. A read throws a {@link CommandException} if the store must be closed. */

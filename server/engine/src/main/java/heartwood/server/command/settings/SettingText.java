@@ -7,6 +7,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.keyspace.settings.HistorySettings;
 import java.util.Arrays;
@@ -20,6 +21,9 @@ import java.util.Locale;
 public final class SettingText {
 
   private static final int MAX_PATTERNS = 64;
+
+  /** A smaller limit is a number of megabytes whose unit was forgotten. */
+  private static final int MIN_CACHE_BYTES = 10_000;
 
   private SettingText() {}
 
@@ -141,6 +145,36 @@ public final class SettingText {
             + text
             + "': expected 0 (no limit) to "
             + HistorySettings.MAX_VERSIONS_PER_KEY);
+  }
+
+  static long cacheBytes(String setting, String text) {
+    long bytes = bytes(text);
+    if (bytes > 0 && bytes < MIN_CACHE_BYTES) {
+      throw new CommandException(
+          failure(
+              setting, "argument must be 0 or at least 10k: write it with a unit, as in 100mb"));
+    }
+    return bytes;
+  }
+
+  static boolean isOnlyExpiring(String setting, String text) {
+    if (!text.equalsIgnoreCase("all") && !text.equalsIgnoreCase("expiring")) {
+      throw new CommandException(
+          failure(setting, "argument(s) must be one of the following: all, expiring"));
+    }
+    return text.equalsIgnoreCase("expiring");
+  }
+
+  static List<Integer> databases(String setting, String text) {
+    List<String> words = Arrays.stream(text.split(" ")).filter(each -> !each.isEmpty()).toList();
+    int last = Keyspace.DEFAULT_DATABASES - 1;
+    if (!words.stream()
+        .allMatch(each -> each.matches("[0-9]{1,2}") && Integer.parseInt(each) <= last)) {
+      throw new CommandException(
+          failure(
+              setting, "argument must be numbers between 0 and " + last + ", separated by spaces"));
+    }
+    return words.stream().map(Integer::valueOf).toList();
   }
 
   static List<String> patterns(String text) {

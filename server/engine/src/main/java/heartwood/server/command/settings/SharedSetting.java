@@ -6,30 +6,39 @@ import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.Errors;
 import heartwood.server.command.InternalCommand;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.once.OnceTokens;
 import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.DiskLimit;
+import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.version.Feature;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that are part of the state, each with the command that the log has in place of its
  * CONFIG SET. Older nodes know only the settings that a command had when it was released, so a new
- * setting needs a new command.
+ * setting needs a new command, or must fail as on those nodes until its cluster version.
  */
 public enum SharedSetting {
   HISTORY_RETENTION(null, null),
   HISTORY_MAX_BYTES(null, null),
   HISTORY_MAX_VERSIONS_PER_KEY(null, null),
   HISTORY_EXCLUDE_PATTERN(null, null),
+  CACHE_KEYS(null, null),
+  CACHE_DATABASES(null, null),
+  CACHE_EVICTS(null, null),
+
+  /** After the other settings of the cache, because it starts the eviction. */
+  CACHE_MAX_BYTES(null, null),
   STREAM_NODE_MAX_ENTRIES(InternalCommand.SET_STREAM_BLOCK_SIZE, SharedLimit.STREAM_BLOCK_SIZE),
   ONCE_RETENTION(InternalCommand.SET_LIMIT, SharedLimit.ONCE_RETENTION),
   ONCE_MAX_TOKENS(InternalCommand.SET_LIMIT, SharedLimit.ONCE_MAX_TOKENS),
@@ -45,7 +54,7 @@ public enum SharedSetting {
 
   private final String setting = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
-  /** Null for the settings of history, whose command is TIMELINE SET. */
+  /** Null for the settings of history and of the cache, whose command is TIMELINE SET. */
   private final @Nullable InternalCommand command;
 
   private final @Nullable SharedLimit limit;
@@ -76,22 +85,36 @@ public enum SharedSetting {
   }
 
   public boolean isOfHistory() {
-    return command == null;
+    return command == null && !isOfCache();
+  }
+
+  public boolean isOfCache() {
+    return setting.startsWith("cache-");
+  }
+
+  /** Whether several lines of a configuration add up. */
+  public boolean isList() {
+    return this == HISTORY_EXCLUDE_PATTERN || this == CACHE_KEYS || this == CACHE_DATABASES;
   }
 
   /** The value in a form that CONFIG SET accepts. A directive shows its own value. */
-  public String text(HistorySettings history, SharedLimit.Values limits) {
+  public String text(HistorySettings history, CacheSettings cache, SharedLimit.Values limits) {
     return switch (this) {
       case HISTORY_RETENTION -> SettingText.duration(history.retentionMillis());
       case HISTORY_MAX_BYTES -> Long.toString(history.maxBytes());
       case HISTORY_MAX_VERSIONS_PER_KEY -> Long.toString(history.maxVersionsPerKey());
       case HISTORY_EXCLUDE_PATTERN -> String.join(" ", history.excludePatterns());
+      case CACHE_KEYS -> String.join(" ", cache.patterns());
+      case CACHE_DATABASES ->
+          cache.databases().stream().map(String::valueOf).collect(Collectors.joining(" "));
+      case CACHE_EVICTS -> cache.evictsOnlyExpiring() ? "expiring" : "all";
+      case CACHE_MAX_BYTES -> Long.toString(cache.maxBytes());
       default -> limitText(limits.get(Objects.requireNonNull(limit)));
     };
   }
 
   public String defaultText() {
-    return text(HistorySettings.DEFAULT, SharedLimit.Values.DEFAULT);
+    return text(HistorySettings.DEFAULT, CacheSettings.NONE, SharedLimit.Values.DEFAULT);
   }
 
   /**
@@ -103,8 +126,13 @@ public enum SharedSetting {
     if (isAuto(value)) {
       return AUTO;
     }
+    if (isOfCache()) {
+      return text(
+          HistorySettings.DEFAULT, change(CacheSettings.NONE, value), SharedLimit.Values.DEFAULT);
+    }
     return limit == null
-        ? text(change(HistorySettings.DEFAULT, value), SharedLimit.Values.DEFAULT)
+        ? text(
+            change(HistorySettings.DEFAULT, value), CacheSettings.NONE, SharedLimit.Values.DEFAULT)
         : limitText(limitValue(limit, request(value)));
   }
 
@@ -118,7 +146,9 @@ public enum SharedSetting {
 
   /** Whether a cluster version has the command that the log has for this setting. */
   public boolean isIn(int clusterVersion) {
-    return limit == null || limit.feature().isIn(clusterVersion);
+    return isOfCache()
+        ? Feature.CACHE.isIn(clusterVersion)
+        : limit == null || limit.feature().isIn(clusterVersion);
   }
 
   /** The arguments of the command that sets a value. */
@@ -148,11 +178,23 @@ public enum SharedSetting {
     return (args, keyspace, reply) -> {
       String name = args.text(2).toLowerCase(Locale.ROOT);
       SharedSetting setting = named(name);
-      if (setting == null || setting.command != command) {
+      boolean isEarly = setting != null && setting.isOfCache() && !keyspace.has(Feature.CACHE);
+      // A script could store the reply of TIMELINE SET, so that stays as older nodes word it.
+      if (isEarly && args.is(0, "config")) {
+        throw new CommandException(
+            SettingText.failure(
+                name,
+                "the cache needs cluster version "
+                    + Feature.CACHE.since()
+                    + ": finish the upgrade of all nodes first"));
+      }
+      if (setting == null || setting.command != command || isEarly) {
         throw new CommandException("ERR unknown setting '" + name + "'");
       }
       if (setting.isOfHistory()) {
         setting.setHistory(args.text(3), keyspace);
+      } else if (setting.isOfCache()) {
+        setting.setCache(args.text(3), keyspace);
       } else if (setting.limit != null) {
         setLimit(setting.limit, args, keyspace);
       } else {
@@ -168,8 +210,7 @@ public enum SharedSetting {
     HistorySettings changed =
         change(HistorySettings.read(keyspace.reads()), isAuto ? defaultText() : text);
     if (!keyspace.history().change(changed, keyspace)) {
-      throw new CommandException(
-          "ERR the patterns were changed too often: try again after history-retention has passed");
+      throw Errors.tooManyExclusions();
     }
     if (setsDiskLimit) {
       (isAuto ? DiskLimit.ALLOWED : DiskLimit.FORBIDDEN).write(keyspace.writes());
@@ -182,6 +223,21 @@ public enum SharedSetting {
         this == HISTORY_MAX_BYTES ? SettingText.bytes(text) : old.maxBytes(),
         this == HISTORY_MAX_VERSIONS_PER_KEY ? SettingText.versions(text) : old.maxVersionsPerKey(),
         this == HISTORY_EXCLUDE_PATTERN ? SettingText.patterns(text) : old.excludePatterns());
+  }
+
+  private void setCache(String text, Keyspace keyspace) {
+    if (!keyspace.history().change(change(keyspace.history().cache(), text), keyspace)) {
+      throw Errors.tooManyExclusions();
+    }
+  }
+
+  private CacheSettings change(CacheSettings old, String text) {
+    return switch (this) {
+      case CACHE_KEYS -> old.withPatterns(SettingText.patterns(text));
+      case CACHE_DATABASES -> old.withDatabases(SettingText.databases(setting, text));
+      case CACHE_EVICTS -> old.withOnlyExpiring(SettingText.isOnlyExpiring(setting, text));
+      default -> old.withMaxBytes(SettingText.cacheBytes(setting, text));
+    };
   }
 
   private static long limitValue(SharedLimit limit, Arguments args) {

@@ -2,7 +2,6 @@ package heartwood.server.keyspace.history;
 
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Floor;
-import heartwood.server.keyspace.FloorReason;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
@@ -107,11 +106,10 @@ public final class KeyHistory {
 
   private @Nullable Floor highestFloor() {
     Floor highest = keyspace.history().hasFloors() ? floorOfRows() : null;
-    long until = keyspace.history().exclusions().untilOf(key, keyspace.lastRevision());
-    if (until > past.horizon() && (highest == null || until > highest.revision())) {
-      highest = new Floor(FloorReason.EXCLUDED, until, keyspace.stampOf(until));
-    }
-    return highest;
+    long above = Math.max(past.horizon(), highest == null ? 0 : highest.revision());
+    int database = keyspace.databases().selected();
+    Floor excluded = keyspace.history().exclusions().floorAfter(above, database, key, keyspace);
+    return excluded == null ? highest : excluded;
   }
 
   /** The floor of the name in the last namespace that has one. */

@@ -104,7 +104,8 @@ public final class KeyWatch {
     }
     if (new RecentCreations(keyspace).hasSince(database, entry, revision)
         || keyspace.past().horizon() > revision
-        || keyspace.history().exclusions().untilOf(entry.key, last) > revision) {
+        || keyspace.history().exclusions().floorAfter(revision, database, entry.key, keyspace)
+            != null) {
       return false;
     }
     List<Namespaces.Span> spans = Namespaces.spans(keyspace.past(), database, revision, last);

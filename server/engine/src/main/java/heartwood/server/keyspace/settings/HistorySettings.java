@@ -59,13 +59,18 @@ public record HistorySettings(
     long retentionMillis = value.getLong();
     long maxBytes = value.getLong();
     long maxVersionsPerKey = value.getLong();
+    return new HistorySettings(retentionMillis, maxBytes, maxVersionsPerKey, readPatterns(value));
+  }
+
+  /** Reads the rest of a row: for each pattern, length 2 │ pattern. */
+  static List<String> readPatterns(ByteBuffer row) {
     List<String> patterns = new ArrayList<>();
-    while (value.hasRemaining()) {
-      byte[] pattern = new byte[value.getShort()];
-      value.get(pattern);
+    while (row.hasRemaining()) {
+      byte[] pattern = new byte[row.getShort()];
+      row.get(pattern);
       patterns.add(new String(pattern, UTF_8));
     }
-    return new HistorySettings(retentionMillis, maxBytes, maxVersionsPerKey, List.copyOf(patterns));
+    return List.copyOf(patterns);
   }
 
   /** The patterns as bytes. */
@@ -74,10 +79,17 @@ public record HistorySettings(
   }
 
   public byte[] encode() {
-    List<byte[]> patterns = rawPatterns();
-    int bytes = patterns.stream().mapToInt(each -> 2 + each.length).sum();
-    ByteBuffer row = ByteBuffer.allocate(25 + bytes).put(FORMAT);
-    row.putLong(retentionMillis).putLong(maxBytes).putLong(maxVersionsPerKey);
+    byte[] tail = encodePatterns(rawPatterns());
+    ByteBuffer row = ByteBuffer.allocate(25 + tail.length).put(FORMAT);
+    return row.putLong(retentionMillis)
+        .putLong(maxBytes)
+        .putLong(maxVersionsPerKey)
+        .put(tail)
+        .array();
+  }
+
+  static byte[] encodePatterns(List<byte[]> patterns) {
+    ByteBuffer row = ByteBuffer.allocate(patterns.stream().mapToInt(each -> 2 + each.length).sum());
     patterns.forEach(each -> row.putShort((short) each.length).put(each));
     return row.array();
   }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 public enum SettingRow {
   HISTORY(0x07),
   KEY_EVENTS(0x09),
+  CACHE(0x0A),
   STREAM_BLOCK_SIZE(0x10),
   LIMITS(0x19);
 

@@ -5,12 +5,15 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Counts the keys that reads found or missed on this node, the reads that readers have answered,
- * the expired keys and fields, the bytes that keys write, and the waits for checkpoints.
- * Thread-safe.
+ * the expired and evicted keys, the expired fields, the bytes that keys write, and the waits for
+ * checkpoints. Thread-safe.
  */
 public final class KeyspaceCounters {
   public final LongAdder hits = new LongAdder();
   public final LongAdder misses = new LongAdder();
+  public final LongAdder cacheHits = new LongAdder();
+  public final LongAdder cacheMisses = new LongAdder();
+  public final LongAdder evictedKeys = new LongAdder();
   public final LongAdder parallelReads = new LongAdder();
   public final LongAdder expiredKeys = new LongAdder();
   public final LongAdder expiredFields = new LongAdder();
@@ -35,6 +38,16 @@ public final class KeyspaceCounters {
     misses.add(missed);
   }
 
+  /** The same for the cache keys among them. */
+  public void onCacheRead(int found, int missed) {
+    if (found > 0) {
+      cacheHits.add(found);
+    }
+    if (missed > 0) {
+      cacheMisses.add(missed);
+    }
+  }
+
   public void onExpired(long keys, long fields) {
     expiredKeys.add(keys);
     expiredFields.add(fields);
@@ -54,6 +67,9 @@ public final class KeyspaceCounters {
     busiestKeys.reset();
     hits.reset();
     misses.reset();
+    cacheHits.reset();
+    cacheMisses.reset();
+    evictedKeys.reset();
     parallelReads.reset();
     expiredKeys.reset();
     expiredFields.reset();

@@ -72,6 +72,13 @@ final class ListTree {
     return root;
   }
 
+  /** The number of elements in a row; 0 for a branch. */
+  static int elementsIn(ByteBuffer row) {
+    return row.get(row.position()) == CHUNK
+        ? new ElementRun(row, row.position() + 1, row.limit()).count()
+        : 0;
+  }
+
   // Reading.
 
   /** The element at an end. The list must not be empty. */

@@ -12,6 +12,7 @@ import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.diff.DiffPage;
 import heartwood.server.keyspace.diff.ValuePair;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,6 +33,11 @@ public enum ListType implements DataType {
   @Override
   public Value open(Keyspace keyspace, KeyEntry entry) {
     return ListValue.open(keyspace, entry);
+  }
+
+  @Override
+  public double weightOf(ByteBuffer row) {
+    return ListTree.elementsIn(row);
   }
 
   @Override

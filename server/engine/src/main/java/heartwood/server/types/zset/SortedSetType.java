@@ -38,6 +38,12 @@ public enum SortedSetType implements DataType, MemberType {
     return "zset";
   }
 
+  /** The rows of the members come first. The tree repeats each member, in less space. */
+  @Override
+  public double weightOf(ByteBuffer row) {
+    return 0.7;
+  }
+
   @Override
   public void clearRemains(Keyspace keyspace, KeyEntry entry) {
     new ScoreTree(keyspace, entry).renewLimits();

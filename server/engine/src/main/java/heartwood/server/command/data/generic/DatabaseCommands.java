@@ -60,8 +60,21 @@ public final class DatabaseCommands {
     int firstDatabase = KeyCommands.requireDatabase(keyspace, (int) first);
     int secondDatabase = KeyCommands.requireDatabase(keyspace, (int) second);
     if (firstDatabase != secondDatabase) {
+      prepareCaches(firstDatabase, secondDatabase, keyspace);
       keyspace.databases().swap(firstDatabase, secondDatabase);
     }
     reply.ok();
+  }
+
+  /** A swap must not expose other keys to eviction, nor show cache keys in history. */
+  private static void prepareCaches(int first, int second, Keyspace keyspace) {
+    boolean isCache = keyspace.history().cache().hasDatabase(first);
+    if (isCache != keyspace.history().cache().hasDatabase(second)) {
+      throw new CommandException(
+          "ERR SWAPDB is not allowed between a cache and another database, see cache-databases");
+    }
+    if (isCache && !keyspace.history().prepareSwap(first, second, keyspace)) {
+      throw Errors.tooManyExclusions();
+    }
   }
 }

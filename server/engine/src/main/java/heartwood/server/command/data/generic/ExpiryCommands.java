@@ -128,7 +128,7 @@ public final class ExpiryCommands {
     table.read(
         name,
         (args, keyspace, reply) -> {
-          KeyEntry entry = keyspace.find(args.bytes(1));
+          KeyEntry entry = keyspace.peek(args.bytes(1));
           if (entry.expiry() == KeyEntry.NO_EXPIRY) {
             reply.integer(entry.exists() ? NO_EXPIRY : NO_KEY);
           } else {

@@ -11,6 +11,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
+import java.util.function.Function;
 
 /** Commands on keys of any type. */
 public final class KeyCommands {
@@ -19,8 +20,8 @@ public final class KeyCommands {
   public static void register(CommandTable table) {
     table.write("del", KeyCommands::del);
     table.write("unlink", KeyCommands::del);
-    table.read("exists", KeyCommands::exists);
-    table.read("touch", KeyCommands::exists);
+    table.read("exists", (args, keyspace, reply) -> exists(args, keyspace::peek, reply));
+    table.read("touch", (args, keyspace, reply) -> exists(args, keyspace::find, reply));
     table.read("type", KeyCommands::type);
     table.write("rename", KeyCommands::rename);
     table.write("renamenx", KeyCommands::renamenx);
@@ -46,10 +47,10 @@ public final class KeyCommands {
    * EXISTS key [key ...]: replies with the number of existing keys. A key that is named twice
    * counts twice.
    */
-  private static void exists(Arguments args, Keyspace keyspace, ReplySink reply) {
+  private static void exists(Arguments args, Function<byte[], KeyEntry> lookup, ReplySink reply) {
     long existing = 0;
     for (int i = 1; i < args.count(); i++) {
-      if (keyspace.find(args.bytes(i)).exists()) {
+      if (lookup.apply(args.bytes(i)).exists()) {
         existing++;
       }
     }
@@ -58,7 +59,7 @@ public final class KeyCommands {
 
   /** TYPE key: replies with the type's name, or none. */
   private static void type(Arguments args, Keyspace keyspace, ReplySink reply) {
-    KeyType type = keyspace.find(args.bytes(1)).type();
+    KeyType type = keyspace.peek(args.bytes(1)).type();
     reply.simpleString(type == null ? "none" : type.redisName());
   }
 

@@ -34,7 +34,7 @@ public final class ObjectCommands {
 
   /** OBJECT ENCODING key: the encoding that Redis would use. */
   private static void encoding(Arguments args, Keyspace keyspace, ReplySink reply) {
-    KeyEntry entry = keyspace.find(args.bytes(2));
+    KeyEntry entry = keyspace.peek(args.bytes(2));
     if (entry.exists()) {
       reply.bulk(keyspace.value(entry).encoding());
     } else {
@@ -44,7 +44,7 @@ public final class ObjectCommands {
 
   /** OBJECT REFCOUNT and IDLETIME: values are not shared, and access times are not recorded. */
   private static void number(Arguments args, Keyspace keyspace, ReplySink reply, long number) {
-    if (keyspace.find(args.bytes(2)).exists()) {
+    if (keyspace.peek(args.bytes(2)).exists()) {
       reply.integer(number);
     } else {
       reply.nullBulk();
@@ -52,7 +52,7 @@ public final class ObjectCommands {
   }
 
   private static void freq(Arguments args, Keyspace keyspace, ReplySink reply) {
-    if (!keyspace.find(args.bytes(2)).exists()) {
+    if (!keyspace.peek(args.bytes(2)).exists()) {
       reply.nullBulk();
       return;
     }
@@ -79,7 +79,7 @@ public final class ObjectCommands {
         throw Errors.syntax();
       }
     }
-    KeyEntry entry = keyspace.find(args.bytes(2));
+    KeyEntry entry = keyspace.peek(args.bytes(2));
     if (!entry.exists()) {
       reply.nullBulk();
       return;

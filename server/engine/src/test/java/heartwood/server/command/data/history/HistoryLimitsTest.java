@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
 import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import java.util.List;
@@ -256,7 +257,9 @@ class HistoryLimitsTest extends SteppedServer {
 
     assertThat(settings.maxVersionsPerKey()).isEqualTo(7);
     assertThat(settings.excludePatterns()).isEqualTo(List.of("a*", "b?"));
-    assertThat(SharedSetting.HISTORY_EXCLUDE_PATTERN.text(settings, SharedLimit.Values.DEFAULT))
+    assertThat(
+            SharedSetting.HISTORY_EXCLUDE_PATTERN.text(
+                settings, CacheSettings.NONE, SharedLimit.Values.DEFAULT))
         .isEqualTo("a* b?");
     assertThat(call("TIMELINE SET history-max-versions-per-key -1"))
         .isEqualTo("-ERR invalid number of versions '-1': expected 0 (no limit) to 10000");

@@ -8,6 +8,7 @@ import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataRig;
 import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.keyspace.history.Pins;
+import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import java.util.ArrayList;
@@ -307,13 +308,17 @@ class TimelineCommandsTest extends DataRig.OfTrees {
     run("TIMELINE SET History-Retention 1h30m", "TIMELINE SET history-max-bytes 2gb");
     HistorySettings settings = HistorySettings.read(server.store.read());
     assertThat(settings).isEqualTo(new HistorySettings(5_400_000, 2L << 30, 0, List.of()));
-    assertThat(SharedSetting.HISTORY_RETENTION.text(settings, SharedLimit.Values.DEFAULT))
+    assertThat(
+            SharedSetting.HISTORY_RETENTION.text(
+                settings, CacheSettings.NONE, SharedLimit.Values.DEFAULT))
         .isEqualTo("90m");
-    assertThat(SharedSetting.HISTORY_MAX_BYTES.text(settings, SharedLimit.Values.DEFAULT))
+    assertThat(
+            SharedSetting.HISTORY_MAX_BYTES.text(
+                settings, CacheSettings.NONE, SharedLimit.Values.DEFAULT))
         .isEqualTo("2147483648");
     assertThat(
             SharedSetting.HISTORY_RETENTION.text(
-                HistorySettings.DEFAULT, SharedLimit.Values.DEFAULT))
+                HistorySettings.DEFAULT, CacheSettings.NONE, SharedLimit.Values.DEFAULT))
         .isEqualTo("24h");
 
     run("TIMELINE SET history-retention 0", "TIMELINE SET history-max-bytes 0");

@@ -1,0 +1,155 @@
+package heartwood.server.cache;
+
+import heartwood.server.keyspace.CacheListener;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.storage.ReadTxn;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one node knows about the cache: its size, and the use of its keys. While the settings name
+ * no key, the keyspace does not call it. Confined to the apply thread, except {@link #status} and
+ * {@link #onUse}.
+ */
+public final class Cache implements CacheListener {
+  /**
+   * An eviction frees this part of the limit beyond the excess, so that its victims are a batch.
+   */
+  private static final int BATCH_SHARE = 100;
+
+  private volatile CacheStatus status = CacheStatus.NONE;
+
+  /** Null while nothing is evicted. */
+  private volatile @Nullable UseTable uses;
+
+  private @Nullable Keyspace keyspace;
+
+  /** Null while the settings name no key. */
+  private @Nullable CacheSize size;
+
+  /** Follows the keyspace of a store that was just opened or installed, and counts again. */
+  public void attachTo(Keyspace loaded) {
+    keyspace = loaded;
+    size = null;
+    status = CacheStatus.NONE;
+  }
+
+  /** Called after each entry, and after {@link #attachTo}, once the keyspace is initialized. */
+  @SuppressWarnings("ReferenceEquality") // Each change creates new settings.
+  public void endEntry(long revision) {
+    CacheSettings settings = keyspace().history().cache();
+    boolean hasChanged = settings != status.settings();
+    if (hasChanged) {
+      follow(settings, revision);
+    }
+    if (size != null) {
+      size.endEntry(settings);
+    }
+    if (size != null || hasChanged) {
+      publish(settings);
+    }
+  }
+
+  private void follow(CacheSettings settings, long revision) {
+    if (!settings.keepsKeysOf(status.settings())) {
+      size = settings.namesKeys() ? new CacheSize(keyspace(), settings) : null;
+      keyspace().cache().listener(size == null ? null : this);
+    }
+    UseTable table = uses;
+    if (size == null || settings.maxBytes() == 0) {
+      uses = null;
+    } else if (table == null || !table.suits(settings.maxBytes())) {
+      uses = new UseTable(settings.maxBytes(), revision);
+    }
+  }
+
+  private void publish(CacheSettings settings) {
+    Amount total = size == null ? new Amount() : size.total();
+    boolean isCounted = size == null || size.isKnown();
+    status =
+        new CacheStatus(
+            settings, total.bytes, total.keys, total.evictableKeys(settings), isCounted);
+  }
+
+  /** Any thread. */
+  public CacheStatus status() {
+    return status;
+  }
+
+  /** Whether {@link #countPage} has work. */
+  public boolean isCounting() {
+    return size != null && size.isCounting();
+  }
+
+  /** Counts some more keys, between two entries. */
+  public void countPage(ReadTxn txn) {
+    size().countPage(status.settings(), txn);
+    publish(status.settings());
+  }
+
+  /** How many bytes an eviction should free now; 0 if the cache is within its limit. */
+  public long excessBytes() {
+    long maxBytes = status.settings().maxBytes();
+    return status.isOverLimit() ? status.bytes() - maxBytes + maxBytes / BATCH_SHARE : 0;
+  }
+
+  /** Begins a search, if there are {@link #excessBytes}. It is valid until another is attached. */
+  public VictimSearch searchVictims() {
+    UseTable table = Objects.requireNonNull(uses);
+    return new VictimSearch(keyspace(), status.settings(), table, size(), excessBytes());
+  }
+
+  @Override
+  public void onUse(byte[] metadataKey) {
+    UseTable table = uses;
+    if (table != null) {
+      table.touch(KeyLayout.hashOf(metadataKey));
+    }
+  }
+
+  @Override
+  public void onSave(byte[] metadataKey, boolean wasStored, byte @Nullable [] row, ReadTxn txn) {
+    onGrowth(size().onSave(metadataKey, wasStored, row, txn));
+    if (row != null) {
+      onUse(metadataKey);
+    }
+  }
+
+  @Override
+  public void onElement(
+      byte[] metadataKey, byte[] elementKey, byte @Nullable [] value, ReadTxn txn) {
+    onGrowth(size().onElement(metadataKey, elementKey, value, txn));
+  }
+
+  private void onGrowth(long bytes) {
+    UseTable table = uses;
+    if (table != null && bytes > 0) {
+      table.onInserted(bytes, status.settings().maxBytes(), keyspace().context().revision());
+    }
+  }
+
+  @Override
+  public void onUnlink(byte[] metadataKey, byte[] from, byte[] to, ReadTxn txn) {
+    size().onUnlink(metadataKey, from, to, txn);
+  }
+
+  @Override
+  public void keep() {
+    size().keep();
+  }
+
+  @Override
+  public void discard() {
+    size().discard();
+  }
+
+  private Keyspace keyspace() {
+    return Objects.requireNonNull(keyspace, "no keyspace is attached");
+  }
+
+  private CacheSize size() {
+    return Objects.requireNonNull(size, "the settings name no key");
+  }
+}

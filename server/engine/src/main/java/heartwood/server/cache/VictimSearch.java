@@ -1,0 +1,184 @@
+package heartwood.server.cache;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.MetadataRow;
+import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.storage.Cursor;
+import heartwood.storage.ReadTxn;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Chooses one batch of keys to evict. Entries may be applied between its pages. Confined to the
+ * apply thread.
+ *
+ * <p>In each database, a hand moves over the keys in their stored order, which is that of their
+ * hashes. It collects eight candidates for each victim, and the coldest go. Where evictable keys
+ * are rare, it settles for as few as two, so that the eviction keeps up.
+ */
+public final class VictimSearch {
+  private static final int CANDIDATES_A_VICTIM = 8;
+  private static final int MIN_CANDIDATES_A_VICTIM = 2;
+  private static final int ROWS_A_VICTIM = 64;
+
+  /** A single victim gets as many candidates as this many. */
+  private static final int MIN_VICTIMS = 4;
+
+  private static final int MAX_VICTIMS = 2048;
+  private static final int MAX_BATCH_BYTES = 128 << 10;
+
+  /** The most work to measure the victims. Each node does it again when it deletes them. */
+  private static final int MAX_MEASURED_ROWS = 4 * CacheSize.PAGE_ROWS;
+
+  private record Candidate(byte[] metadataKey, double coldness, long writtenRevision) {}
+
+  /** The part of the search in one database. */
+  private static final class Walk {
+    final Tally tally;
+    final long evictableKeys;
+    final double victims;
+
+    /** Where the walk began. It ends there after a whole lap. */
+    final byte[] origin;
+
+    boolean hasWrapped;
+    long visitedRows;
+    long foundKeys;
+
+    Walk(Tally tally, long evictableKeys, double victims) {
+      this.tally = tally;
+      this.evictableKeys = evictableKeys;
+      this.victims = victims;
+      origin = tally.hand;
+    }
+
+    boolean hasEnough() {
+      return foundKeys >= Math.min(evictableKeys, victims * CANDIDATES_A_VICTIM)
+          || (foundKeys >= victims * MIN_CANDIDATES_A_VICTIM
+              && visitedRows >= victims * ROWS_A_VICTIM);
+    }
+  }
+
+  private final Keyspace keyspace;
+  private final CacheSettings settings;
+  private final UseTable uses;
+  private final ArrayDeque<Walk> walks = new ArrayDeque<>();
+  private final List<Candidate> candidates = new ArrayList<>();
+  private final int victimCount;
+
+  /** Whether the walks have seen every evictable key. */
+  private boolean isComplete = true;
+
+  private boolean isExhausted;
+
+  VictimSearch(
+      Keyspace keyspace, CacheSettings settings, UseTable uses, CacheSize size, long excessBytes) {
+    this.keyspace = keyspace;
+    this.settings = settings;
+    this.uses = uses;
+    Amount total = size.total();
+    victimCount =
+        (int) Math.min(MAX_VICTIMS, MIN_VICTIMS + (double) excessBytes * total.keys / total.bytes);
+    for (Tally each : size.tallies()) {
+      long keys = each.amount().evictableKeys(settings);
+      if (keys > 0) {
+        walks.add(
+            new Walk(each, keys, (double) victimCount * keys / total.evictableKeys(settings)));
+      }
+    }
+  }
+
+  /** Reads one page, and returns whether the candidates are complete. */
+  public boolean advance(ReadTxn txn, long stampMillis) {
+    RowMeter meter = new RowMeter(keyspace);
+    while (!walks.isEmpty() && meter.workRows() < CacheSize.PAGE_ROWS) {
+      Walk walk = walks.getFirst();
+      if (advance(walk, meter, txn, stampMillis)) {
+        walks.removeFirst();
+      }
+    }
+    return walks.isEmpty();
+  }
+
+  /** Returns whether the walk has ended. */
+  private boolean advance(Walk walk, RowMeter meter, ReadTxn txn, long stampMillis) {
+    Tally tally = walk.tally;
+    int database = keyspace.databases().numberOf(tally.namespace);
+    if (database < 0) {
+      return true; // It was flushed.
+    }
+    try (Cursor rows = txn.scan(tally.hand, walk.hasWrapped ? walk.origin : tally.end())) {
+      rows.reuseBuffers();
+      while (rows.next()) {
+        if (walk.hasEnough() || meter.workRows() >= CacheSize.PAGE_ROWS) {
+          tally.hand = KeyLayout.bytes(rows.key());
+          isComplete &= !walk.hasEnough() || walk.foundKeys >= walk.evictableKeys;
+          return walk.hasEnough();
+        }
+        ByteBuffer row = rows.value();
+        meter.onVisit(row);
+        walk.visitedRows++;
+        if (settings.mayEvict(MetadataRow.expiryOf(row) != KeyEntry.NO_EXPIRY)
+            && (settings.hasDatabase(database)
+                || settings.covers(database, MetadataRow.keyOf(rows.key(), row)))) {
+          walk.foundKeys++;
+          addCandidate(rows, stampMillis);
+        }
+      }
+    }
+    boolean hasLapped = walk.hasWrapped;
+    tally.hand = hasLapped ? walk.origin : tally.start();
+    walk.hasWrapped = true;
+    return hasLapped;
+  }
+
+  private void addCandidate(Cursor row, long stampMillis) {
+    byte[] metadataKey = KeyLayout.bytes(row.key());
+    long goneAt = MetadataRow.goneAtOf(row.value());
+    double coldness =
+        goneAt != KeyEntry.NO_EXPIRY && goneAt <= stampMillis
+            ? Double.POSITIVE_INFINITY
+            : uses.coldness(KeyLayout.hashOf(metadataKey), row.born());
+    candidates.add(new Candidate(metadataKey, coldness, row.born()));
+  }
+
+  /** The metadata keys of the coldest candidates, up to those that free so many bytes. */
+  public List<byte[]> victims(long excessBytes, ReadTxn txn) {
+    candidates.sort(
+        Comparator.comparingDouble(Candidate::coldness)
+            .reversed()
+            .thenComparingLong(Candidate::writtenRevision));
+    RowMeter meter = new RowMeter(keyspace);
+    List<byte[]> victims = new ArrayList<>();
+    long freedBytes = 0;
+    long batchBytes = 0;
+    for (Candidate each : candidates) {
+      if (freedBytes >= excessBytes
+          || victims.size() == (isComplete ? MAX_VICTIMS : victimCount)
+          || batchBytes >= MAX_BATCH_BYTES
+          || meter.workRows() >= MAX_MEASURED_ROWS) {
+        return victims;
+      }
+      Row row = txn.get(each.metadataKey);
+      if (row != null
+          && keyspace.databases().numberOf(KeyLayout.namespaceOf(each.metadataKey)) >= 0) {
+        victims.add(each.metadataKey);
+        freedBytes += meter.keyBytes(each.metadataKey.length, row.value(), txn);
+        batchBytes += each.metadataKey.length;
+      }
+    }
+    isExhausted = isComplete && freedBytes < excessBytes;
+    return victims;
+  }
+
+  /** Whether the {@link #victims} are all evictable keys, and still free too little. */
+  public boolean isExhausted() {
+    return isExhausted;
+  }
+}
