@@ -13,6 +13,8 @@ import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Sizes;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LoneDamageTest {
   private static final int PAGE = 4096;
+  private static final int META_TXN = 144;
   private static final int FAULTS_A_NODE = 10;
   private static final List<String> FAULTS =
       List.of(
@@ -67,10 +70,7 @@ class LoneDamageTest {
       Path home = root.resolve("seed-" + seed);
       SalvageLoad load = fill(home, random, seed % 4 != 0, seed % 3 == 0);
       for (int i = 0; i < FAULTS_A_NODE && left-- > 0; i++) {
-        Path directory = home.resolve("damaged");
-        LoneNode.copy(home.resolve("sound"), directory);
-        Files.delete(directory.resolve("ORIGIN")); // This is damage in place.
-        Files.writeString(directory.resolve("RUNNING"), "1 failed"); // In place of a scrub.
+        Path directory = copyToDamage(home);
         String fault = "seed " + seed + ": " + harm(directory, home.resolve("older"), random);
         try {
           outcomes.merge(recover(directory, load, fault, i % 5 == 4), 1, Integer::sum);
@@ -92,6 +92,31 @@ class LoneDamageTest {
     }
   }
 
+  /** The state then opens at its commit before the last, which the log has left behind. */
+  @Test
+  void lostWriteOfTheLastMetaPageIsReported(@TempDir Path home) throws Exception {
+    TestLog.current().allowErrors("node failed, stopping", "node stopped after a failure");
+    SalvageLoad load = fill(home, new Random(1), true, false);
+    Path directory = copyToDamage(home);
+    byte[] file = Files.readAllBytes(directory.resolve(LoneNode.STATE));
+    ByteBuffer metas = ByteBuffer.wrap(file).order(ByteOrder.nativeOrder());
+    int newest = metas.getLong(META_TXN) > metas.getLong(PAGE + META_TXN) ? 0 : PAGE;
+    byte[] older = Files.readAllBytes(home.resolve("older").resolve(LoneNode.STATE));
+    System.arraycopy(older, newest, file, newest, PAGE);
+    Files.write(directory.resolve(LoneNode.STATE), file);
+
+    assertThat(recover(directory, load, "older meta page of the state", false))
+        .isIn("salvaged, all in doubt", "rebuilt itself", "harmless");
+  }
+
+  private static Path copyToDamage(Path home) throws IOException {
+    Path directory = home.resolve("damaged");
+    LoneNode.copy(home.resolve("sound"), directory);
+    Files.delete(directory.resolve("ORIGIN")); // This is damage in place.
+    Files.writeString(directory.resolve("RUNNING"), "1 failed"); // In place of a scrub.
+    return directory;
+  }
+
   private static SalvageLoad fill(
       Path home, Random random, boolean compactsLog, boolean stopsInOrder) throws Exception {
     Path directory = home.resolve("sound");
@@ -103,13 +128,16 @@ class LoneDamageTest {
           random.nextBoolean() ? "FLUSHALL" : "DEL flushed",
           "FT.CREATE all PREFIX 1 hash: SCHEMA f TAG");
       load.prepare(node);
-      for (int i = 0; i < 4; i++) {
+      for (int i = 0; i < 3; i++) {
         load.tokens.write(node, i == 0 ? 3000 : 100);
         node.checkpoint();
       }
+      load.beginRecording(node);
+      load.writeTokens(node, 100);
+      node.checkpoint();
       LoneNode.copy(directory.resolve("state"), home.resolve("older/state"));
       LoneNode.copy(directory.resolve("log"), home.resolve("older/log"));
-      load.tokens.write(node, 100);
+      load.writeTokens(node, 100);
       node.run("ACL SETUSER default resetpass >secret");
       node.node.close();
     }

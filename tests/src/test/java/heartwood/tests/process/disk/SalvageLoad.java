@@ -44,7 +44,7 @@ final class SalvageLoad {
   final TokenModel tokens;
   private final Random random;
 
-  /** The values of each key since {@link #writeTail} began. Null: it did not exist. */
+  /** The values of each key since {@link #beginRecording}. Null: it did not exist. */
   private final Map<String, List<@Nullable List<Reply>>> versions = new HashMap<>();
 
   private Map<String, List<Reply>> first = Map.of();
@@ -90,9 +90,20 @@ final class SalvageLoad {
         .collect(Collectors.joining("", "HSET stats:" + hash, ""));
   }
 
+  /** From now on, records each value that a key has. No salvage goes back further. */
+  void beginRecording(LoneNode node) throws IOException {
+    first = WholeKeys.read(node);
+  }
+
+  /** Writes that a checkpoint includes. A state that loses its last commit lacks them again. */
+  void writeTokens(LoneNode node, int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      step(node, tokens.next());
+    }
+  }
+
   /** The writes that a salvage replays, one an entry. */
   void writeTail(LoneNode node) throws IOException {
-    first = WholeKeys.read(node);
     for (int i = 0; i < 25; i++) {
       leaveExpiredKey(node, "lock:" + (100 + i));
       step(node, tenFields(i % 2, random.nextInt(FIELDS - 10)));
@@ -131,7 +142,7 @@ final class SalvageLoad {
     return last;
   }
 
-  /** Whether a key had this value before or during the tail. */
+  /** Whether a key has had this value since {@link #beginRecording}. */
   boolean hasHad(String name, @Nullable List<Reply> value) {
     return Objects.equals(first.get(name), value)
         || versions.getOrDefault(name, new ArrayList<>()).contains(value);
