@@ -70,12 +70,16 @@ final class Listener implements MemorySocket.Peer {
   /** Makes a leader that publishes the messages of transactions and keyspace notifications. */
   static DispatchRig leader() {
     DispatchRig rig = new DispatchRig().lead();
-    KeyEventFlags flags = requireNonNull(KeyEventFlags.parse("K$"));
+    publishEvents(rig, "K$");
+    return rig;
+  }
+
+  static void publishEvents(DispatchRig rig, String letters) {
+    KeyEventFlags flags = requireNonNull(KeyEventFlags.parse(letters));
     rig.state.listeners().onNotificationFlags(flags, same -> {});
     rig.state
         .listeners()
         .onEvents(new NotificationPublisher(rig.engine.exchange(), rig.state::revision, flags));
-    return rig;
   }
 
   /** An array or a push of strings. */

@@ -49,6 +49,8 @@ final class RandomLog {
   /** The key of the last write of a family. */
   private String otherKey = "k2";
 
+  private boolean hasCache;
+
   RandomLog(Twins twins, long seed) {
     this.twins = twins;
     leader = twins.leader;
@@ -74,6 +76,12 @@ final class RandomLog {
     families.add(() -> words(draws.timed()));
     families.add(records::write);
     families.add(() -> new RandomSearch(random, "n").command(draws.oneOf("hashes", "documents")));
+  }
+
+  /** Lets some of the changes of what history keeps be those of a cache. */
+  RandomLog withCache() {
+    hasCache = true;
+    return this;
   }
 
   /** Sends each command of the table once by its syntax, with random steps in between. */
@@ -165,6 +173,14 @@ final class RandomLog {
   }
 
   private String rule() {
+    if (hasCache && random.nextBoolean()) {
+      return switch (random.nextInt(8)) {
+        case 0, 1, 2 -> "TIMELINE SET cache-databases " + draws.oneOf("", "0", "1", "0\t1");
+        case 3, 4 -> "TIMELINE SET cache-keys " + draws.oneOf("", "k*", "*x");
+        case 5 -> "TIMELINE SET cache-max-bytes " + draws.oneOf("0", "10k", "10k");
+        default -> "SWAPDB 0 1";
+      };
+    }
     return switch (random.nextInt(16)) {
       case 0, 1, 2 ->
           "TIMELINE SET history-max-versions-per-key " + draws.oneOf("0", "0", "0", "1", "3");
@@ -290,8 +306,14 @@ final class RandomLog {
     return random.nextInt(4 << random.nextInt(6));
   }
 
+  /** A tab stands for a space inside a word. */
   private void send(String... commands) {
-    send(Stream.of(commands).map(command -> List.of(command.split(" ", -1))).toList());
+    send(
+        Stream.of(commands)
+            .map(
+                command ->
+                    Stream.of(command.split(" ", -1)).map(word -> word.replace('\t', ' ')).toList())
+            .toList());
   }
 
   /** A read is logged only if its transaction writes. */

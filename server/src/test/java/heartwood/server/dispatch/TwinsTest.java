@@ -30,9 +30,21 @@ class TwinsTest {
     compare(ClusterVersion.LATEST, seed);
   }
 
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void twinsAgreeOnARandomLogWithACache(long seed) {
+    Twins twins = new Twins(ClusterVersion.LATEST);
+    new RandomLog(twins, seed).withCache().fill();
+    compare(twins, seed);
+  }
+
   private static void compare(int clusterVersion, long seed) {
     Twins twins = new Twins(clusterVersion);
     new RandomLog(twins, seed).fill();
+    compare(twins, seed);
+  }
+
+  private static void compare(Twins twins, long seed) {
     Random random = new Random(seed);
 
     twins.requireEqual(

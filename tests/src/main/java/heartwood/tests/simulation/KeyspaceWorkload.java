@@ -217,6 +217,9 @@ final class KeyspaceWorkload implements Workload {
     if (simulation.seed() % 7 == 0 && userCount == 1) {
       user = new ClientPair(user, new IndexClient(simulation, this));
     }
+    if (EvictedClient.isIn(simulation.seed()) && userCount == 1) {
+      user = new ClientPair(user, new EvictedClient(simulation, this));
+    }
     if (Math.floorMod(simulation.seed(), 3) != 0 && userCount == 1) {
       user = new ClientPair(user, new UserClient(simulation, this));
     }

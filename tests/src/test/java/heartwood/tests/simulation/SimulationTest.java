@@ -8,6 +8,7 @@ import heartwood.simulation.Simulation;
 import heartwood.testsupport.QuietNodes;
 import heartwood.testsupport.Sizes;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,27 @@ public class SimulationTest {
     // A few seeds cannot reach all rare situations.
     List<String> rare = NODE_SEEDS < 30 ? List.of() : Coverage.RARE_OF_NODES;
     ScriptThread.run(() -> run(SimulationMode.NODE, NODE_SEEDS, rare));
+  }
+
+  @Test
+  void evictionTakesOnlyCacheKeysUnderFaults() {
+    Coverage coverage = new Coverage();
+    long[] seeds =
+        LongStream.iterate(1, seed -> seed + 1)
+            .filter(EvictedClient::isIn)
+            .limit(Sizes.of("cache.seeds", 3, 8))
+            .toArray();
+
+    ScriptThread.run(
+        () -> {
+          for (long seed : seeds) {
+            Simulation simulation = new Simulation(seed, SimulationMode.NODE);
+            simulation.run(STEPS);
+            coverage.addAll(simulation.coverage());
+          }
+        });
+
+    assertThat(coverage.count("cache: key evicted")).isPositive();
   }
 
   /** Runs the given number of seeds, and more until each rare situation has occurred. */

@@ -7,11 +7,13 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.feed.FeedName;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.limit.ForbiddenKeyException;
 import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.Feature;
 import heartwood.storage.ReadTxn;
 import java.util.List;
 import java.util.Map;
@@ -122,8 +124,15 @@ public final class Users {
       return check(user, command, request, Scope.HISTORY, version);
     }
     CommandSpec run = commands.lookup(request);
-    return check(
-        user, command, request, run != null && run.isRead() ? scope : Scope.PRESENT, version);
+    Denial denial =
+        check(user, command, request, run != null && run.isRead() ? scope : Scope.PRESENT, version);
+    // The cache can delete any key, and +@slow already allows CONFIG SET.
+    boolean setsCache =
+        run != null
+            && run != command
+            && Feature.CACHE.isIn(version)
+            && SharedSetting.setsCache(run, request);
+    return denial == null && setsCache ? check(user, run, request, Scope.PRESENT, version) : denial;
   }
 
   private static boolean namesThePast(Request request) {

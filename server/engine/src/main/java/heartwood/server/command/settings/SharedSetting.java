@@ -79,6 +79,13 @@ public enum SharedSetting {
     return Arrays.stream(values()).filter(each -> each.setting.equals(name)).findAny().orElse(null);
   }
 
+  /** Whether the command that runs for a request changes a setting of the cache. */
+  public static boolean setsCache(CommandSpec command, Request request) {
+    return command.name().equals("timeline|set")
+        && Arrays.stream(values())
+            .anyMatch(each -> each.isOfCache() && AsciiWords.equal(request, 2, each.setting));
+  }
+
   /** The name in CONFIG GET and CONFIG SET. */
   public String setting() {
     return setting;

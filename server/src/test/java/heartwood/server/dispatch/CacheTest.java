@@ -1,0 +1,220 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.cache.CacheStatus;
+import heartwood.server.command.ClientPause;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The settings of the cache, whom its leader evicts, and when it delays writes. */
+class CacheTest {
+  private static final String VALUE = "v".repeat(1000);
+
+  private final DispatchRig rig = new DispatchRig().lead();
+  private final ScriptedClient client = rig.proxiedClient();
+
+  private void limit(String bytes) {
+    client.run("CONFIG SET cache-keys c:*", "CONFIG SET cache-max-bytes " + bytes);
+  }
+
+  private static String[] sets(String prefix, int count, String options) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> "SET " + prefix + i + " " + VALUE + options)
+        .toArray(String[]::new);
+  }
+
+  private CacheStatus status() {
+    return rig.state.cache().status();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cache-databases, 16, between 0 and 15",
+    "cache-databases, '1,2', separated by spaces",
+    "cache-databases, -1, between 0 and 15",
+    "cache-max-bytes, 512, with a unit",
+    "cache-max-bytes, -1, invalid size",
+    "cache-evicts, allkeys-lru, 'all, expiring'"
+  })
+  void settingThatCannotWorkChangesNothing(String name, String value, String reason) {
+    assertThat(rig.ask(client, "CONFIG SET " + name + " " + value))
+        .startsWith("-ERR")
+        .contains(reason);
+    assertThat(status().settings().isUnset()).isTrue();
+  }
+
+  @Test
+  void settingsWaitForTheirClusterVersion() {
+    DispatchRig old = DispatchRig.atVersion(9).lead();
+    ScriptedClient admin = old.proxiedClient();
+
+    assertThat(old.ask(admin, "CONFIG SET cache-keys c:*")).contains("needs cluster version 10");
+    assertThat(old.ask(admin, "TIMELINE SET cache-keys c:*"))
+        .isEqualTo("-ERR unknown setting 'cache-keys'");
+    old.upgrade();
+    assertThat(old.ask(admin, "CONFIG SET cache-keys c:*")).isEqualTo("+OK");
+  }
+
+  @Test
+  void settingsNeedTheRightsOfTimelineSet() {
+    rig.ask(client, "ACL SETUSER tuner on nopass ~* +@all -timeline|set");
+
+    assertThat(rig.ask(rig.loggedIn("tuner"), "CONFIG SET cache-keys *")).startsWith("-NOPERM");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GET, true", "TOUCH, true", "EXISTS, false", "TTL, false", "AT now GET, false"})
+  void keysThatAreUsedOutliveAStreamOfNewOnes(String read, boolean isUse) {
+    limit("200k");
+    client.run(sets("c:hot", 20, ""));
+
+    for (int round = 0; round < 100; round++) {
+      client.run(IntStream.range(0, 20).mapToObj(i -> read + " c:hot" + i).toArray(String[]::new));
+      client.run(sets("c:" + round + ":", 10, ""));
+    }
+
+    assertThat(rig.ask(client, "KEYS c:hot*")).startsWith(isUse ? "*20" : "*0");
+    assertThat(status().bytes()).isBetween(190_000L, 200_000L);
+  }
+
+  @Test
+  void readsWithNoTouchAreNoUse() {
+    limit("200k");
+    client.run("SET c:1 a", "GET c:1", "GET c:2", "GET other", "CLIENT NO-TOUCH ON", "GET c:1");
+
+    assertThat(rig.engine.counters().cacheHits.sum()).isEqualTo(1);
+    assertThat(rig.engine.counters().cacheMisses.sum()).isEqualTo(1);
+  }
+
+  @Test
+  void coldDatabaseGivesWayToAHotOne() {
+    client
+        .run("CONFIG SET cache-max-bytes 200k")
+        .runWords("CONFIG", "SET", "cache-databases", "0 1");
+    ScriptedClient hot = rig.proxiedClient().run("SELECT 1").run(sets("k", 80, ""));
+
+    for (int round = 0; round < 50; round++) {
+      hot.run(IntStream.range(0, 80).mapToObj(i -> "STRLEN k" + i).toArray(String[]::new));
+      client.run(sets(round + ":", 10, ""));
+    }
+
+    assertThat(rig.ask(hot, "DBSIZE")).isEqualTo(":80");
+  }
+
+  @Test
+  void keysWithoutAnExpiryStayAndDelayNoWrite() {
+    rig.ask(client, "CONFIG SET cache-evicts expiring");
+    limit("50k");
+
+    client.run(sets("c:", 100, "")).run(sets("c:more", 10, ""));
+
+    assertThat(rig.ask(client, "DBSIZE")).isEqualTo(":110");
+    assertThat(rig.engine.evictor().isExhausted()).isTrue();
+
+    client.run(sets("c:", 100, " EX 1000"));
+    rig.advance(1000);
+    rig.engine.sample();
+    rig.report().settle();
+
+    assertThat(status().bytes()).isLessThanOrEqualTo(50_000);
+    assertThat(rig.ask(client, "KEYS c:more*")).startsWith("*10");
+    assertThat(rig.engine.evictor().isExhausted()).isFalse();
+  }
+
+  @Test
+  void leaderEvictsWhileWritesAreRefused() {
+    limit("0");
+    client.run(sets("c:", 100, ""));
+    rig.refusalOfQuota = "OOM over the quota";
+
+    rig.ask(client, "CONFIG SET cache-max-bytes 20k");
+
+    assertThat(status().bytes()).isBetween(15_000L, 20_000L);
+  }
+
+  @Test
+  void nothingIsEvictedDuringAnImportOrAPause() {
+    limit("0");
+    client.run(sets("c:", 100, "")).run("IMPORT BEGIN 0 REPLACE", "CONFIG SET cache-max-bytes 20k");
+    assertThat(status().keys()).isEqualTo(100);
+
+    rig.isApplyStuck = true;
+    client.run("IMPORT END");
+    rig.engine.pause().begin(ClientPause.Mode.WRITE, 1000);
+    rig.isApplyStuck = false;
+    rig.settle();
+    assertThat(status().keys()).isEqualTo(100);
+
+    rig.engine.pause().end();
+    rig.engine.sample();
+    rig.settle();
+    assertThat(status().bytes()).isLessThanOrEqualTo(20_000);
+  }
+
+  @Test
+  void victimIsSparedIfTheSettingsChangeBeforeItsEviction() {
+    limit("0");
+    client.run(sets("c:", 100, ""));
+    rig.isApplyStuck = true;
+    client.run("CONFIG SET cache-max-bytes 20k");
+    rig.isDiskStuck = true;
+    rig.isPeerUp = false;
+    rig.proxiedClient().run("CONFIG SET cache-keys other:*");
+    long lastIndex = rig.node.core().lastIndex();
+    rig.isApplyStuck = false;
+    rig.settle();
+    assertThat(rig.node.core().lastIndex()).as("an eviction is logged").isEqualTo(lastIndex + 1);
+
+    rig.isDiskStuck = false;
+    rig.reconnectPeer();
+    rig.settle();
+
+    assertThat(rig.state.appliedIndex()).isGreaterThan(lastIndex);
+    assertThat(rig.ask(client, "DBSIZE")).isEqualTo(":100");
+  }
+
+  @Test
+  void laggingEvictionDelaysOnlyCacheWritesAndNotForLong() {
+    limit("50k");
+    rig.isApplyStuck = true;
+    client.run(sets("c:", 100, ""));
+    long lastIndex = rig.node.core().lastIndex();
+
+    rig.proxiedClient().run("SET order 1");
+    assertThat(rig.node.core().lastIndex()).isEqualTo(lastIndex + 1);
+    rig.proxiedClient().run("SET c:late 1");
+    assertThat(rig.node.core().lastIndex()).isEqualTo(lastIndex + 1);
+
+    rig.advance(250);
+    rig.tick();
+    assertThat(rig.node.core().lastIndex()).isEqualTo(lastIndex + 2);
+  }
+
+  @Test
+  void cacheDatabaseHidesNoOtherDatabasesHistory() {
+    client.run("SET k old", "SELECT 1", "SET k old", "CONFIG SET cache-databases 1", "SET k new");
+    String moment = "AT @" + rig.state.revision() + " ";
+    client.run("SET k newer", "SELECT 0", "SET k newer").heard.clear();
+
+    client.run(moment + "GET k", moment + "DBSIZE", "SELECT 1", moment + "GET k");
+
+    assertThat(client.heard.subList(0, 3)).isEqualTo(List.of("$3 old", ":1", "+OK"));
+    assertThat(client.lastHeard()).startsWith("-COMPACTED");
+  }
+
+  @Test
+  void swapOfTwoCachesKeepsTheHistoryFromBeforeTheLaterOne() {
+    client.run("CONFIG SET cache-databases 1", "SET k old");
+    String moment = "AT @" + rig.state.revision() + " ";
+    client.runWords("CONFIG", "SET", "cache-databases", "0 1");
+
+    client.run("SWAPDB 0 1", "SELECT 1", "SET k new", "SELECT 0");
+    rig.state.store().checkpoint();
+
+    assertThat(rig.ask(client, moment + "GET k")).isEqualTo("$3 old");
+  }
+}
