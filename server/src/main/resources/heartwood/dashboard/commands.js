@@ -19,8 +19,8 @@ const TIMEOUT_SECONDS = 20;
 const PATIENCE_MILLIS = 120_000;
 const RETRY_MILLIS = 200;
 
-/** After errors with these codes, the same command may succeed. */
-const PASSING = /^(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|OOM|TRYAGAIN|UNCERTAIN) /;
+/** After errors with these codes, the same command may succeed. But a full quota does not pass by itself. */
+const PASSING = /^(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|OOM(?!.*'max-data-bytes')|TRYAGAIN|UNCERTAIN) /;
 
 /**
  * @typedef {(string | number)[]} Words

@@ -29,11 +29,12 @@ final class HelpCommands {
 
   private static final List<String> REWIND_OPTIONS =
       List.of(
-          "AS copies the old value of one key to a new key. Its only option is DRYRUN.",
+          "AS copies the old value of one key to a new key. It takes only ONEXPIRED RENEW and DRYRUN.",
           "UNTIL undoes only the changes up to that time. Keys that were written later are skipped.",
           "    ONCONFLICT KEEP|RESTORE|MERGE says what happens to such keys. MERGE restores their"
               + " unwritten parts.",
           "    ONCONFLICT SUBTRACT merges, and takes the damage out of counters.",
+          "    ONEXPIRED DELETE|RENEW deletes or renews the keys whose old value has expired.",
           "    BY and CLIENT undo only the writes of a user, or of clients whose names match.",
           "MATCH and DB do one page. They reply with the number of changed keys, the next cursor,"
               + " and their revision.",

@@ -9,7 +9,7 @@ import { clipped as expandable } from './cells.js';
 import { decodeRest, drawDecoded, mapInTurn } from './decoded.js';
 import { button, counted, dateOf, pagedList } from './elements.js';
 import { commandText, decodeName, makeChange, makeDiff, showRevision, shown } from './revision.js';
-import { writerWords } from './rewind.js';
+import { expiryWords, writerWords } from './rewind.js';
 import { DOCUMENT, TYPES, sizeText } from './types.js';
 
 const PAGE = 20;
@@ -38,7 +38,7 @@ const WHOLE = { key: 'whole key', move: 'whole key', doubt: 'in doubt' };
  * @param {{database: number, key: string}} target
  */
 export function conflictPages(plan, { database, key }, mode, ...options) {
-  const words = ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, 'ONCONFLICT', mode, ...writerWords(plan),
+  const words = ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, 'ONCONFLICT', mode, ...expiryWords(plan), ...writerWords(plan),
     ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : []), ...options];
   const pageSize = new PageSize(PAGE);
   return cursor => pageSize.read(count => call([...words, 'CURSOR', cursor, 'COUNT', count], { database }));

@@ -4,7 +4,7 @@
 //                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws, editor.js and edits.js write
 //                             ├─ versions.js  the history of the key; revision.js draws what one write changed
 //                             ├─ deleter.js   the count and the run of deletes.js, for the keys of a pattern
-//                             └─ restore.js   the preview and the run of rewind.js, with writers.js, conflicts.js and groups.js
+//                             └─ restore.js   the preview and the run of rewind.js, with writers.js, conflicts.js, groups.js and expired.js
 //
 // ../decode/decoder.js turns serialized and compressed values into text. decoded.js shows that text in the dialogs.
 
@@ -176,9 +176,9 @@ function writeAddress() {
     Object.assign(fields, { list: shownList });
   }
   if (openPlan) {
-    const { to, until, database, pattern, isOnlyRewound, by, client, onConflict = null } = openPlan;
+    const { to, until, database, pattern, isOnlyRewound, by, client, onConflict = null, onExpired = null } = openPlan;
     Object.assign(fields, { to, until, in: database ?? 'all', match: quoted(pattern), only: isOnlyRewound ? 'rewound' : null,
-      by: by === undefined ? null : quoted(by), client: client === undefined ? null : quoted(client), conflicts: onConflict });
+      by: by === undefined ? null : quoted(by), client: client === undefined ? null : quoted(client), conflicts: onConflict, expired: onExpired });
   }
   const text = new URLSearchParams(Object.entries(fields).flatMap(([name, field]) => (field === null ? [] : [[name, String(field)]]))).toString();
   history.replaceState(null, '', text ? `#${text}` : location.pathname);
@@ -205,7 +205,7 @@ function readAddress() {
     const bytes = name => (fields.has(name) ? searchedBytes(fields.get(name)) : undefined);
     const onConflict = ['keep', 'merge', 'subtract', 'restore'].find(each => each === fields.get('conflicts')) ?? (fields.has('by') || fields.has('client') ? 'merge' : undefined);
     restore.open({ to: number('to'), until: number('until'), database: number('in'), pattern: bytes('match') ?? '*', isOnlyRewound: fields.has('only'),
-      by: bytes('by'), client: bytes('client'), onConflict });
+      by: bytes('by'), client: bytes('client'), onConflict, onExpired: ['delete', 'renew'].find(each => each === fields.get('expired')) });
   }
 }
 

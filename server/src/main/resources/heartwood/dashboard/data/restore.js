@@ -6,6 +6,7 @@ import { html, say, set } from '../svg.js';
 import { count } from '../words.js';
 import { drawConflicts, drawMerges } from './conflicts.js';
 import { byId, counted, timeOf } from './elements.js';
+import { drawExpired } from './expired.js';
 import { Tally, commandOf, isVersion4, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
 import { searchedBytes } from './scan.js';
 import { drawWriters, findWriters, unattributedOf } from './writers.js';
@@ -65,6 +66,7 @@ export class RestoreDialog {
       database: byId('restore-database').value === '' ? null : Number(byId('restore-database').value),
       by: typed('restore-by'),
       client: typed('restore-client'),
+      onExpired: byId('restore-expiry').value || undefined,
       ...(target.id === 'restore-conflicts' ? { onConflict: target.value } : {})
     }));
   }
@@ -217,7 +219,7 @@ export class RestoreDialog {
   }
 
   /** @param {Plan} plan */
-  #drawPlan({ key, pattern = '*', database, isOnlyRewound, by, client, onConflict = 'keep' }) {
+  #drawPlan({ key, pattern = '*', database, isOnlyRewound, by, client, onConflict = 'keep', onExpired = '' }) {
     say(byId('restore-title'), key !== undefined ? `Restore ${quoted(key)}` : isOnlyRewound ? 'Undo a restore' : 'Undo the changes of an interval');
     say(byId('restore-interval'), '');
     byId('restore-scope').hidden = key !== undefined;
@@ -226,6 +228,7 @@ export class RestoreDialog {
     byId('restore-by').value = by === undefined ? '' : quoted(by);
     byId('restore-client').value = client === undefined ? '' : quoted(client);
     byId('restore-conflicts').value = onConflict;
+    byId('restore-expiry').value = onExpired;
     const one = database ?? selectedDatabase();
     byId('restore-database').replaceChildren(html('option', { value: '' }, 'all databases'), html('option', { value: one }, `database ${one}`));
     byId('restore-database').value = database ?? '';
@@ -242,13 +245,14 @@ export class RestoreDialog {
     byId('restore-beginning').hidden = plan.to !== 0 || hasRun;
     byId('restore-revived').hidden = tally.revivedCount === 0;
     byId('restore-left-out').replaceChildren(...leftOutOf(job).map(line => html('li', {}, line)));
+    drawExpired(plan, state === 'previewed' || state === 'done' ? tally : null, other => this.open(other), this.#listener.addresses());
     byId('conflicts').hidden ||= state !== 'previewed' && state !== 'done';
     byId('merges').hidden ||= state !== 'previewed';
     set(byId('restore-progress'), { value: null });
     byId('restore-progress').hidden = state !== 'comparing' && state !== 'running';
     byId('restore-scope').disabled = hasRun;
     byId('restore-table').hidden = tally.lines.length === 0;
-    byId('restore-rows').replaceChildren(...linesOf(tally, hasRun));
+    byId('restore-rows').replaceChildren(...linesOf(tally, hasRun, plan));
     byId('restore-run').hidden = state !== 'previewed' || (tally.changed === 0 && !tally.restoresIndexes);
     say(byId('restore-run'), tally.changed ? `Change ${counted(tally.changed, 'key')}` : 'Restore the indexes');
     byId('restore-resume').hidden = state !== 'interrupted' && state !== 'failed';
@@ -292,11 +296,15 @@ async function intervalText(plan) {
       + ' Where a key was written again since, that is a conflict.';
 }
 
-/** @param {Tally} tally */
-function linesOf(tally, hasRun) {
+/**
+ * @param {Tally} tally
+ * @param {Plan} plan
+ */
+function linesOf(tally, hasRun, { onExpired }) {
   const rank = line => Object.keys(OUTCOMES).indexOf(line.outcome);
   const hasDoubts = tally.conflicts.some(({ cause }) => cause === 'doubt' || cause === 'undo');
-  const textOf = outcome => (outcome === 'skipped' && hasDoubts ? 'kept (in conflict)' : OUTCOMES[outcome].at(hasRun ? -1 : 0));
+  const textOf = outcome => (outcome === 'skipped' && hasDoubts ? 'kept (in conflict)'
+    : outcome === 'deleted' && onExpired === 'delete' && !hasRun ? 'to delete (they did not exist, or would have expired)' : OUTCOMES[outcome].at(hasRun ? -1 : 0));
   return tally.lines.toSorted((one, other) => one.database - other.database || rank(one) - rank(other))
     .map(({ database, outcome, keyCount, examples }) => html('tr', {},
       html('td', {}, String(database)), html('td', {}, count(keyCount)), html('td', {}, textOf(outcome)),

@@ -46,6 +46,7 @@ const TIMEOUT_SECONDS = 600;
  * @property {string} [by] the only user whose writes are undone
  * @property {string} [client] a pattern for the names of the connections whose writes are undone
  * @property {string} [onConflict] keep, merge, subtract or restore; without it, keep
+ * @property {string} [onExpired] delete or renew; without it, a key whose old value has expired stays as it is
  */
 
 /**
@@ -69,6 +70,8 @@ export class Tally {
   conflicts = [];
   conflictCount = 0;
   revivedCount = 0;
+  /** The keys that stay damaged because their old value has expired. */
+  expiredCount = 0;
   /** @type {{database: number, key: string, type: string}[]} the first keys that are merged without a conflict */
   merges = [];
   /** @type {Tally['merges']} the first keys that are restored without a conflict */
@@ -80,7 +83,8 @@ export class Tally {
   /** Takes what REWIND replies for a key. */
   add(database, [key, outcome, , type, conflictCount, loss, recreated, cause = 'unknown', revived = 0]) {
     this.revivedCount += revived;
-    if (conflictCount > 0) {
+    this.expiredCount += outcome === 'expired' && loss > 0 ? 1 : 0;
+    if (conflictCount > 0 && (outcome !== 'expired' || cause === 'overwritten' || cause === 'doubt')) {
       if (this.conflictCount++ < KEPT_CONFLICTS) {
         this.conflicts.push({ database, key, type, loss, cause, isRecreated: recreated === 1 });
       }
@@ -146,7 +150,10 @@ export async function* pages(plan, isDryRun, tally) {
   if (!hasCauses && plan.onConflict === 'subtract') {
     throw new Error('To subtract, this needs cluster version 6: finish the upgrade of all nodes first.');
   }
-  const words = ['REWIND', 'MATCH', plan.pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`,
+  if (plan.onExpired !== undefined && !await knows('UNTIL', 'now', ...expiryWords(plan))) {
+    throw new Error('To delete or renew expired keys, this needs cluster version 10: finish the upgrade of all nodes first.');
+  }
+  const words = ['REWIND', 'MATCH', plan.pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, ...expiryWords(plan),
     ...(tally.isVersion4 ? ['WITHMISSING', 'ONCONFLICT', plan.onConflict ?? 'keep', ...writerWords(plan)] : ['WITHKEYS']),
     ...(hasCauses ? ['WITHCAUSES'] : []),
     ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
@@ -190,6 +197,9 @@ export const databasesOf = ({ database }) => (database === null ? [...Array(DATA
 /** @param {Plan} plan */
 export const writerWords = ({ by, client }) => [...(by === undefined ? [] : ['BY', by]), ...(client === undefined ? [] : ['CLIENT', client])];
 
+/** @param {Plan} plan */
+export const expiryWords = ({ onExpired }) => (onExpired === undefined ? [] : ['ONEXPIRED', onExpired]);
+
 /**
  * Divides conflicts into those that one REWIND can name. A key that looks like a keyword goes alone.
  *
@@ -219,7 +229,7 @@ export function batchesOf(plan, conflicts) {
 export async function treat(plan, keys) {
   const [key, ...others] = keys;
   const options = { database: plan.database, timeoutSeconds: TIMEOUT_SECONDS };
-  const choice = ['ONCONFLICT', plan.onConflict, ...writerWords(plan)];
+  const choice = ['ONCONFLICT', plan.onConflict, ...expiryWords(plan), ...writerWords(plan)];
   let results;
   if (plan.isOnlyRewound) { // Only pages have that option.
     const words = ['REWIND', 'MATCH', literal(key), 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, 'ONLYREWOUND', ...choice];
@@ -234,12 +244,14 @@ export async function treat(plan, keys) {
 }
 
 /**
- * Copies the value that a key had at a revision to a key that does not exist. Returns the outcome.
+ * Copies the value that a key had at a revision to a key that does not exist, even if it has expired. Returns the outcome.
  *
  * @param {Conflict} conflict
  */
-export const copyBeside = async ({ database, key }, revision, newKey) =>
-  (await callOnce(['REWIND', key, 'TO', `@${revision}`, 'AS', newKey], { database, timeoutSeconds: TIMEOUT_SECONDS }))[0][1];
+export async function copyBeside({ database, key }, revision, newKey) {
+  const renewal = await knows('UNTIL', 'now', 'ONEXPIRED', 'renew') ? ['ONEXPIRED', 'renew'] : [];
+  return (await callOnce(['REWIND', key, 'TO', `@${revision}`, 'AS', newKey, ...renewal], { database, timeoutSeconds: TIMEOUT_SECONDS }))[0][1];
+}
 
 /** A new leader interrupts a large REWIND, and that error has only the general code ERR. */
 async function callAgainAfterErr(words, options) {
@@ -340,7 +352,8 @@ export function commandOf(plan, addresses) {
   return `heartwood rewind -p ${addresses}${plan.pattern === '*' ? '' : match}`
     + ` ${plan.database === null ? '--all' : `--db ${plan.database}`} --to @${plan.to}${plan.until === null ? '' : ` --until @${plan.until}`}`
     + (plan.isOnlyRewound ? ' --only-rewound' : '') + option('by', plan.by) + option('client', plan.client) + option('blocked-in', plan.blockedIn)
-    + (plan.onConflict === undefined ? '' : ` --on-conflict ${plan.onConflict}`);
+    + (plan.onConflict === undefined ? '' : ` --on-conflict ${plan.onConflict}`)
+    + (plan.onExpired === undefined ? '' : ` --on-expired ${plan.onExpired}`);
 }
 
 /** Java cannot take arbitrary bytes as an argument. A byte after a backslash is a literal one. */

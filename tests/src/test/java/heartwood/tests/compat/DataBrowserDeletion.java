@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.params.ScanParams;
 
 /**
@@ -213,16 +212,6 @@ abstract class DataBrowserDeletion extends DataBrowserJob {
     } finally {
       run("CONFIG SET max-data-bytes 0");
       Await.until("a write", BOUND, () -> !isOverQuota());
-    }
-  }
-
-  private boolean isOverQuota() {
-    try {
-      run("SET probe v");
-      return false;
-    } catch (JedisDataException e) {
-      assertThat(e).hasMessageStartingWith("OOM");
-      return true;
     }
   }
 

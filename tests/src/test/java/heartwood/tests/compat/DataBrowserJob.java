@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * The tests of one job of the data browser, which {@link DataBrowserTest} runs. Each test begins
@@ -96,6 +97,16 @@ abstract class DataBrowserJob {
 
   long lastRevisionOf(String key) {
     return (Long) ((List<?>) list("HISTORY " + key + " NOVALUES COUNT 1").get(0)).get(0);
+  }
+
+  boolean isOverQuota() {
+    try {
+      run("SET probe v");
+      return false;
+    } catch (JedisDataException e) {
+      assertThat(e).hasMessageStartingWith("OOM");
+      return true;
+    }
   }
 
   List<?> pins() {

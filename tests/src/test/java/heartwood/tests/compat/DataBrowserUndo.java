@@ -7,9 +7,13 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.Await;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Undoing a key, an interval, a writer or a flush. The full size of the undone flush is {@code
@@ -152,6 +156,86 @@ abstract class DataBrowserUndo extends DataBrowserJob {
     assertThat(browser.text("#conflicts-title")).isEqualTo("1 key was overwritten by good writes.");
     assertThat(page.texts(CONFLICTS)).isEqualTo("ledger");
     closeDialog();
+  }
+
+  @Test
+  void sessionsOfExpressAreRenewedAfterTheirOldTtl(@TempDir Path directory) {
+    Path cookies = directory.resolve("cookies.json");
+    assertThat(visit(cookies, "shop-v1", "/login", 0, 1100)).isEqualTo("1100 welcome");
+    String before = now();
+    pass(Duration.ofMinutes(20));
+    visit(cookies, "shop-v2", "/cart", 0, 1100);
+    pass(Duration.ofMinutes(20)); // The TTL is 30 minutes.
+    assertThat(visit(cookies, "shop-v1", "/cart", 0, 500)).isEqualTo("500 broken cart");
+    assertThat(visit(cookies, "shop-v1", "/logout", 1000, 1100)).isEqualTo("100 bye");
+    load("");
+
+    browser.enter("#first-text", before);
+    page.awaitTexts("#first-revision", before);
+    page.click("#show-changes");
+    page.click("#restore-changes");
+    browser.awaitText("#writer-rows", "shop-v2");
+    browser.enter("#restore-client", "shop-v2");
+    browser.awaitText("#restore-status", "No key can be changed.");
+    browser.awaitText(
+        "#restore-expired", "The damage stays in 1,000 keys with an expired old value");
+    assertThat(page.texts("#restore-expired code"))
+        .matches("heartwood .* --on-expired renew\\|heartwood .* --on-expired delete");
+    assertThat(browser.text("#conflicts-title"))
+        .isEqualTo("100 keys were overwritten by good writes.");
+    page.click("#restore-expired [value=renew]");
+    browser.awaitText("#restore-status", "This would change 1,000 keys.");
+    load(browser.evaluate("location.hash.slice(1)")); // A reload keeps the choice.
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 1,000 keys.");
+    assertThat(client.keys("sess:*")).hasSize(1000).allMatch(key -> client.ttl(key) > 0);
+    assertThat(visit(cookies, "shop-v1", "/cart", 0, 1100))
+        .isEqualTo("100 logged out, 1000 right cart");
+    closeDialog();
+    replaceCluster(); // Its clocks are ahead of the browser's.
+  }
+
+  private String visit(Path cookies, String release, String path, int firstUser, int endUser) {
+    int port = cluster.address(home).proxyPort();
+    return NodeScript.run("sessions.js", port, release, cookies, path, firstUser, endUser).strip();
+  }
+
+  private void pass(Duration time) {
+    IntStream.rangeClosed(1, 3).forEach(node -> cluster.clock(node).advance(time));
+  }
+
+  @Test
+  void fullQuotaIsShownAtOnce() {
+    run("SET key old");
+    String before = now().substring(1);
+    run("SET key bad");
+    load("to=" + before + "&until=" + now().substring(1) + "&in=0");
+    browser.awaitText("#restore-status", "This would change 1 key.");
+    run("CONFIG SET max-data-bytes 1");
+    try {
+      Await.until("writes are refused", BOUND, this::isOverQuota);
+
+      long refusals = quotaRefusals();
+
+      page.click("#restore-run");
+
+      browser.awaitText("#restore-status", "max-data-bytes");
+      assertThat(quotaRefusals()).isEqualTo(refusals + 1);
+    } finally {
+      run("CONFIG SET max-data-bytes 0");
+      Await.until("writes are taken", BOUND, () -> !isOverQuota());
+    }
+    page.click("#restore-resume");
+    page.click("#restore-run");
+    browser.awaitText("#restore-status", "Changed 1 key.");
+  }
+
+  private long quotaRefusals() {
+    return IntStream.rangeClosed(1, 3)
+        .mapToObj(node -> cluster.info(node, "errorstats").getOrDefault("errorstat_OOM", "count=0"))
+        .mapToLong(field -> Long.parseLong(field.substring("count=".length())))
+        .sum();
   }
 
   @Test

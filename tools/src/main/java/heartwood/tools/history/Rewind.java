@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.rewind.Cause;
 import heartwood.server.keyspace.rewind.Obstacle;
+import heartwood.server.keyspace.rewind.OnExpired;
 import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
@@ -30,6 +31,7 @@ record Rewind(
     long untilRevision,
     Selection selection,
     OnConflict onConflict,
+    OnExpired onExpired,
     boolean isVersion4,
     boolean explains,
     boolean hasCauses) {
@@ -83,6 +85,12 @@ record Rewind(
     return !isErr(cluster.call("TIMELINE", "CONFLICTS", "", "now", "now", "WITHCAUSES"));
   }
 
+  /** The option is a syntax error before cluster version 10. */
+  static boolean hasOnExpired(RetryingClient cluster) {
+    return !isErr(
+        cluster.call("REWIND", "DB", "TO", "now", "UNTIL", "now", "ONEXPIRED", "keep", "DRYRUN"));
+  }
+
   private static boolean isErr(Reply reply) {
     return String.valueOf(Words.error(reply)).startsWith("ERR ");
   }
@@ -95,11 +103,33 @@ record Rewind(
 
   Rewind with(OnConflict other) {
     return new Rewind(
-        cluster, toRevision, untilRevision, selection, other, isVersion4, explains, hasCauses);
+        cluster,
+        toRevision,
+        untilRevision,
+        selection,
+        other,
+        onExpired,
+        isVersion4,
+        explains,
+        hasCauses);
+  }
+
+  Rewind with(OnExpired other) {
+    return new Rewind(
+        cluster,
+        toRevision,
+        untilRevision,
+        selection,
+        onConflict,
+        other,
+        isVersion4,
+        explains,
+        hasCauses);
   }
 
   Rewind between(long to, long until) {
-    return new Rewind(cluster, to, until, selection, onConflict, isVersion4, explains, hasCauses);
+    return new Rewind(
+        cluster, to, until, selection, onConflict, onExpired, isVersion4, explains, hasCauses);
   }
 
   long lastRevision() {
@@ -126,7 +156,7 @@ record Rewind(
     command.addAll(
         isVersion4 ? Words.of("WITHMISSING", "ONCONFLICT", onConflict) : Words.of("WITHKEYS"));
     selection.addExcluded(command);
-    selection.addAuthor(command);
+    addAuthorAndOnExpired(command);
     if (hasCauses) {
       command.add(Words.word("WITHCAUSES"));
     }
@@ -143,7 +173,7 @@ record Rewind(
     command.addAll(names);
     command.addAll(Words.of("TO", "@" + toRevision, "UNTIL", "@" + untilRevision));
     command.addAll(Words.of("ONCONFLICT", onConflict));
-    selection.addAuthor(command);
+    addAuthorAndOnExpired(command);
     if (isDryRun) {
       command.add(Words.word("DRYRUN"));
     }
@@ -225,8 +255,15 @@ record Rewind(
     List<byte[]> command = Words.of("TIMELINE", "CONFLICTS", key.name());
     command.addAll(Words.of("@" + toRevision, "@" + untilRevision, "ONCONFLICT", onConflict));
     command.addAll(Words.of("COUNT", pageSize));
-    selection.addAuthor(command);
+    addAuthorAndOnExpired(command);
     return command;
+  }
+
+  private void addAuthorAndOnExpired(List<byte[]> command) {
+    selection.addAuthor(command);
+    if (onExpired != OnExpired.KEEP) {
+      command.addAll(Words.of("ONEXPIRED", onExpired));
+    }
   }
 
   /** Rows of a user, a client name and a number of keys. An author may have several rows. */

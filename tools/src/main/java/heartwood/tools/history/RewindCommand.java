@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import static java.util.Objects.requireNonNullElse;
 
 import heartwood.resp.Reply;
+import heartwood.server.keyspace.rewind.OnExpired;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RetryingClient;
@@ -105,6 +106,11 @@ public final class RewindCommand implements Callable<Integer> {
     if (onConflict == OnConflict.SUBTRACT && !hasCauses) {
       throw Failure.failed("--on-conflict subtract needs cluster version 6, so nothing was done");
     }
+    if (options.onExpired != OnExpired.KEEP && !Rewind.hasOnExpired(cluster)) {
+      throw Failure.failed(
+          "--on-expired needs cluster version 10, so nothing was done. Finish the upgrade of all"
+              + " nodes first, and check cluster-version-max");
+    }
     long first = resolve(cluster, "--to", to);
     long last = resolve(cluster, "--until", until);
     if (first > last) {
@@ -130,6 +136,7 @@ public final class RewindCommand implements Callable<Integer> {
         last,
         selection,
         onConflict,
+        options.onExpired,
         isVersion4,
         isVersion4 && Rewind.explains(cluster),
         hasCauses);

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.rdb.KeyText;
+import heartwood.server.keyspace.rewind.Cause;
 import heartwood.server.keyspace.rewind.Obstacle;
+import heartwood.server.keyspace.rewind.OnExpired;
 import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Output;
@@ -40,6 +42,12 @@ final class RewindRun {
             "What to do with a key that was written again after the damage."
                 + " Default: keep; with --by or --client, merge.")
     @Nullable OnConflict onConflict;
+
+    @Option(
+        names = "--on-expired",
+        paramLabel = "keep|delete|renew",
+        description = "What to do with a damaged key whose old value has expired. Default: keep.")
+    OnExpired onExpired = OnExpired.KEEP;
 
     @Option(
         names = "--conflicts",
@@ -187,7 +195,8 @@ final class RewindRun {
     boolean isDefault = plan.onConflict() == plan.selection().defaultOnConflict();
     return commandLine(keyOptions, plan.toRevision(), plan.untilRevision())
         + plan.selection().authorOptions()
-        + (isDefault ? "" : " --on-conflict " + plan.onConflict());
+        + (isDefault ? "" : " --on-conflict " + plan.onConflict())
+        + (plan.onExpired() == OnExpired.KEEP ? "" : " --on-expired " + plan.onExpired());
   }
 
   private String commandLine(String keyOptions, long first, long last) {
@@ -196,7 +205,7 @@ final class RewindRun {
 
   /** Goes over all keys once, and prints the totals. */
   private Tally pass(boolean isPreview, long keyCount) throws IOException {
-    Tally tally = new Tally(rewind.onConflict());
+    Tally tally = new Tally(rewind.onConflict(), rewind.onExpired());
     Consumer<Rewind.Key> compare = isPreview ? shortfall::onPreview : shortfall::onRun;
     Path path = conflictFile(isPreview);
     try (Output file = path == null ? null : OutputFile.create(path, true);
@@ -239,11 +248,11 @@ final class RewindRun {
 
   private void addConflict(Rewind.Key key, Losses losses) {
     Obstacle obstacle = rewind.obstacle(key);
-    if (obstacle == null) {
-      losses.add(key);
-      return;
+    if (obstacle != null) {
+      losses.obstacles.add(key, obstacle, commandPast(obstacle, key));
+    } else if (key.outcome() != Outcome.EXPIRED || key.cause() == Cause.OVERWRITTEN) {
+      losses.add(key); // Otherwise the expiry is in the way, and no later write.
     }
-    losses.obstacles.add(key, obstacle, commandPast(obstacle, key));
   }
 
   /** The command changes only keys that have this obstacle. */
@@ -269,6 +278,7 @@ final class RewindRun {
   private List<String> warnings(Tally tally, boolean isPreview) {
     List<String> lines = new ArrayList<>(writers.warnings());
     lines.addAll(tally.leftOut());
+    lines.addAll(tally.expired().lines(rewind, this::commandOf));
     if (tally.losses().keyCount() > 0) {
       lines.addAll(tally.losses().lines(rewind, isPreview));
       lines.add(whereConflictsAre(isPreview));

@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import static java.util.stream.Collectors.joining;
 
 import heartwood.rdb.KeyText;
+import heartwood.server.keyspace.rewind.OnExpired;
 import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
 import heartwood.storage.Hash64;
 import heartwood.tools.console.TextTable;
@@ -32,6 +33,8 @@ final class Tally {
 
   private final Map<Integer, Map<Outcome, Row>> rows = new TreeMap<>();
   private final Losses losses;
+  private final ExpiredKeys expired = new ExpiredKeys();
+  private final OnExpired onExpired;
 
   private final List<String> droppedIndexes = new ArrayList<>();
   private long revivedCount;
@@ -41,7 +44,8 @@ final class Tally {
     private long count;
   }
 
-  Tally(OnConflict onConflict) {
+  Tally(OnConflict onConflict, OnExpired onExpired) {
+    this.onExpired = onExpired;
     losses = new Losses(onConflict != OnConflict.RESTORE);
   }
 
@@ -57,6 +61,7 @@ final class Tally {
               + describe(key.outcome(), false));
       return false;
     }
+    expired.add(key);
     revivedCount += key.isRevived() ? 1 : 0;
     if (MISSING.contains(key.outcome()) && !missing.add(Hash64.hash(key.database(), key.name()))) {
       return false;
@@ -76,6 +81,10 @@ final class Tally {
 
   Losses losses() {
     return losses;
+  }
+
+  ExpiredKeys expired() {
+    return expired;
   }
 
   long count(Outcome... outcomes) {
@@ -144,10 +153,11 @@ final class Tally {
     return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? "key" : "keys");
   }
 
-  private static String describe(Outcome outcome, boolean isPreview) {
+  private String describe(Outcome outcome, boolean isPreview) {
+    String orExpired = onExpired == OnExpired.DELETE ? ", or would have expired" : "";
     return switch (outcome) {
       case RESTORED -> isPreview ? "to restore" : "restored";
-      case DELETED -> isPreview ? "to delete (they did not exist)" : "deleted";
+      case DELETED -> isPreview ? "to delete (they did not exist" + orExpired + ")" : "deleted";
       case MERGED -> isPreview ? "to merge" : "merged";
       case UNCHANGED -> "already have the old value";
       case EXPIRED -> "not restored (the old value has expired)";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.keyspace.rewind.OnExpired;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.Failure;
@@ -44,7 +45,7 @@ class RewindTest {
         Socket node = server.accept()) {
       node.getOutputStream().write(("-" + error + "\r\n" + PAGE).getBytes(US_ASCII));
 
-      new Rewind(client, 1, 2, new Selection(), OnConflict.KEEP, true, true, false)
+      new Rewind(client, 1, 2, new Selection(), OnConflict.KEEP, OnExpired.KEEP, true, true, false)
           .keys(0, false)
           .forEach(key -> keys.add(new String(key.name(), US_ASCII)));
     }

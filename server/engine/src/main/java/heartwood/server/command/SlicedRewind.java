@@ -39,16 +39,26 @@ public final class SlicedRewind {
   public static boolean isDamageOption(Arguments rewind, int argument) {
     return rewind.is(argument, "onconflict")
         || rewind.is(argument, "by")
-        || rewind.is(argument, "client");
+        || rewind.is(argument, "client")
+        || isOnExpired(rewind, argument);
+  }
+
+  /** Before cluster version 10, this word is no option. */
+  public static boolean isOnExpired(Arguments rewind, int argument) {
+    return rewind.is(argument, "onexpired");
   }
 
   /**
    * The position of the last moment in a REWIND of named keys. Keys may look like options, so the
    * options are found from the end.
    */
-  public static int lastMomentOf(Arguments rewind, boolean mayDescribeDamage) {
+  public static int lastMomentOf(
+      Arguments rewind, boolean mayDescribeDamage, boolean knowsOnExpired) {
     int last = rewind.count() - (rewind.is(rewind.count() - 1, "dryrun") ? 2 : 1);
-    while (mayDescribeDamage && last > 4 && isDamageOption(rewind, last - 1)) {
+    while (mayDescribeDamage
+        && last > 4
+        && isDamageOption(rewind, last - 1)
+        && (knowsOnExpired || !isOnExpired(rewind, last - 1))) {
       last -= 2;
     }
     return last;

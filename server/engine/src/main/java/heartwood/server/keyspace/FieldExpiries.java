@@ -68,6 +68,17 @@ public final class FieldExpiries {
     return kind == KeyLayout.FIELD_EXPIRY && rawKey.getLong(position) <= stampMillis;
   }
 
+  /** Adds to the expiry in a copy of either row of a field. Other rows stay as they are. */
+  static void postpone(byte[] rawKey, byte[] row, long millis) {
+    byte kind = rawKey[KeyLayout.ELEMENT_HEAD - 1];
+    if (kind == KeyLayout.FIELD_EXPIRY) {
+      long expiry = ByteBuffer.wrap(rawKey).getLong(KeyLayout.ELEMENT_HEAD);
+      KeyLayout.putLong(rawKey, KeyLayout.ELEMENT_HEAD, expiry + millis);
+    } else if (kind == KeyLayout.FIELD && (row[0] & HAS_EXPIRY) != 0) {
+      KeyLayout.putLong(row, 1, expiryOf(ByteBuffer.wrap(row)) + millis);
+    }
+  }
+
   /** The expiry in a field's row. */
   public static long expiryOf(ByteBuffer row) {
     int position = row.position();

@@ -18,6 +18,7 @@ public final class KeyCopy {
   private final Keyspace keyspace;
   private final ReadTxn elements;
   private final long stampMillis;
+  private long delayMillis;
   private long leftOutFields;
 
   /**
@@ -35,6 +36,12 @@ public final class KeyCopy {
     this.keyspace = keyspace;
     this.elements = elements;
     this.stampMillis = stampMillis;
+  }
+
+  /** Makes the copied fields expire later. Returns this copy. */
+  public KeyCopy postponing(long millis) {
+    delayMillis = millis;
+    return this;
   }
 
   /** Copies the value and the expiry of one key to another. */
@@ -79,6 +86,9 @@ public final class KeyCopy {
       for (int i = 0; i < page.size(); i += 2) {
         byte[] rawKey = page.get(i);
         KeyLayout.putLong(rawKey, 1, toObject);
+        if (delayMillis != 0) {
+          FieldExpiries.postpone(rawKey, page.get(i + 1), delayMillis);
+        }
         keyspace.writer().putElement(key, rawKey, page.get(i + 1));
       }
     } while (position != null && !slice.isUsedUp());
@@ -95,7 +105,7 @@ public final class KeyCopy {
         if (!ofPage.tryTakeRow(bytes) || !slice.tryTakeRow(bytes)) {
           return KeyLayout.bytes(rawKey);
         }
-        if (!FieldExpiries.isDue(rawKey, cursor.value(), stampMillis)) {
+        if (!FieldExpiries.isDue(rawKey, cursor.value(), stampMillis - delayMillis)) {
           page.add(KeyLayout.bytes(rawKey));
           page.add(KeyLayout.bytes(cursor.value()));
         } else if (rawKey.get(rawKey.position() + KeyLayout.ELEMENT_HEAD - 1) == KeyLayout.FIELD) {

@@ -256,6 +256,14 @@ public final class KeyEntry {
     expiry = millis;
   }
 
+  /** Adds to the expiries of an old value, for a copy that is {@link KeyCopy#postponing}. */
+  public void postponeExpiries(long millis) {
+    expiry += expiry == NO_EXPIRY ? 0 : millis;
+    if (expiringElements > 0) {
+      setElementExpiries(expiringElements, firstElementExpiry + millis, lastElementExpiry + millis);
+    }
+  }
+
   /**
    * The time when the key disappears if it is not written again: its own expiry, or that of its
    * last element if all elements expire. {@link #NO_EXPIRY} if it stays.

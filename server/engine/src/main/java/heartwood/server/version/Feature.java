@@ -324,7 +324,10 @@ public enum Feature {
   /** A node of a sorted set splits in the middle, unless the whole set has grown at its end. */
   EVEN_SCORE_SPLITS(9),
 
-  /** An undo can delete or renew keys whose old value has expired. */
+  /**
+   * An undo can delete or renew keys whose old value has expired. Its record says whether it was
+   * complete.
+   */
   EXPIRED_UNDOS(10),
 
   /** The cluster can have a cache, whose keys have no history and may be evicted. */

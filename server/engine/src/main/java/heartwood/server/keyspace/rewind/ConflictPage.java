@@ -115,7 +115,10 @@ public final class ConflictPage {
         addString(trace, type);
         return Units.FIRST;
       } else if (type != null) {
-        if (form != Form.PREVIEW) {
+        if (form != Form.PREVIEW && staysUndeleted(trace)) {
+          addWhole("key", trace.key, null, Cause.AMENDED);
+          return Units.FIRST;
+        } else if (form != Form.PREVIEW) {
           addDoubtAndExpiry(trace);
         } else if (!previewExpiry(trace)) {
           return Units.FIRST;
@@ -172,8 +175,18 @@ public final class ConflictPage {
       }
       return;
     }
+    Substitute substitute = trace.substitute();
+    if (substitute != null) {
+      addSubstituted(trace, substitute);
+      return;
+    }
     boolean isOver = past.keyspace.clock().isDue(before.entry().goneAt());
-    boolean mayBeListed = isOver ? trace.outlivesOldValue(now().entry()) : run.isWrittenLater();
+    RenewalTrace renewal = trace.renewal();
+    boolean mayBeListed =
+        isOver
+            ? trace.outlivesOldValue(now().entry())
+                || (renewal != null && renewal.isConflict() && now().entry().exists())
+            : run.isWrittenLater();
     if (form == Form.PREVIEW) {
       mayBeListed =
           !isOver && (!run.isWrittenLater() || past.scope.policy() == UndoScope.Policy.RESTORE);
@@ -185,6 +198,34 @@ public final class ConflictPage {
     }
   }
 
+  private void addSubstituted(WholeTrace trace, Substitute substitute) {
+    WriteRun run = trace.key;
+    UndoneKey.Version old = past.before(run);
+    if (isSettled(run, old) || trace.hasEnded(substitute, now().entry())) {
+      return;
+    }
+    boolean isConflict = run.isWrittenLater() && !trace.renewsWithoutConflict();
+    substitute.applyTo(old.entry());
+    if (form != Form.PREVIEW && isConflict) {
+      addWhole(past.keepsMoves ? "move" : "key", run, null, trace.causeOfKey());
+    } else if (form == Form.PREVIEW
+        && (!isConflict || past.scope.policy() == UndoScope.Policy.RESTORE)
+        && !isSame(now(), old)) {
+      addPreview("key", run, ShownValue.of(old));
+    }
+  }
+
+  private void addPreview(String kind, WriteRun run, @Nullable ShownValue result) {
+    found.add(new Conflict(kind, null, result, keyAt(run.after()), keyAt(top), null, Cause.NONE));
+  }
+
+  /** Whether a merged key would have expired, and its good writes keep it from being deleted. */
+  private boolean staysUndeleted(WholeTrace trace) {
+    return past.scope.onExpired() == OnExpired.DELETE
+        && now().entry().exists()
+        && past.keyspace.clock().isDue(trace.mergedExpiry(now().entry()));
+  }
+
   private void addString(WholeTrace trace, KeyType type) {
     StringMerge merge = new StringMerge(past, trace, type.code());
     complete(merge::advance);
@@ -193,8 +234,7 @@ public final class ConflictPage {
       if (previewExpiry(trace) && merge.hasRestored()) {
         ShownValue merged =
             ShownValue.ofMerged(type, merge.result(), trace.mergedExpiry(now().entry()));
-        found.add(
-            new Conflict("key", null, merged, keyAt(run.after()), keyAt(top), null, Cause.NONE));
+        addPreview("key", run, merged);
       }
     } else if (merge.conflicts() > 0) {
       addWhole("key", run, sumOf(run, this::keyAt), merge.cause());
@@ -269,7 +309,7 @@ public final class ConflictPage {
     if (trace.isInDoubt()) {
       addWhole("doubt", trace.key, null, Cause.DOUBT);
     }
-    if (Verdict.ofExpiry(past, trace.expiry, past.at(top).entry()) == Verdict.CONFLICT) {
+    if (trace.verdictOfExpiry(past.at(top).entry()) == Verdict.CONFLICT) {
       add("expiry", null, trace.expiry, this::keyAt, trace.causeOfExpiry());
     }
   }
@@ -279,7 +319,11 @@ public final class ConflictPage {
     KeyEntry now = now().entry();
     long expiry = trace.mergedExpiry(now);
     boolean isDue = past.keyspace.clock().isDue(expiry);
-    if (!isDue && expiry != now.expiry() && trace.fallsBackInExpiry(now)) {
+    if (expiry != now.expiry() && trace.renews()) {
+      UndoneKey.Version renewed = now();
+      renewed.entry().setExpiry(expiry);
+      addPreview("expiry", trace.key, ShownValue.of(renewed));
+    } else if (!isDue && expiry != now.expiry() && trace.fallsBackInExpiry(now)) {
       addFallback("expiry", null, trace.expiry, this::keyAt);
     } else if (!isDue && expiry != now.expiry()) {
       add("expiry", null, trace.expiry.exists() ? trace.expiry : trace.key, this::keyAt);
@@ -355,10 +399,12 @@ public final class ConflictPage {
     Unit before = past.unitsAt(run.before(), type).get(id, slice);
     Unit now = past.unitsAt(top, type).get(id, slice);
     Verdict verdict = Verdict.ofUnit(past, type, id, run, before, now, slice);
+    Unit renewed =
+        verdict == Verdict.STAYS ? null : FieldRenewal.of(past, type, id, run, now, top, slice);
     Unit repaired =
-        verdict == Verdict.CONFLICT
+        verdict == Verdict.CONFLICT && renewed == null
             ? Verdict.subtracted(past, type, id, run, before, now, slice)
-            : null;
+            : renewed;
     if (repaired != null) {
       if (form == Form.PREVIEW && !Unit.isSame(repaired, now)) {
         add(
@@ -367,7 +413,7 @@ public final class ConflictPage {
             run,
             revision ->
                 revision == run.before()
-                    ? shown(type, repaired, 0)
+                    ? shown(type, repaired, renewed == null ? 0 : revision)
                     : shown(type, past.unitsAt(revision, type).get(id, slice), revision));
       }
     } else if (verdict == Verdict.CONFLICT && form == Form.PREVIEW && past.fallback != 0) {

@@ -21,7 +21,15 @@ import java.nio.ByteBuffer;
  * </ul>
  */
 final class Doubts {
+  /** Flags in the first stored byte. */
+  private static final int IS_FOUND = 1;
+
+  private static final int HAS_OUTLIVED = 2;
+
   private boolean isFound;
+
+  /** Only under {@link OnExpired#RENEW}: a doubt that counts unless the key is renewed. */
+  private boolean hasOutlived;
 
   /** Whether a good write has replaced the key, so that older writes do not matter. */
   private boolean isReplaced;
@@ -43,7 +51,9 @@ final class Doubts {
   Doubts() {}
 
   Doubts(ByteBuffer in) {
-    isFound = StateWriter.flagIn(in);
+    int flags = in.get();
+    isFound = (flags & IS_FOUND) != 0;
+    hasOutlived = (flags & HAS_OUTLIVED) != 0;
     isReplaced = StateWriter.flagIn(in);
     isRead = StateWriter.flagIn(in);
     hasExpiry = StateWriter.flagIn(in);
@@ -54,12 +64,13 @@ final class Doubts {
   }
 
   void encode(StateWriter out) {
-    out.flag(isFound).flag(isReplaced).flag(isRead).flag(hasExpiry);
+    out.flags((isFound ? IS_FOUND : 0) | (hasOutlived ? HAS_OUTLIVED : 0));
+    out.flag(isReplaced).flag(isRead).flag(hasExpiry);
     out.flag(isEmptied).flag(mayRunEmpty).number(neededSize).number(nextAddition);
   }
 
-  boolean exist() {
-    return isFound || mayRunEmpty;
+  boolean exist(boolean isRenewed) {
+    return isFound || mayRunEmpty || (hasOutlived && !isRenewed);
   }
 
   boolean isComplete() {
@@ -125,8 +136,9 @@ final class Doubts {
     }
     KeyType type = is.exists() ? is.type() : was.type();
     hasExpiry |= was.expiry() != KeyEntry.NO_EXPIRY;
-    boolean hasOutlived = was.expiry() != is.expiry() && past.keyspace.clock().isDue(was.expiry());
-    isFound = isRead || hasOutlived;
+    boolean outlives = was.expiry() != is.expiry() && past.keyspace.clock().isDue(was.expiry());
+    hasOutlived |= outlives && past.scope.renews();
+    isFound = isRead || (outlives && !past.scope.renews());
     if (type instanceof MemberType) {
       boolean hasLostAllFields =
           past.rules.doubtsEmptyValues()

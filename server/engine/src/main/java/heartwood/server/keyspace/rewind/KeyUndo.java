@@ -71,7 +71,9 @@ final class KeyUndo {
       boolean wasGone,
       Verdict ofExpiry,
       long expiry,
-      Cause causeOfKey) {}
+      Cause causeOfKey,
+      @Nullable Substitute substitute,
+      boolean isRenewed) {}
 
   private @Nullable Facts facts;
 
@@ -141,6 +143,9 @@ final class KeyUndo {
         return false;
       }
     } while (phase != last);
+    if (phase != Phase.UNDAMAGED && !trace.advanceRenewal(slice)) {
+      return false;
+    }
     facts = trace.key.exists() ? readFacts() : null;
     return true;
   }
@@ -186,11 +191,13 @@ final class KeyUndo {
 
   /** A key is restored as a whole only while no client has written it, or a source of its moves. */
   private void maybeTraceAgain() {
-    if (trace.key.isWrittenLater()) {
+    if (trace.key.isWrittenLater() && !trace.renews()) {
       return;
     }
     MoveCheck check = trace.moves;
-    boolean isWritten = LaterWrites.exist(past.keyspace, past.key, trace.top);
+    // A renewal that has passed good writes follows the further ones by itself.
+    boolean isFollowed = trace.key.isWrittenLater() && (check == null || !check.isSource());
+    boolean isWritten = !isFollowed && LaterWrites.exist(past.keyspace, past.key, trace.top);
     if (isWritten && check != null && check.isSource()) {
       requireNonNull(moves).invalidate();
     }
@@ -242,15 +249,20 @@ final class KeyUndo {
     return Verdict.ofExpiry(past, trace.expiry, past.keyspace.find(past.key)) == Verdict.RESTORED;
   }
 
-  /** Whether the key only waits for the merge to catch up with its writers. */
+  /** Whether the key only waits for its merge or its renewal to catch up with its writers. */
   boolean isCatchingUp() {
-    return merge != null && merge.isBuilt();
+    RenewalTrace renewal = trace.renewal();
+    return (merge != null && merge.isBuilt()) || (renewal != null && renewal.isCatchingUp());
   }
 
   /** Makes the key a conflict as a whole, because its writers are faster than the merge. */
   void giveUp() {
     close();
     failedMerges = MAX_MERGES;
+    RenewalTrace renewal = trace.renewal();
+    if (renewal != null) {
+      renewal.giveUp();
+    }
   }
 
   /** Frees what the merge has built, unless the key has got it. */
@@ -277,8 +289,9 @@ final class KeyUndo {
             && before.entry().exists()
             && now.exists()
             && !past.at(trace.key.after()).entry().exists();
-    Verdict ofExpiry = merge == null ? Verdict.STAYS : Verdict.ofExpiry(past, trace.expiry, now);
+    Verdict ofExpiry = merge == null ? Verdict.STAYS : trace.verdictOfExpiry(now);
     long expiry = merge == null ? now.expiry() : trace.mergedExpiry(now);
+    Substitute substitute = phase == Phase.WHOLE ? trace.substitute() : null;
     return new Facts(
         before,
         now,
@@ -286,7 +299,9 @@ final class KeyUndo {
         isRecreated || (before.entry().exists() && !now.exists()),
         ofExpiry,
         expiry,
-        trace.causeOfKey());
+        trace.causeOfKey(),
+        substitute,
+        substitute != null && trace.renewsWithoutConflict());
   }
 
   // After advance has returned true.
@@ -296,13 +311,22 @@ final class KeyUndo {
     return phase == Phase.WHOLE ? requireNonNull(facts).before().keyspace() : null;
   }
 
+  /** What the whole key gets in place of the value of that moment, if anything. */
+  @Nullable Substitute substitute() {
+    return requireNonNull(facts).substitute();
+  }
+
   /** Whether the whole key must keep its value. */
   boolean isKept() {
     return staysInConflict() && past.fallback == 0;
   }
 
   private boolean staysInConflict() {
-    return trace.key.isWrittenLater() && past.scope.policy() != UndoScope.Policy.RESTORE;
+    return hasConflictingWrite() && past.scope.policy() != UndoScope.Policy.RESTORE;
+  }
+
+  private boolean hasConflictingWrite() {
+    return trace.key.isWrittenLater() && !requireNonNull(facts).isRenewed();
   }
 
   /** Whether a unit may still wait for its old value. */
@@ -314,6 +338,8 @@ final class KeyUndo {
   boolean restoresAllUnits() {
     if (facts == null || phase == Phase.UNDAMAGED) {
       return true;
+    } else if (facts.isRenewed()) {
+      return true;
     }
     return merge == null
         ? !staysInConflict() && !past.keyspace.clock().isDue(facts.before().entry().goneAt())
@@ -323,21 +349,42 @@ final class KeyUndo {
   /** Adds the conflict, if any, to the result of restoring or keeping the whole key. */
   ValueRestorer.Result ofWhole(ValueRestorer.Result result) {
     ValueRestorer.Outcome outcome = result.outcome();
-    KeyEntry before = requireNonNull(facts).before().entry();
+    Facts known = requireNonNull(facts);
+    KeyEntry before = known.before().entry();
     long elements = before.type() instanceof ScalarType ? 1 : Math.max(1, before.size());
     boolean isEqualByChance =
-        outcome == ValueRestorer.Outcome.UNCHANGED && Verdict.needsProof(past, trace.key);
+        outcome == ValueRestorer.Outcome.UNCHANGED
+            && Verdict.needsProof(past, trace.key)
+            && !known.isRenewed()
+            && !trace.hasEnded(known.substitute(), known.now());
+    if (outcome == ValueRestorer.Outcome.EXPIRED && past.rules.treatsExpiredValues()) {
+      return ofExpiredValue(known, elements);
+    }
     outcome = isEqualByChance && staysInConflict() ? ValueRestorer.Outcome.SKIPPED : outcome;
     boolean isSkipped =
         outcome == ValueRestorer.Outcome.SKIPPED
-            || (outcome == ValueRestorer.Outcome.EXPIRED && trace.outlivesOldValue(facts.now()));
+            || (outcome == ValueRestorer.Outcome.EXPIRED && trace.outlivesOldValue(known.now()));
     boolean isConflict =
-        isSkipped || isEqualByChance || (outcome.isWrite() && trace.key.isWrittenLater());
+        isSkipped || isEqualByChance || (outcome.isWrite() && hasConflictingWrite());
     return result(
         outcome,
         isConflict ? 1 : 0,
         isSkipped || (isConflict && past.fallback != 0) ? elements : 0,
-        requireNonNull(facts).causeOfKey());
+        known.causeOfKey());
+  }
+
+  /** The key has a loss only if it still holds damage, which {@link OnExpired} could remove. */
+  private ValueRestorer.Result ofExpiredValue(Facts known, long elements) {
+    Cause cause = trace.key.isWrittenLater() ? known.causeOfKey() : Cause.NONE;
+    RenewalTrace renewal = trace.renewal();
+    if (known.now().exists() && renewal != null && renewal.isConflict()) {
+      return result(ValueRestorer.Outcome.SKIPPED, 1, elements, cause);
+    }
+    return result(
+        ValueRestorer.Outcome.EXPIRED,
+        trace.outlivesOldValue(known.now()) ? 1 : 0,
+        known.now().exists() && cause != Cause.OVERWRITTEN ? elements : 0,
+        cause);
   }
 
   /** Switches a merged key. Returns null if the author has not written the key. */
@@ -351,7 +398,8 @@ final class KeyUndo {
     if (merged instanceof StringMerge) {
       conflicts = Math.min(1, conflicts); // The conflict of its value shows the expiry too.
     }
-    conflicts = Math.max(conflicts, trace.isInDoubt() ? 1 : 0); // A doubt is not a further unit.
+    boolean isInDoubt = trace.isInDoubt();
+    conflicts = Math.max(conflicts, isInDoubt ? 1 : 0); // A doubt is not a further unit.
     ValueRestorer.Outcome outcome = ValueRestorer.Outcome.MERGED;
     boolean restoresExpiry =
         known.ofExpiry() == Verdict.RESTORED
@@ -370,9 +418,19 @@ final class KeyUndo {
         merged
             .cause()
             .and(known.ofExpiry() == Verdict.CONFLICT ? trace.causeOfExpiry() : Cause.NONE)
-            .and(trace.isInDoubt() ? Cause.DOUBT : Cause.NONE)
+            .and(isInDoubt ? Cause.DOUBT : Cause.NONE)
             .and(past.keepsMoves ? Cause.MOVE : Cause.NONE);
-    return result(outcome, conflicts, conflicts, cause);
+    return outcome == ValueRestorer.Outcome.EXPIRED && past.rules.treatsExpiredValues()
+        ? ofExpiredMerge(known.now().exists(), conflicts, cause)
+        : result(outcome, conflicts, conflicts, cause);
+  }
+
+  /** Only a key with good writes is merged, so deleting it is a conflict. */
+  private ValueRestorer.Result ofExpiredMerge(boolean exists, long conflicts, Cause cause) {
+    long loss = exists ? Math.max(1, conflicts) : 0;
+    return past.scope.onExpired() == OnExpired.DELETE && exists
+        ? result(ValueRestorer.Outcome.SKIPPED, loss, loss, cause.and(Cause.AMENDED))
+        : result(ValueRestorer.Outcome.EXPIRED, conflicts, loss, cause);
   }
 
   /** After the switch: whether it wrote the key despite a conflict. */

@@ -21,9 +21,9 @@ import java.util.function.IntPredicate;
  * Finds the flushes in the history, for a node that has not seen them because it has restarted or
  * got a snapshot. Confined to the thread of its keyspace, valid until the next write.
  *
- * <p>History does not say whether an undo reached its last page, and a plain REWIND leaves no
- * {@link UndoRecord}. So a sample of the flushed keys decides too. It has the keys that an undo
- * takes last. The cost does not depend on the size of the database.
+ * <p>An {@link UndoRecord} says whether its undo was complete, but only from cluster version 10 on,
+ * and a plain REWIND leaves no record. For those, a sample of the flushed keys decides. It has the
+ * keys that an undo takes last. The cost does not depend on the size of the database.
  */
 public final class PastFlushes {
   private static final int MAX_FLUSHES = 20;
@@ -115,7 +115,12 @@ public final class PastFlushes {
   }
 
   private boolean isUndone(FlushedDatabase database, List<UndoRecord> undos) {
-    UndoRecord undo = undos.stream().filter(each -> takes(each, database)).findFirst().orElse(null);
+    List<UndoRecord> taking = undos.stream().filter(each -> takes(each, database)).toList();
+    if (taking.stream().anyMatch(each -> each.progress() != null && each.progress().isComplete())) {
+      return true;
+    }
+    UndoRecord undo =
+        taking.stream().filter(each -> each.progress() == null).findFirst().orElse(null);
     // An undo that begins earlier does not restore the keys that its interval has created.
     long start =
         undo == null

@@ -1,11 +1,13 @@
 package heartwood.server.keyspace.rewind;
 
+import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.LaterWrites;
 import heartwood.server.keyspace.job.Job;
 import heartwood.server.keyspace.limit.Slice;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,25 @@ final class RestoreJob extends RewindJob {
   }
 
   @Override
+  @Nullable Substitute substituteOf(RewindTarget target) {
+    long delayMillis = delayMillis(target);
+    return delayMillis == 0 ? null : old -> old.postponeExpiries(delayMillis);
+  }
+
+  /** If a part of a renewed copy had expired when the job began, all parts get their old TTLs. */
+  @Override
+  long delayMillis(RewindTarget target) {
+    if (!target.isRenewed) {
+      return 0;
+    }
+    KeyEntry old = momentOf(target).find(target.oldKey());
+    boolean hasExpired =
+        LongStream.of(old.expiry(), old.firstElementExpiry())
+            .anyMatch(each -> each != KeyEntry.NO_EXPIRY && each <= head.firstStampMillis());
+    return hasExpired ? Math.max(0, head.firstStampMillis() - target.stampMillis) : 0;
+  }
+
+  @Override
   boolean isKept(RewindTarget target) {
     return mode.untilRevision() != NONE
         && !target.isMissing()
@@ -69,6 +90,7 @@ final class RestoreJob extends RewindJob {
             target.stampMillis,
             until,
             UndoScope.Policy.KEEP,
+            OnExpired.KEEP,
             null,
             null,
             false,

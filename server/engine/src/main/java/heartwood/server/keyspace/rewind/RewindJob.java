@@ -54,6 +54,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   private static final int LISTS_CAUSES = 16;
   private static final int CHECKS_SEQUENCES = 32;
   private static final int SKIPS_FINISHED_UNDOS = 64;
+  private static final int TREATS_EXPIRED_VALUES = 128;
 
   /**
    * What a command asks for.
@@ -200,7 +201,9 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   }
 
   private static UndoRules rulesIn(int flags) {
-    if ((flags & CHECKS_SEQUENCES) != 0) {
+    if ((flags & TREATS_EXPIRED_VALUES) != 0) {
+      return UndoRules.VERSION_10;
+    } else if ((flags & CHECKS_SEQUENCES) != 0) {
       return (flags & SKIPS_FINISHED_UNDOS) == 0 ? UndoRules.VERSION_7 : UndoRules.VERSION_9;
     } else if ((flags & READS_MARKS) != 0) {
       return (flags & KNOWS_UNDOS) == 0 ? UndoRules.VERSION_5 : UndoRules.VERSION_6;
@@ -208,9 +211,14 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     return UndoRules.VERSION_4;
   }
 
-  /** Gives the only key of a new job the old value of another. The key must not exist. */
-  public void copyFrom(byte[] source) {
+  /**
+   * Gives the only key of a new job the old value of another. The key must not exist.
+   *
+   * @param isRenewed whether an expired value is copied too, with the TTLs that it had left
+   */
+  public void copyFrom(byte[] source, boolean isRenewed) {
     target(0).source = source;
+    target(0).isRenewed = isRenewed;
   }
 
   /** Whether {@link #copyFrom} was called. */
@@ -247,6 +255,14 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   /** The moment whose value a key gets as a whole. */
   abstract Keyspace momentOf(RewindTarget target);
 
+  /** What a key gets in place of the value of that moment, if anything. */
+  abstract @Nullable Substitute substituteOf(RewindTarget target);
+
+  /** By how much a copy postpones the expiries of its fields. The same in each slice. */
+  long delayMillis(RewindTarget target) {
+    return 0;
+  }
+
   /** Whether a key must keep its value. Once true, this stays true in later slices. */
   abstract boolean isKept(RewindTarget target);
 
@@ -281,8 +297,9 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
       return true;
     }
     Keyspace then = momentOf(target);
-    KeyEntry was = then.find(target.oldKey());
-    if (!was.hasElementRows() || rewinding.isOver(target.oldKey(), then)) {
+    Substitute substitute = substituteOf(target);
+    KeyEntry was = ValueRestorer.oldValue(target.oldKey(), then, substitute);
+    if (!was.hasElementRows() || (substitute == null && rewinding.isOver(target.oldKey(), then))) {
       return true;
     }
     KeyEntry is = keyspace.find(target.key);
@@ -296,7 +313,8 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
             keyspace,
             is,
             was,
-            new KeyCopy(keyspace, was.linkedRows(then.reads()), head.firstStampMillis()),
+            new KeyCopy(keyspace, was.linkedRows(then.reads()), head.firstStampMillis())
+                .postponing(delayMillis(target)),
             slice);
   }
 
@@ -336,10 +354,14 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     return results;
   }
 
-  /** A key that a client has overwritten as a whole has no damage left. */
-  private boolean staysDamaged(KeyResult key) {
+  /**
+   * Whether a key keeps a flush from counting as undone. A key that a client has overwritten as a
+   * whole has no damage left, and an expired value is lost without the flush too.
+   */
+  final boolean staysDamaged(KeyResult key) {
     UndoScope scope = mode.scope();
     return scope != null
+        && (scope.hasAuthor() || key.result().outcome() != ValueRestorer.Outcome.EXPIRED)
         && scope.policy() != UndoScope.Policy.RESTORE
         && key.result().loss() > 0
         && key.result().cause() != Cause.OVERWRITTEN;
@@ -366,16 +388,18 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
       return new ValueRestorer.Result(ValueRestorer.Outcome.valueOf(target.phase().name()), 0);
     }
     Keyspace then = momentOf(target);
+    Substitute substitute = substituteOf(target);
     if (target.source != null) {
-      return rewinding.copy(target, then);
+      return rewinding.copy(target, then, substitute);
     }
     if (target.phase() == Phase.NEW) {
-      return rewinding.rewind(
-          target.key, then, isKept); // There are no elements to compare or copy.
+      // There are no elements to compare or copy.
+      return rewinding.rewind(target.key, then, substitute, isKept);
     }
     return rewinding.rewind(
         target.key,
         then,
+        substitute,
         isKept,
         (is, was) -> target.phase() == Phase.SAME || target.phase() == Phase.REPEATED,
         (is, was) -> target.switchTo(keyspace, is, was));
@@ -405,6 +429,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
             | (head.rules().knowsEarlierUndos() ? KNOWS_UNDOS : 0)
             | (head.rules().checksSequences() ? CHECKS_SEQUENCES : 0)
             | (head.rules().skipsFinishedUndos() ? SKIPS_FINISHED_UNDOS : 0)
+            | (head.rules().treatsExpiredValues() ? TREATS_EXPIRED_VALUES : 0)
             | (mode.listsCauses() ? LISTS_CAUSES : 0)
             | (head.restoresIndexes() ? RESTORES_INDEXES : 0));
     out.flag(mode.listsKeys()).number(mode.cursor()).number(mode.untilRevision());

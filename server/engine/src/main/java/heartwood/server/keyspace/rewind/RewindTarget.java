@@ -35,8 +35,10 @@ import org.jspecify.annotations.Nullable;
 final class RewindTarget {
   private static final int HEAD_BYTES = 43;
 
-  /** A flag in the byte of the phase. */
+  /** Flags in the byte of the phase. */
   private static final int HAS_SOURCE = 0x40;
+
+  private static final int IS_RENEWED = 0x20;
 
   /** The ordinals are stored. */
   enum Phase {
@@ -60,6 +62,9 @@ final class RewindTarget {
 
   /** The key whose old value is copied, for REWIND AS. Otherwise null. */
   byte @Nullable [] source;
+
+  /** Whether an expired value of the source is copied too. */
+  boolean isRenewed;
 
   /** The moment to restore. */
   final long revision;
@@ -101,7 +106,7 @@ final class RewindTarget {
   static RewindTarget decode(Job.Part part, @Nullable KeyUndo undo) {
     ByteBuffer bytes = part.bytes();
     int first = bytes.get();
-    Phase phase = PHASES[first & ~HAS_SOURCE];
+    Phase phase = PHASES[first & ~(HAS_SOURCE | IS_RENEWED)];
     long revision = bytes.getLong();
     long stampMillis = bytes.getLong();
     long comparedObjectId = bytes.getLong();
@@ -119,6 +124,7 @@ final class RewindTarget {
     target.leftOutFields = leftOutFields;
     target.position = position;
     target.source = source;
+    target.isRenewed = (first & IS_RENEWED) != 0;
     target.objectId = undo != null && undo.isMerging() ? KeyEntry.NO_OBJECT : part.objectId();
     target.undo = undo;
     target.isChanged = false;
@@ -129,7 +135,8 @@ final class RewindTarget {
   Job.Part encode() {
     int sourceBytes = source == null ? 0 : Integer.BYTES + source.length;
     ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + position.length + sourceBytes + key.length);
-    bytes.put((byte) (phase.ordinal() | (source == null ? 0 : HAS_SOURCE)));
+    int flags = (source == null ? 0 : HAS_SOURCE) | (isRenewed ? IS_RENEWED : 0);
+    bytes.put((byte) (phase.ordinal() | flags));
     bytes.putLong(revision).putLong(stampMillis);
     bytes.putLong(comparedObjectId).putLong(comparedVersion).putLong(leftOutFields);
     bytes.putShort((short) position.length).put(position);

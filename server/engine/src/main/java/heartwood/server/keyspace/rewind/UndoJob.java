@@ -114,9 +114,24 @@ final class UndoJob extends RewindJob {
                 && results.stream().anyMatch(each -> each.result().outcome().isWrite()));
     if (isRecorded && !mode.isDryRun()) {
       List<byte[]> keys = results.stream().map(KeyResult::key).toList();
-      UndoRecord.write(keyspace, scope, scope.patterns().isEmpty() ? keys : List.of(), openKeys());
+      List<byte[]> namedKeys = scope.patterns().isEmpty() ? keys : List.of();
+      UndoRecord.write(keyspace, scope, namedKeys, openKeys(), progress(results));
     }
     return results;
+  }
+
+  private UndoRecord.@Nullable Progress progress(List<KeyResult> results) {
+    if (!scope.rules().recordsCompletion() || mode.cursor() == NONE) {
+      return null;
+    }
+    boolean hasLoss = results.stream().anyMatch(this::staysDamaged);
+    return UndoRecord.Progress.in(records(), scope, keyspace.databases().selected())
+        .afterPage(hasLoss, mode.cursor() == 0);
+  }
+
+  private List<UndoRecord> records() {
+    records = records == null ? UndoRecord.since(keyspace, scope) : records;
+    return records;
   }
 
   private Map<Long, Long> openKeys() {
@@ -135,6 +150,11 @@ final class UndoJob extends RewindJob {
     return target.undo == null
         ? keyspace.at(target.revision, target.stampMillis)
         : requireNonNull(target.undo.wholeMoment());
+  }
+
+  @Override
+  @Nullable Substitute substituteOf(RewindTarget target) {
+    return target.undo == null ? null : target.undo.substitute();
   }
 
   @Override
@@ -179,8 +199,7 @@ final class UndoJob extends RewindJob {
   }
 
   private UndoneKey pastOf(byte[] key) {
-    records = records == null ? UndoRecord.since(keyspace, scope) : records;
-    return new UndoneKey(keyspace, scope, operations, key, records);
+    return new UndoneKey(keyspace, scope, operations, key, records());
   }
 
   private UnitMerge.Place placeOf(int number) {

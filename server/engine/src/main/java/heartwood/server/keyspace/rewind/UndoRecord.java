@@ -26,10 +26,17 @@ import org.jspecify.annotations.Nullable;
  *   -2 4 │ length 4 │ (hash of a key 8 │ start 8) …
  * </pre>
  *
+ * <p>From cluster version 10, the record of a page has its {@link Progress} before the open keys:
+ *
+ * <pre>
+ *   -3 4 │ has a loss 1 │ is complete 1
+ * </pre>
+ *
  * @param first the revision of the first in an unbroken series of equal records
  * @param keyHashes sorted; empty if patterns choose the keys
  * @param openKeys the keys that the page wrote and left with a conflict, each with the revision
  *     after which it took the damage out of all units that it wrote. Null before cluster version 9
+ * @param progress null before cluster version 10, and if the undo names its keys
  */
 record UndoRecord(
     long revision,
@@ -37,7 +44,8 @@ record UndoRecord(
     long first,
     int database,
     int[] keyHashes,
-    @Nullable ByteBuffer openKeys) {
+    @Nullable ByteBuffer openKeys,
+    @Nullable Progress progress) {
   static final byte[] ROW = KeyLayout.metaKey(KeyLayout.META_UNDO);
 
   /** The most records that one command reads. */
@@ -45,10 +53,41 @@ record UndoRecord(
 
   private static final int ANY_DATABASE = -1;
   private static final int HAS_OPEN_KEYS = -2;
+  private static final int HAS_PROGRESS = -3;
+
+  /**
+   * How far the runs of one undo have come in one database. Each page carries it on.
+   *
+   * @param hasLoss whether a page of the unfinished run has left a key damaged
+   * @param isComplete whether any run has reached its last page without such a loss
+   */
+  record Progress(boolean hasLoss, boolean isComplete) {
+    /** That of the newest page of an undo, among records that have the newest first. */
+    static Progress in(List<UndoRecord> records, UndoScope scope, int database) {
+      ByteBuffer encoded = scope.toBuffer();
+      for (UndoRecord each : records) {
+        if (each.progress != null
+            && each.database == database
+            && each.scope.toBuffer().equals(encoded)) {
+          return each.progress;
+        }
+      }
+      return new Progress(false, false);
+    }
+
+    Progress afterPage(boolean pageHasLoss, boolean isLast) {
+      boolean runHasLoss = hasLoss || pageHasLoss;
+      return new Progress(runHasLoss && !isLast, isComplete || (isLast && !runHasLoss));
+    }
+  }
 
   /** Records a page of an undo, whose database is selected. */
   static void write(
-      Keyspace keyspace, UndoScope scope, List<byte[]> namedKeys, Map<Long, Long> openKeys) {
+      Keyspace keyspace,
+      UndoScope scope,
+      List<byte[]> namedKeys,
+      Map<Long, Long> openKeys,
+      @Nullable Progress progress) {
     long revision = keyspace.context().revision();
     StateWriter out = new StateWriter().number(revision);
     if (scope.rules().checksSequences()) {
@@ -63,6 +102,9 @@ record UndoRecord(
               ? last.first
               : revision;
       out.rest(scope.toBuffer()).number(first);
+      if (progress != null) {
+        out.count(HAS_PROGRESS).flag(progress.hasLoss).flag(progress.isComplete);
+      }
       if (scope.rules().skipsFinishedUndos()) {
         out.count(HAS_OPEN_KEYS).count(openKeys.size() * 2 * Long.BYTES);
         openKeys.forEach((hash, start) -> out.number(hash).number(start));
@@ -81,6 +123,11 @@ record UndoRecord(
     UndoScope scope = UndoScope.decode(in, UndoRules.VERSION_6);
     long first = in.hasRemaining() ? in.getLong() : revision;
     int database = in.hasRemaining() ? in.getInt() : ANY_DATABASE;
+    Progress progress = null;
+    if (database == HAS_PROGRESS) {
+      progress = new Progress(StateWriter.flagIn(in), StateWriter.flagIn(in));
+      database = in.getInt();
+    }
     ByteBuffer openKeys = null;
     if (database == HAS_OPEN_KEYS) {
       openKeys = ByteBuffer.wrap(StateWriter.bytesIn(in));
@@ -88,7 +135,7 @@ record UndoRecord(
     }
     int[] hashes = new int[in.remaining() / Integer.BYTES];
     in.asIntBuffer().get(hashes);
-    return new UndoRecord(revision, scope, first, database, hashes, openKeys);
+    return new UndoRecord(revision, scope, first, database, hashes, openKeys, progress);
   }
 
   static long hashOf(byte[] key) {

@@ -12,12 +12,13 @@ public enum UndoRules {
   VERSION_5,
   VERSION_6,
   VERSION_7,
-  VERSION_9;
+  VERSION_9,
+  VERSION_10;
 
   /** The rules of a command that begins now. */
   public static UndoRules of(Keyspace keyspace) {
     if (keyspace.has(Feature.FINISHED_UNDOS)) {
-      return VERSION_9;
+      return keyspace.has(Feature.EXPIRED_UNDOS) ? VERSION_10 : VERSION_9;
     } else if (keyspace.has(Feature.RECORDED_UNDOS)) {
       return keyspace.has(Feature.UNDO_SEQUENCES) ? VERSION_7 : VERSION_6;
     }
@@ -107,5 +108,15 @@ public enum UndoRules {
   /** Whether it reads only the {@link OpenDamage}, and records the keys that it leaves open. */
   boolean skipsFinishedUndos() {
     return compareTo(VERSION_9) >= 0;
+  }
+
+  /** Whether it takes {@link OnExpired}, and says which expired values leave a key damaged. */
+  public boolean treatsExpiredValues() {
+    return compareTo(VERSION_10) >= 0;
+  }
+
+  /** Whether its {@link UndoRecord} says if it was complete. */
+  boolean recordsCompletion() {
+    return compareTo(VERSION_10) >= 0;
   }
 }

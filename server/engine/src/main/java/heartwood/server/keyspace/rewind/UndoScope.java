@@ -29,6 +29,7 @@ public record UndoScope(
     long toStampMillis,
     long untilRevision,
     Policy policy,
+    OnExpired onExpired,
     @Nullable String user,
     @Nullable String client,
     boolean isOnlyRewound,
@@ -72,6 +73,10 @@ public record UndoScope(
   /** Whether only some writes of the interval are undone. */
   public boolean hasAuthor() {
     return user != null || client != null || isOnlyRewound;
+  }
+
+  boolean renews() {
+    return onExpired == OnExpired.RENEW;
   }
 
   /** Whether the user and the client match the author of a revision. */
@@ -127,6 +132,7 @@ public record UndoScope(
         toStampMillis,
         untilRevision,
         policy,
+        onExpired,
         user,
         client,
         isOnlyRewound,
@@ -140,6 +146,7 @@ public record UndoScope(
         toStampMillis,
         untilRevision,
         policy,
+        onExpired,
         user,
         client,
         isOnlyRewound,
@@ -156,7 +163,8 @@ public record UndoScope(
   ByteBuffer toBuffer() {
     StateWriter out = new StateWriter();
     out.number(toRevision).number(toStampMillis).number(untilRevision);
-    for (String text : Arrays.asList(policy.name(), user, client)) {
+    String choices = policy.name() + (onExpired == OnExpired.KEEP ? "" : " " + onExpired.name());
+    for (String text : Arrays.asList(choices, user, client)) {
       out.flag(text != null);
       if (text != null) {
         out.bytes(text.getBytes(StandardCharsets.UTF_8));
@@ -171,11 +179,16 @@ public record UndoScope(
   }
 
   static UndoScope decode(ByteBuffer in, UndoRules rules) {
+    long toRevision = in.getLong();
+    long toStampMillis = in.getLong();
+    long untilRevision = in.getLong();
+    String[] choices = requireNonNull(textIn(in)).split(" ", -1);
     return new UndoScope(
-        in.getLong(),
-        in.getLong(),
-        in.getLong(),
-        Policy.valueOf(requireNonNull(textIn(in))),
+        toRevision,
+        toStampMillis,
+        untilRevision,
+        Policy.valueOf(choices[0]),
+        choices.length == 1 ? OnExpired.KEEP : OnExpired.valueOf(choices[1]),
         textIn(in),
         textIn(in),
         StateWriter.flagIn(in),

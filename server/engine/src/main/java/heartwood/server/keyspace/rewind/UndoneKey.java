@@ -195,16 +195,26 @@ final class UndoneKey {
 
   /** The key just before a run. */
   Version before(WriteRun run) {
-    long stampMillis =
-        scope.hasAuthor() ? keyspace.stampOf(run.before() + 1) : scope.toStampMillis();
-    return at(run.before(), stampMillis);
+    return at(run.before(), damageMillis(run));
   }
 
-  /** The type that has a code, if its values are merged unit by unit. */
+  /** The time at which a run began. */
+  long damageMillis(WriteRun run) {
+    return scope.hasAuthor() ? keyspace.stampOf(run.before() + 1) : scope.toStampMillis();
+  }
+
+  /** An expiry, or if that has passed, one with the TTL that it had left at a time. */
+  long renewed(long expiry, long stampMillis) {
+    return keyspace.clock().isDue(expiry)
+        ? keyspace.context().stampMillis() + Math.max(1, expiry - stampMillis)
+        : expiry;
+  }
+
+  /** The type that has a code, if its values are merged, or renewed, unit by unit. */
   @Nullable KeyType mergedType(long code) {
     for (KeyType each : keyspace.types()) {
       if (each.code() == code && (each instanceof UnitType || each instanceof TreeType)) {
-        return scope.policy().merges() ? each : null;
+        return scope.policy().merges() || scope.renews() ? each : null;
       }
     }
     return null;

@@ -265,7 +265,15 @@ final class UnitMerge implements Merge {
       Units before = past.unitsAt(run.before(), type);
       Unit was = before.get(id, slice);
       Verdict verdict = Verdict.ofUnit(past, type, id, run, was, is, slice);
-      if (verdict == Verdict.CONFLICT) {
+      Unit renewed =
+          verdict == Verdict.STAYS
+              ? null
+              : FieldRenewal.of(past, type, id, run, is, window.top, slice);
+      if (renewed != null) {
+        hasRestored |= !Unit.isSame(renewed, is);
+        set(renewed, null, before, slice);
+        return;
+      } else if (verdict == Verdict.CONFLICT) {
         Unit repaired = Verdict.subtracted(past, type, id, run, was, is, slice);
         if (repaired == null) {
           onConflict(run.cause(past));

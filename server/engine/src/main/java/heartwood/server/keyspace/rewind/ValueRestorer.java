@@ -106,16 +106,18 @@ public final class ValueRestorer {
    * @param then the moment, from {@link Keyspace#at}
    */
   public Result rewind(byte[] key, Keyspace then) {
-    return rewind(key, then, false);
+    return rewind(key, then, null, false);
   }
 
   /**
+   * @param substitute null if an expired old value leaves the key alone
    * @param isKept whether the key must keep its value
    */
-  Result rewind(byte[] key, Keyspace then, boolean isKept) {
+  Result rewind(byte[] key, Keyspace then, @Nullable Substitute substitute, boolean isKept) {
     return rewind(
         key,
         then,
+        substitute,
         isKept,
         (is, was) -> ValueComparison.isSame(keyspace, is, then, was),
         (is, was) -> keyspace.writer().copy(was, then.reads(), is));
@@ -129,11 +131,12 @@ public final class ValueRestorer {
   Result rewind(
       byte[] key,
       Keyspace then,
+      @Nullable Substitute substitute,
       boolean isKept,
       BiPredicate<KeyEntry, KeyEntry> isSame,
       BiConsumer<KeyEntry, KeyEntry> restore) {
     KeyEntry is = keyspace.find(key);
-    KeyEntry was = then.find(key);
+    KeyEntry was = oldValue(key, then, substitute);
     if (!was.exists()) {
       if (!is.exists()) {
         return new Result(Outcome.UNCHANGED, 0);
@@ -149,7 +152,7 @@ public final class ValueRestorer {
       return new Result(Outcome.DELETED, 0);
     }
     long origin = was.version();
-    if (isOver(key, then)) {
+    if (substitute == null && isOver(key, then)) {
       return new Result(Outcome.EXPIRED, origin);
     }
     if (isSame.test(is, was)) {
@@ -167,9 +170,9 @@ public final class ValueRestorer {
   }
 
   /** Gives an absent key the old value of its source. That destroys nothing, so it is no event. */
-  Result copy(RewindTarget target, Keyspace then) {
-    KeyEntry was = then.find(target.oldKey());
-    if (isOver(was.key, then)) {
+  Result copy(RewindTarget target, Keyspace then, @Nullable Substitute substitute) {
+    KeyEntry was = oldValue(target.oldKey(), then, substitute);
+    if (substitute == null ? isOver(was.key, then) : keyspace.clock().isDue(was.goneAt())) {
       return new Result(Outcome.EXPIRED, was.version());
     }
     if (!isDryRun) {
@@ -182,6 +185,14 @@ public final class ValueRestorer {
       keyspace.events().ofKey(NotificationClass.GENERIC, "restore", is);
     }
     return new Result(Outcome.RESTORED, was.version());
+  }
+
+  static KeyEntry oldValue(byte[] key, Keyspace then, @Nullable Substitute substitute) {
+    KeyEntry was = then.find(key);
+    if (substitute != null) {
+      substitute.applyTo(was);
+    }
+    return was;
   }
 
   private void countChange() {

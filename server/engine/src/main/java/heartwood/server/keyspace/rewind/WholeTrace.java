@@ -1,6 +1,7 @@
 package heartwood.server.keyspace.rewind;
 
 import static heartwood.server.keyspace.rewind.Increments.Numbers.NONE;
+import static java.util.Objects.requireNonNull;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
@@ -48,6 +49,9 @@ final class WholeTrace {
 
   /** Null if no earlier undo can have closed a write, and once the start is known. */
   private @Nullable OpenDamage open;
+
+  /** Null unless the key's run is known, and the key may be renewed. */
+  private @Nullable RenewalTrace renewal;
 
   /** See {@link OpenDamage#fallback}. */
   private long fallback;
@@ -120,6 +124,7 @@ final class WholeTrace {
       fallback = in.getLong();
       open = StateWriter.flagIn(in) ? new OpenDamage(past, in) : null;
     }
+    renewal = past.scope.renews() && StateWriter.flagIn(in) ? new RenewalTrace(past, in) : null;
     moves = known != null && checksMoves() ? new MoveCheck(past, known, in) : null;
   }
 
@@ -149,6 +154,12 @@ final class WholeTrace {
     }
     if (open != null) {
       open.encode(out);
+    }
+    if (past.scope.renews()) {
+      out.flag(renewal != null);
+    }
+    if (renewal != null) {
+      renewal.encode(out);
     }
     if (moves != null) {
       moves.encode(out);
@@ -183,7 +194,11 @@ final class WholeTrace {
     if (past.undos.areCut() || fallsBackAsWhole()) {
       key.onDoubt();
     }
-    if (key.isWrittenLater() && mergedType() == null) {
+    maybeBeginRenewal();
+    if (!advanceRenewal(slice)) {
+      return false;
+    }
+    if (key.isWrittenLater() && mergedType() == null && !renews()) {
       return true; // The key stays as it is, and so does what was moved into it.
     }
     if (key.isWrittenLater() && !past.scope.hasAuthor()) {
@@ -203,6 +218,68 @@ final class WholeTrace {
     return true;
   }
 
+  private void maybeBeginRenewal() {
+    if (renewal != null
+        || !past.scope.renews()
+        || key.isUndone()
+        || key.isInDoubt()
+        || fallback != 0) {
+      return;
+    }
+    KeyEntry old = past.before(key).entry();
+    if (RenewalTrace.expires(old)) {
+      boolean hasUnits = past.mergedType(old.requireType().code()) != null;
+      renewal = new RenewalTrace(past, key, top, hasUnits);
+    }
+  }
+
+  /** Each slice must call this. Returns false if the slice is used up first. */
+  boolean advanceRenewal(Slice slice) {
+    return renewal == null || renewal.advance(slice);
+  }
+
+  @Nullable RenewalTrace renewal() {
+    return renewal;
+  }
+
+  /** Whether the key is renewed, as a whole or by a merge. */
+  boolean renews() {
+    return renewal != null
+        && renewal.isRenewable()
+        && !past.keepsMoves
+        && past.keyspace.find(past.key).exists();
+  }
+
+  /** Whether the key is renewed, and no good write has changed more than its expiry. */
+  boolean renewsWithoutConflict() {
+    return renews() && !requireNonNull(renewal).hasOtherWrite();
+  }
+
+  /** What the whole key gets under {@link OnExpired}; null if the usual rules hold. */
+  @Nullable Substitute substitute() {
+    if (past.scope.onExpired() == OnExpired.KEEP) {
+      return null;
+    }
+    UndoneKey.Version old = wholeValue();
+    boolean isOver = past.keyspace.clock().isDue(old.entry().goneAt());
+    if (!past.scope.renews()) {
+      return isOver ? Substitute.ABSENCE : null;
+    }
+    boolean restores = past.scope.policy() == UndoScope.Policy.RESTORE && isOver && renews();
+    if (!restores && !renewsWithoutConflict()) {
+      return null;
+    }
+    long expiry = requireNonNull(renewal).expiry(old);
+    old.entry().setExpiry(expiry);
+    // Only a merge renews fields.
+    return past.keyspace.clock().isDue(old.entry().goneAt()) ? null : was -> was.setExpiry(expiry);
+  }
+
+  /** Whether a good write has removed a key that would have expired anyway. */
+  boolean hasEnded(@Nullable Substitute substitute, KeyEntry now) {
+    return substitute == Substitute.ABSENCE && !now.exists() && key.isReplaced();
+  }
+
   private boolean skipClosedWrites(Slice slice) {
     OpenDamage damage = open;
     if (damage == null || revision <= past.floor()) {
@@ -213,7 +290,11 @@ final class WholeTrace {
     open = null;
     past.start = damage.start();
     past.undos.closedUntil = damage.start();
-    fallback = past.scope.policy() == UndoScope.Policy.RESTORE ? 0 : damage.fallback();
+    // A fallback would keep old damage that the chosen treatment can remove.
+    boolean isTreated =
+        past.scope.onExpired() != OnExpired.KEEP
+            && RenewalTrace.expires(past.at(damage.start()).entry());
+    fallback = past.scope.policy() == UndoScope.Policy.RESTORE || isTreated ? 0 : damage.fallback();
     updateFallback();
     if (past.undos.haveOthers() && damage.isAllSinceStart()) {
       key.onDamage(damage.lastDamage());
@@ -390,6 +471,12 @@ final class WholeTrace {
    * whole has the same result.
    */
   @Nullable KeyType mergedType() {
+    if (renewsWithoutConflict()) {
+      KeyEntry old = past.before(key).entry();
+      return old.expiringElements() > 0 ? old.type() : null;
+    } else if (past.scope.renews() && !past.scope.policy().merges()) {
+      return null;
+    }
     if (!key.exists() || key.isUndone() || !(key.isWrittenLater() || hasEarlierRun)) {
       return null;
     }
@@ -411,7 +498,7 @@ final class WholeTrace {
    * nothing.
    */
   boolean isInDoubt() {
-    return doubts.exist() || past.revivedUntilMillis != 0;
+    return !renewsWithoutConflict() && (doubts.exist(renews()) || past.revivedUntilMillis != 0);
   }
 
   /**
@@ -457,9 +544,19 @@ final class WholeTrace {
     return past.fallback != 0 && Verdict.ofExpiry(past, expiry, now) == Verdict.CONFLICT;
   }
 
+  /** Judges the expiry of a merged key. */
+  Verdict verdictOfExpiry(KeyEntry now) {
+    if (renews()) {
+      return mergedExpiry(now) == now.expiry() ? Verdict.STAYS : Verdict.RESTORED;
+    }
+    return Verdict.ofExpiry(past, expiry, now);
+  }
+
   /** The expiry that a merge gives the key. */
   long mergedExpiry(KeyEntry now) {
-    if (fallsBackInExpiry(now)) {
+    if (renews()) {
+      return requireNonNull(renewal).expiry(past.before(key));
+    } else if (fallsBackInExpiry(now)) {
       return past.at(past.fallback).entry().expiry();
     }
     return !now.exists() || Verdict.ofExpiry(past, expiry, now) == Verdict.RESTORED

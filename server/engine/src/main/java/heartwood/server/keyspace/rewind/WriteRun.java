@@ -198,6 +198,10 @@ final class WriteRun {
         && (proof == UNKNOWN || !existsAt.test(proof));
   }
 
+  boolean isInDoubt() {
+    return isInDoubt;
+  }
+
   boolean isUndone() {
     return isUndone;
   }

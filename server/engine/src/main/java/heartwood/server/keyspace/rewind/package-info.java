@@ -54,6 +54,12 @@
  * finds where it starts, so an undo by author never reads the incidents that finished undos have
  * closed. Where an earlier undo still causes a conflict, {@code Obstacle} names it.
  *
+ * <h2>Expired values</h2>
+ *
+ * {@code OnExpired} says what becomes of a key whose old value has expired since. Such a key gets a
+ * {@code Substitute}: its absence, or its old value with another expiry. {@code RenewalTrace} finds
+ * out whether a key may be renewed, and {@code FieldRenewal} does so for a field in a merge.
+ *
  * <h2>The rest</h2>
  *
  * {@code RecordedWrites} says whether a write replaced a value or built on it; {@code LegacyRules}

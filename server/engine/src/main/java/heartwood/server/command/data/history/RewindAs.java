@@ -10,17 +10,35 @@ import heartwood.server.keyspace.rewind.RewindJob;
 import heartwood.server.keyspace.rewind.RewindJob.Mode;
 import heartwood.server.keyspace.rewind.RewindJob.Plan;
 import heartwood.server.keyspace.rewind.UndoScope;
+import heartwood.server.version.Feature;
 import java.util.List;
 
-/** REWIND key TO time AS newkey [DRYRUN]: copies an old value to a key that does not exist. */
+/**
+ * REWIND key TO time AS newkey [ONEXPIRED RENEW] [DRYRUN]: copies an old value to a key that does
+ * not exist.
+ */
 final class RewindAs {
   private RewindAs() {}
+
+  /** Whether a REWIND has this form, in the entry's cluster version. */
+  static boolean matches(Arguments args, Keyspace keyspace) {
+    return RewindAsForm.matches(args)
+        && keyspace.has(
+            RewindAsForm.hasOnExpired(args) ? Feature.EXPIRED_UNDOS : Feature.REWIND_AS);
+  }
 
   static RewindJob begin(
       Arguments args, Keyspace keyspace, JobLimits limits, UndoScope.Operations operations) {
     byte[] key = args.bytes(RewindAsForm.KEY);
     byte[] newKey = args.bytes(RewindAsForm.NEW_KEY);
+    boolean isRenewed = RewindAsForm.hasOnExpired(args);
+    if (isRenewed && !args.is(RewindAsForm.ON_EXPIRED, "renew")) {
+      throw new CommandException("ERR with AS, ONEXPIRED must be RENEW");
+    }
     List<Keyspace> moments = RewindCommand.moments(args, RewindAsForm.TIME, 1, keyspace);
+    if (isRenewed && args.text(RewindAsForm.TIME).startsWith("~")) {
+      moments = List.of(whenWritten(keyspace, key, moments.get(0)));
+    }
     if (!moments.get(0).find(key).exists()) {
       throw new CommandException("ERR no such key at that moment");
     }
@@ -29,8 +47,14 @@ final class RewindAs {
         new Mode(RewindAsForm.isDryRun(args), true, false, RewindJob.NONE, RewindJob.NONE, null);
     Plan plan = new Plan(List.of(newKey), moments, List.of(), mode, RewindJob.NONE, RewindJob.NONE);
     RewindJob job = RewindJob.begin(keyspace, plan, limits, operations);
-    job.copyFrom(key);
+    job.copyFrom(key, isRenewed);
     return job;
+  }
+
+  /** A version has no time of its own, so its TTLs count from its write. */
+  private static Keyspace whenWritten(Keyspace keyspace, byte[] key, Keyspace version) {
+    long written = Math.max(version.find(key).version(), keyspace.past().horizon());
+    return keyspace.at(version.context().revision(), keyspace.stampOf(written));
   }
 
   /** Each slice checks this again, because a client may create the key meanwhile. */

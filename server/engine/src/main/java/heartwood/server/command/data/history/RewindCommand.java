@@ -149,8 +149,12 @@ public final class RewindCommand {
    */
   private static Plan planKeys(Arguments args, Keyspace keyspace, boolean isSliced) {
     boolean isDryRun = args.is(args.count() - 1, "dryrun");
-    int end = SlicedRewind.lastMomentOf(args, isSliced && keyspace.has(Feature.MERGING_REWIND));
     UndoOptions options = new UndoOptions(keyspace);
+    int end =
+        SlicedRewind.lastMomentOf(
+            args,
+            isSliced && keyspace.has(Feature.MERGING_REWIND),
+            options.rules.treatsExpiredValues());
     for (int i = end + 1; i + 1 < args.count(); i += 2) {
       options.tryTake(args, i);
     }
@@ -179,7 +183,7 @@ public final class RewindCommand {
     UndoScope scope = null;
     if (!options.isEmpty()) {
       if (args.text(time).startsWith("~")) {
-        throw new CommandException("ERR ONCONFLICT, BY and CLIENT need a time after TO, not ~n");
+        throw options.lack("a time after TO, not ~n");
       }
       CommandContext then = moments.get(0).context();
       scope = options.scope(then.revision(), then.stampMillis(), until, false);

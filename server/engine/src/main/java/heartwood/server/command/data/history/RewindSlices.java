@@ -8,7 +8,6 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.DiscardException;
 import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Moment;
-import heartwood.server.command.RewindAsForm;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.BelowFloorException;
@@ -19,7 +18,6 @@ import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.rewind.RewindJob;
 import heartwood.server.keyspace.rewind.UndoScope;
-import heartwood.server.version.Feature;
 
 /**
  * Runs the internal commands of {@link SlicedRewind}. The slice that ends the job has the reply of
@@ -54,7 +52,7 @@ final class RewindSlices {
     }
     JobLimits limits = SlicedRewind.limitsOf(request);
     RewindJob job =
-        keyspace.has(Feature.REWIND_AS) && RewindAsForm.matches(rewind)
+        RewindAs.matches(rewind, keyspace)
             ? RewindAs.begin(rewind, keyspace, limits, operations)
             : RewindJob.begin(
                 keyspace, RewindCommand.plan(rewind, keyspace, true), limits, operations);

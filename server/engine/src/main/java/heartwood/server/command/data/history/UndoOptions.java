@@ -4,6 +4,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.rewind.OnExpired;
 import heartwood.server.keyspace.rewind.RewindJob;
 import heartwood.server.keyspace.rewind.UndoRules;
 import heartwood.server.keyspace.rewind.UndoScope;
@@ -12,8 +13,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options ONCONFLICT, BY and CLIENT, which describe an {@link UndoScope}. Confined to one
- * command.
+ * The options ONCONFLICT, ONEXPIRED, BY and CLIENT, which describe an {@link UndoScope}. Confined
+ * to one command.
  */
 final class UndoOptions {
   /** A job stores the user and the pattern in each slice. */
@@ -21,6 +22,7 @@ final class UndoOptions {
 
   final UndoRules rules;
   private UndoScope.@Nullable Policy policy;
+  private @Nullable OnExpired onExpired;
   private @Nullable String user;
   private @Nullable String client;
 
@@ -33,7 +35,9 @@ final class UndoOptions {
     if (argument + 1 >= args.count() || !SlicedRewind.isDamageOption(args, argument)) {
       return false;
     }
-    if (args.is(argument, "by") && user == null) {
+    if (SlicedRewind.isOnExpired(args, argument)) {
+      return tryTakeOnExpired(args, argument + 1);
+    } else if (args.is(argument, "by") && user == null) {
       user = text(args, argument + 1);
     } else if (args.is(argument, "client") && client == null) {
       client = text(args, argument + 1);
@@ -43,6 +47,21 @@ final class UndoOptions {
       throw new CommandException("ERR ONCONFLICT, BY and CLIENT may each be given only once");
     }
     return true;
+  }
+
+  private boolean tryTakeOnExpired(Arguments args, int argument) {
+    if (!rules.treatsExpiredValues()) {
+      return false;
+    } else if (onExpired != null) {
+      throw new CommandException("ERR ONEXPIRED may be given only once");
+    }
+    for (OnExpired each : OnExpired.values()) {
+      if (args.is(argument, each.toString())) {
+        onExpired = each;
+        return true;
+      }
+    }
+    throw new CommandException("ERR ONEXPIRED must be KEEP, DELETE or RENEW");
   }
 
   private static String text(Arguments args, int argument) {
@@ -65,14 +84,20 @@ final class UndoOptions {
   }
 
   boolean isEmpty() {
-    return policy == null && user == null && client == null;
+    return policy == null && onExpired == null && user == null && client == null;
+  }
+
+  /** The error for a command that lacks what these options need. */
+  CommandException lack(String needed) {
+    String options = onExpired == null ? "ONCONFLICT, BY and CLIENT need " : "ONEXPIRED needs ";
+    return new CommandException("ERR " + options + needed);
   }
 
   /** The writes after a moment and up to a revision, which is {@link RewindJob#NONE} if missing. */
   UndoScope scope(long toRevision, long toStampMillis, long untilRevision, boolean isOnlyRewound) {
 
     if (untilRevision == RewindJob.NONE) {
-      throw new CommandException("ERR ONCONFLICT, BY and CLIENT need UNTIL: the end of the damage");
+      throw lack("UNTIL: the end of the damage");
     }
     UndoScope.Policy usual =
         user == null && client == null ? UndoScope.Policy.KEEP : UndoScope.Policy.MERGE;
@@ -81,6 +106,7 @@ final class UndoOptions {
         toStampMillis,
         untilRevision,
         policy == null ? usual : policy,
+        onExpired == null ? OnExpired.KEEP : onExpired,
         user,
         client,
         isOnlyRewound,

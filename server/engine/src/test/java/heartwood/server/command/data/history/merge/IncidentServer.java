@@ -16,6 +16,7 @@ import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.Incident;
 import heartwood.testsupport.commands.Incident.Command;
 import heartwood.testsupport.commands.Incident.Write;
+import heartwood.testsupport.commands.SessionOracle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,35 @@ final class IncidentServer {
             false,
             Stream.of(lines.split("; ", -1)).map(Command::new).toList()));
     return data.revision;
+  }
+
+  /**
+   * @param sweeps whether expired keys are removed, or only hidden
+   */
+  SessionOracle.Server ofSessions(boolean sweeps) {
+    return new SessionOracle.Server() {
+      @Override
+      public String call(String client, String line) {
+        data.author = new Author("default", client);
+        Object reply = data.ask(line);
+        data.endEntry();
+        return unquoted(reply);
+      }
+
+      @Override
+      public void pass(int seconds) {
+        data.stampMillis += 1000L * seconds;
+        if (sweeps) {
+          data.sweepExpired(10_000);
+        }
+        data.endEntry();
+      }
+
+      @Override
+      public long revision() {
+        return data.revision;
+      }
+    };
   }
 
   /** Runs all pages of an undo. Returns the cause of each key that has conflicts. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node learns about flushes from the history alone. */
 @NullMarked
@@ -53,6 +54,37 @@ class PastFlushesTest {
               assertThat(found.total().keyCount()).isEqualTo(100);
               assertThat(found.emptied().isEmpty()).isEqualTo(isUndone);
             });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1000, 7})
+  void undoThatLeftAConflictCountsOnlyOnceARunIsComplete(int count) {
+    long to = server.write("good", FILL);
+    long flush = server.write("admin", "FLUSHALL");
+    server.write("good", "INCR k7");
+    String undo = "TO @" + to + " UNTIL @" + flush + " COUNT " + count + " ONCONFLICT ";
+
+    assertThat(server.undo(undo + "KEEP", 1 << 18)).containsOnlyKeys("k7");
+    assertThat(find().get(0).emptied()).containsExactly(0);
+
+    server.undo(undo + "SUBTRACT", 1 << 18);
+    assertThat(find().get(0).emptied()).isEmpty();
+
+    server.rewind(
+        "REWIND MATCH * TO @%d UNTIL @%d COUNT 1 ONCONFLICT KEEP".formatted(to, flush), 1 << 18);
+    assertThat(find().get(0).emptied()).isEmpty();
+  }
+
+  @Test
+  void interruptedUndoDoesNotCountAlthoughClientsWroteAllKeysAgain() {
+    long to = server.write("good", FILL);
+    long flush = server.write("admin", "FLUSHALL");
+    server.write("good", FILL);
+
+    server.rewind(
+        "REWIND MATCH * TO @%d UNTIL @%d COUNT 1 ONCONFLICT KEEP".formatted(to, flush), 1 << 18);
+
+    assertThat(find().get(0).emptied()).containsExactly(0);
   }
 
   @Test

@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.data.history.merge.SequenceOracle.NewDamage;
 import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.Incident;
+import heartwood.testsupport.commands.SessionOracle;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,6 +58,38 @@ class UndoOracleTest {
 
     System.out.println(type + " keys with new damage after an undo: " + outcomes);
     assertThat(outcomes).containsKey("restored");
+  }
+
+  @Test
+  void expiredSessionsAreRenewedDeletedOrNamed() {
+    Map<String, Integer> outcomes =
+        OracleSeeds.run(
+            seed ->
+                seed % 2 == 0
+                    ? List.of("keep", "renew", "renew", "delete")
+                    : List.of(seed % 4 == 1 ? "renew" : "delete"),
+            UndoOracleTest::undoSessions);
+
+    System.out.println("sessions: " + outcomes);
+    assertThat(outcomes).containsKeys("renewed", "deleted", "named", "ended");
+  }
+
+  private static List<String> undoSessions(List<String> choices, long seed) {
+    IncidentServer server = new IncidentServer();
+    SessionOracle oracle = new SessionOracle(server.ofSessions(seed % 3 > 0), seed, 30);
+    List<String> outcomes = new ArrayList<>();
+    for (String choice : choices) {
+      String options = oracle.options() + " ONEXPIRED " + choice;
+      outcomes.addAll(
+          oracle.judge(
+              choice,
+              () ->
+                  server.results("*", options, seed % 5 < 2 ? 300 : 256 << 10).stream()
+                      .filter(key -> KeyValue.number(key.get(5)) > 0)
+                      .map(key -> KeyValue.unquoted(key.get(0)))
+                      .collect(Collectors.toSet())));
+    }
+    return outcomes;
   }
 
   private static String judge(NewDamage key) {
