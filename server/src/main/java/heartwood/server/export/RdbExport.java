@@ -2,6 +2,7 @@ package heartwood.server.export;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.keyspace.FloorReason;
 import heartwood.rdb.KeyText;
 import heartwood.rdb.RdbFormat;
 import heartwood.rdb.RdbWriter;
@@ -38,6 +39,8 @@ final class RdbExport {
   /** Redis logs the fields whose names begin with %. */
   private static final String WARNING = "%heartwood-warning";
 
+  private static final String NO_CACHE_KEYS = "cache keys are left out, because they have no history";
+
   private static final int KEYS_A_PAGE = 256;
 
   /** The format cannot express a key. The message is an error reply. */
@@ -59,7 +62,7 @@ final class RdbExport {
   private final List<byte[]> libraries = new ArrayList<>();
   private final List<SavedIndex> indexes = new ArrayList<>();
 
-  /** Why Redis cannot load a file that was not requested for a certain server. */
+  /** What the file lacks, and why Redis cannot load it if it was not requested for a server. */
   private final List<String> warnings = new ArrayList<>();
 
   private long doneKeys;
@@ -84,7 +87,10 @@ final class RdbExport {
                 new Timeline(current).resolve(Moment.parse("@" + at.revision()), 0), at.millis());
     for (int database = 0; hasKeys && database < keyspace.databases().count(); database++) {
       keyspace.databases().select(database);
-      if (keyspace.databases().mayHideKeys() && !request.allowsMissing()) {
+      FloorReason hiding = keyspace.databases().reasonToHideKeys();
+      if (hiding == FloorReason.CACHE && !warnings.contains(NO_CACHE_KEYS)) {
+        warnings.add(NO_CACHE_KEYS);
+      } else if (hiding != null && hiding != FloorReason.CACHE && !request.allowsMissing()) {
         throw new CommandException(
             "ERR keys of that moment may be missing, because their history was excluded, trimmed"
                 + " or purged: use --allow-missing to export the others");

@@ -1,5 +1,7 @@
 package heartwood.server.recovery;
 
+import heartwood.server.keyspace.Exclusions;
+import heartwood.server.keyspace.FloorReason;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.SlicedRewind;
@@ -57,9 +59,15 @@ final class StateRewind {
     KeyList unknown = new KeyList();
     keys.visitUnknownKeys(unknown::add);
     omissions.addAll(unknown.lines("keys whose history was trimmed, purged or excluded:"));
-    for (byte[] pattern : keys.excludedPatterns()) {
-      omissions.add(
-          "any deleted keys that match the history-exclude-pattern " + KeyList.quoted(pattern));
+    for (Exclusions.Span each : keys.exclusions()) {
+      String pattern = KeyList.quoted(each.pattern());
+      if (each.reason() == FloorReason.EXCLUDED) {
+        omissions.add("any deleted keys that match the history-exclude-pattern " + pattern);
+      } else if (each.reason() == FloorReason.FORMER_CACHE) {
+        omissions.add(
+            "any deleted keys of the former cache "
+                + (each.database() < 0 ? pattern : "in database " + each.database()));
+      }
     }
     for (String name : new FunctionLibraries(keyspace).loadedAfter(point.revision())) {
       omissions.add("the function library " + name + ", which was loaded or replaced later");
@@ -70,6 +78,9 @@ final class StateRewind {
               + ". Its history has the moment, except for:\n  "
               + String.join("\n  ", omissions)
               + "\nTo restore it without these, use --allow-missing.");
+    }
+    if (keys.exclusions().stream().anyMatch(each -> each.reason() == FloorReason.CACHE)) {
+      omissions.add("the cache keys that were written or deleted after the moment");
     }
   }
 

@@ -12,7 +12,7 @@ const LISTED_KEYS = 200;
 const LISTED_REMEDIES = 10;
 
 /** The outcomes of a treatment that found no old value. */
-const GONE = ['expired', 'purged', 'trimmed', 'excluded'];
+const GONE = ['expired', 'purged', 'trimmed', 'excluded', 'cache', 'former_cache'];
 
 /**
  * @typedef {import('./rewind.js').Plan} Plan

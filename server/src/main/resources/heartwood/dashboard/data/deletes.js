@@ -49,8 +49,8 @@ export class Deletion {
     const options = { database, isEdit: true };
     Object.assign(this, { foundCount: 0, examples: [] });
     const hasAllKeys = await this.#checkRights();
-    const [{ reply: exclusions }] = await callAll([['CONFIG', 'GET', 'history-exclude-pattern']]);
-    const past = this.canUndo && exclusions?.[1] !== '' ? `@${await lastRevision() - 1}` : null;
+    const exclusions = await callAll(['history-exclude-pattern', 'cache-keys', 'cache-databases'].map(name => ['CONFIG', 'GET', name]));
+    const past = this.canUndo && exclusions.some(({ reply }) => !reply || reply[1]) ? `@${await lastRevision() - 1}` : null;
     for await (const keys of this.#batches()) {
       const verdict = hasAllKeys || keys.length === 0 ? 'OK' : await call(['ACL', 'CHECK', 'DEL', ...keys], options);
       if (verdict !== 'OK') {
@@ -129,4 +129,5 @@ const recordsAuthors = async () => !(await callAll([['TIMELINE', 'AUTHORS', 'now
 
 /** @param {string} error of a read of the keys' past; empty if it succeeded */
 const exclusionWarning = error => (error.includes('history-exclude-pattern') ? 'Some or all of these keys cannot come back: history-exclude-pattern keeps no history of them.'
+  : error.includes('cache-keys') ? 'Some or all of these keys cannot come back: cache keys have no history.'
   : error && `If history-exclude-pattern covers some of these keys, they cannot come back. The check failed: ${error}`);

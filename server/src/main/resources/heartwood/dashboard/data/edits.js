@@ -90,7 +90,8 @@ async function missingHistory(database, key, info = []) {
     return retentionWarning(info);
   }
   const [{ error }] = await callAll([['AT', `@${fieldOf(info, 'last-revision') - 1}`, 'TYPE', key]], { database });
-  return error?.includes('history-exclude-pattern') ? 'This cannot be undone: history-exclude-pattern keeps no history of this key.' : '';
+  return error?.includes('history-exclude-pattern') ? 'This cannot be undone: history-exclude-pattern keeps no history of this key.'
+    : error?.includes('cache-keys') ? 'This cannot be undone: a cache key has no history.' : '';
 }
 
 /** The types of which the user may create some key. */

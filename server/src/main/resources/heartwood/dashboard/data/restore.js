@@ -27,13 +27,14 @@ const OUTCOMES = {
   trimmed: ['not restored (history trimmed by history-max-versions-per-key)'],
   purged: ['not restored (history purged)'],
   excluded: ['not restored (no history, by history-exclude-pattern)'],
+  former_cache: ['not restored (no history, because they were cache keys)'],
   reindexed: ['indexes to restore', 'indexes restored'],
   dropped: ['dropped, and not restored (create the index again)'],
   unchanged: ['already have the old value']
 };
 
 /** The outcomes of keys that do not get their old value. */
-const LEFT_OUT = ['skipped', 'expired', 'trimmed', 'purged', 'excluded', 'dropped'];
+const LEFT_OUT = ['skipped', 'expired', 'trimmed', 'purged', 'excluded', 'former_cache', 'dropped'];
 
 /** @typedef {import('./rewind.js').Plan} Plan */
 
@@ -244,7 +245,7 @@ export class RestoreDialog {
     say(byId('restore-status'), text);
     byId('restore-beginning').hidden = plan.to !== 0 || hasRun;
     byId('restore-revived').hidden = tally.revivedCount === 0;
-    byId('restore-left-out').replaceChildren(...leftOutOf(job).map(line => html('li', {}, line)));
+    byId('restore-left-out').replaceChildren(...[...leftOutOf(job), ...cacheNoteOf(tally)].map(line => html('li', {}, line)));
     drawExpired(plan, state === 'previewed' || state === 'done' ? tally : null, other => this.open(other), this.#listener.addresses());
     byId('conflicts').hidden ||= state !== 'previewed' && state !== 'done';
     byId('merges').hidden ||= state !== 'previewed';
@@ -310,6 +311,9 @@ function linesOf(tally, hasRun, { onExpired }) {
       html('td', {}, String(database)), html('td', {}, count(keyCount)), html('td', {}, textOf(outcome)),
       html('td', {}, html('code', {}, examples.slice(0, EXAMPLES).map(quoted).join(' ')))));
 }
+
+/** @param {Tally} tally */
+const cacheNoteOf = ({ cacheKey }) => (cacheKey === null ? [] : [`Cache keys are left as they are, such as ${quoted(cacheKey)}.`]);
 
 /**
  * The lines that name the keys which do not get their old value, except the listed conflicts.

@@ -25,7 +25,7 @@ const EXPLAINED_DOUBTS = 1000;
 const CHANGED = ['restored', 'merged', 'deleted'];
 
 /** The outcomes of keys without history. Several pages may report such a key. */
-const MISSING = ['trimmed', 'purged', 'excluded'];
+const MISSING = ['trimmed', 'purged', 'excluded', 'former_cache'];
 
 /** How many of a key's newest versions are searched for the one that a restore has written. */
 const SEARCHED_VERSIONS = 1000;
@@ -70,6 +70,8 @@ export class Tally {
   conflicts = [];
   conflictCount = 0;
   revivedCount = 0;
+  /** @type {string | null} the first cache key. A node lists only some, so none is counted */
+  cacheKey = null;
   /** The keys that stay damaged because their old value has expired. */
   expiredCount = 0;
   /** @type {{database: number, key: string, type: string}[]} the first keys that are merged without a conflict */
@@ -92,6 +94,10 @@ export class Tally {
       this.merges.push({ database, key, type });
     } else if (outcome === 'restored' && this.restores.length < KEPT_MERGES) {
       this.restores.push({ database, key, type });
+    }
+    if (outcome === 'cache') {
+      this.cacheKey ??= key;
+      return;
     }
     const id = `${database} ${key}`;
     if (MISSING.includes(outcome) && this.#missing.size === this.#missing.add(id).size) {

@@ -156,6 +156,7 @@ final class RewindRun {
     } else if (options.isDryRun) {
       say("This would change %s. No key was changed.", Tally.keys(preview.changed()));
     }
+    preview.cacheNote().forEach(note -> say("%s", note));
     sayWarnings(warnings);
     return preview;
   }
@@ -177,6 +178,7 @@ final class RewindRun {
     if (isResumed) {
       say("That includes the interrupted run, and every other rewind after @%d.", startRevision);
     }
+    done.cacheNote().forEach(note -> say("%s", note));
     sayWarnings(warnings(done, false));
     return done;
   }

@@ -2,6 +2,7 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
+import org.jspecify.annotations.Nullable;
 import heartwood.rdb.KeyText;
 import heartwood.server.keyspace.rewind.OnExpired;
 import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
@@ -26,7 +27,7 @@ final class Tally {
   private static final int NAMED = 10;
 
   private static final Set<Outcome> MISSING =
-      EnumSet.of(Outcome.TRIMMED, Outcome.PURGED, Outcome.EXCLUDED);
+      EnumSet.of(Outcome.TRIMMED, Outcome.PURGED, Outcome.EXCLUDED, Outcome.FORMER_CACHE);
 
   /** Hashes of the keys without history, which several pages may report. */
   private final Set<Long> missing = new HashSet<>();
@@ -39,6 +40,9 @@ final class Tally {
   private final List<String> droppedIndexes = new ArrayList<>();
   private long revivedCount;
 
+  /** The first cache key that was met, or null. A node lists only some, so none is counted. */
+  private Rewind.@Nullable Key cacheKey;
+
   private static final class Row {
     private final List<String> examples = new ArrayList<>();
     private long count;
@@ -49,7 +53,7 @@ final class Tally {
     losses = new Losses(onConflict != OnConflict.RESTORE);
   }
 
-  /** Returns false for an index that stays dropped, or if the key was counted before. */
+  /** Returns false for an index that stays dropped, for a cache key, or if the key was counted before. */
   boolean add(Rewind.Key key) {
     if (key.outcome() == Outcome.DROPPED) {
       droppedIndexes.add(
@@ -59,6 +63,10 @@ final class Tally {
               + key.database()
               + " "
               + describe(key.outcome(), false));
+      return false;
+    }
+    if (key.outcome() == Outcome.CACHE) {
+      cacheKey = cacheKey == null ? key : cacheKey;
       return false;
     }
     expired.add(key);
@@ -129,7 +137,7 @@ final class Tally {
   List<String> leftOut() {
     List<String> lines = new ArrayList<>(droppedIndexes);
     for (Outcome outcome :
-        EnumSet.of(Outcome.EXPIRED, Outcome.TRIMMED, Outcome.PURGED, Outcome.EXCLUDED)) {
+        EnumSet.of(Outcome.EXPIRED, Outcome.TRIMMED, Outcome.PURGED, Outcome.EXCLUDED, Outcome.FORMER_CACHE)) {
       rows.forEach(
           (database, ofDatabase) -> {
             Row row = ofDatabase.get(outcome);
@@ -147,6 +155,15 @@ final class Tally {
           });
     }
     return lines;
+  }
+
+  /** Says that cache keys were left out, if any were. That makes no undo incomplete. */
+  List<String> cacheNote() {
+    return cacheKey == null
+        ? List.of()
+        : List.of(
+            "Cache keys are left as they are, such as %s in database %d."
+                .formatted(KeyText.quote(cacheKey.name()), cacheKey.database()));
   }
 
   static String keys(long count) {
@@ -168,6 +185,8 @@ final class Tally {
       case REINDEXED -> isPreview ? "indexes to restore" : "indexes restored";
       case PURGED -> "not restored (history purged)";
       case EXCLUDED -> "not restored (no history, by history-exclude-pattern)";
+      case CACHE -> "left out (cache keys)";
+      case FORMER_CACHE -> "not restored (no history, because they were cache keys)";
     };
   }
 }

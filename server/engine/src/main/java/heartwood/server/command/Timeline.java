@@ -193,6 +193,14 @@ public final class Timeline {
           "COMPACTED history before "
               + floor
               + "is not kept for this key, see history-exclude-pattern";
+      case CACHE ->
+          "COMPACTED history before "
+              + floor
+              + "is not kept for a cache key, see cache-keys and cache-databases";
+      case FORMER_CACHE ->
+          "COMPACTED history before "
+              + floor
+              + "is not kept for this key, because it was a cache key, see TIMELINE INFO";
     };
   }
 

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import org.jspecify.annotations.Nullable;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.version.Feature;
 
@@ -74,7 +75,7 @@ public final class Databases {
     keyspace.writer().flush();
     NamespaceCounts counted = namespaces().counted(selected, keyspace.reads());
     MomentGuard guard = keyspace.guard();
-    if (guard != null && guard.hidesSomeOf(counted.namespace)) {
+    if (guard != null && guard.reasonToMiscount(counted.namespace) != null) {
       keyspace.budget().willVisit(counted.keys());
       return new KeyScan(keyspace, counted.namespace).count();
     }
@@ -90,8 +91,13 @@ public final class Databases {
    * MomentGuard}.
    */
   public boolean mayHideKeys() {
+    return reasonToHideKeys() != null;
+  }
+
+  /** Why it may lack keys, or null. The cache is the reason only if there is no other. */
+  public @Nullable FloorReason reasonToHideKeys() {
     MomentGuard guard = keyspace.guard();
-    return guard != null && guard.hidesSomeOf(selectedCounts.namespace);
+    return guard == null ? null : guard.reasonToMiscount(selectedCounts.namespace);
   }
 
   /** The number of metadata rows in the selected database, including those of expired keys. */

@@ -61,10 +61,6 @@ record Exclusion(Scope scope, long fromRevision, long untilRevision, long firstO
     return untilRevision == ACTIVE;
   }
 
-  FloorReason reason() {
-    return FloorReason.EXCLUDED;
-  }
-
   /** Whether some versions of a moment may be deleted. The last revision is always complete. */
   boolean hides(long revision, long lastRevision) {
     return revision >= fromRevision && revision < Math.min(untilRevision, lastRevision);

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import java.util.Arrays;
 import heartwood.server.keyspace.Exclusion.Scope;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.storage.ReadTxn;
@@ -192,18 +193,46 @@ public final class Exclusions {
     return !hidingIn(Namespaces.NO_DATABASE, revision, lastRevision).isEmpty();
   }
 
-  /** Whether the cache hides keys at the given revision. */
-  public boolean hideCache(long revision, long lastRevision) {
-    return hidingIn(Namespaces.NO_DATABASE, revision, lastRevision).stream()
-        .anyMatch(each -> each.scope().isCache());
+  /** Why an exclusion hides keys of a database: as cache keys, if the cache has them all now. */
+  FloorReason reasonOf(Exclusion hiding, int database) {
+    for (Exclusion each : all) {
+      Scope scope = each.scope();
+      if (each.isActive()
+          && scope.isCache()
+          && (scope.database() == Scope.ALL_DATABASES
+              ? Arrays.equals(scope.glob().bytes(), hiding.scope().glob().bytes())
+              : scope.database() == database || scope.equals(hiding.scope()))) {
+        return FloorReason.CACHE;
+      }
+    }
+    return hiding.scope().isCache() ? FloorReason.FORMER_CACHE : FloorReason.EXCLUDED;
   }
 
-  /** The values of history-exclude-pattern that hide keys at the given revision. */
-  public List<byte[]> patternsHiding(long revision, long lastRevision) {
-    return hidingIn(Namespaces.NO_DATABASE, revision, lastRevision).stream()
-        .filter(each -> !each.scope().isCache())
-        .map(each -> each.scope().glob().bytes())
-        .toList();
+  /**
+   * An exclusion, as users see it.
+   *
+   * @param database -1 for all
+   * @param beforeRevision the last one at which its keys can still be read
+   */
+  public record Span(FloorReason reason, int database, byte[] pattern, long beforeRevision) {}
+
+  /** The exclusions that hide keys at the given revision. */
+  public List<Span> spansHiding(long revision, long lastRevision) {
+    return hidingIn(Namespaces.NO_DATABASE, revision, lastRevision).stream().map(this::spanOf).toList();
+  }
+
+  /** The exclusions of the cache, ended ones too, with the oldest first. */
+  public List<Span> spansOfCache() {
+    return all.stream().filter(each -> each.scope().isCache()).map(this::spanOf).toList();
+  }
+
+  private Span spanOf(Exclusion exclusion) {
+    Scope scope = exclusion.scope();
+    return new Span(
+        reasonOf(exclusion, Namespaces.NO_DATABASE),
+        scope.database(),
+        scope.glob().bytes(),
+        exclusion.fromRevision() - 1);
   }
 
   /**
@@ -215,6 +244,6 @@ public final class Exclusions {
     long until = last == null ? 0 : Math.min(last.untilRevision(), keyspace.lastRevision());
     return last == null || until <= revision
         ? null
-        : new Floor(last.reason(), until, keyspace.stampOf(until));
+        : new Floor(reasonOf(last, database), until, keyspace.stampOf(until));
   }
 }

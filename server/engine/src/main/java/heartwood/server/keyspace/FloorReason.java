@@ -9,7 +9,11 @@ public enum FloorReason {
   /** The key had more versions than history-max-versions-per-key. */
   TRIMMED(1),
   /** The key matches history-exclude-pattern. Never stored. */
-  EXCLUDED(2);
+  EXCLUDED(2),
+  /** The key is a cache key, so nobody expects it back. Never stored. */
+  CACHE(3),
+  /** The key was a cache key then, but the settings have changed since. Never stored. */
+  FORMER_CACHE(4);
 
   private final byte code;
 

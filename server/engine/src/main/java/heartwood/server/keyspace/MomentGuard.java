@@ -1,7 +1,7 @@
 package heartwood.server.keyspace;
 
+import java.util.ArrayList;
 import heartwood.storage.Cursor;
-import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -89,7 +89,7 @@ public final class MomentGuard {
       int namespace, List<byte[]> prefixes, Predicate<ByteBuffer> mayHavePrefix) {
     for (Exclusion each : hidingIn(namespace)) {
       if (prefixes.stream().anyMatch(each.scope().glob()::mayMatchWith)) {
-        requireKeptOrPurged(floorOf(each));
+        requireKeptOrPurged(floorOf(each, databaseOf(namespace)));
       }
     }
     byte[] from = KeyLayout.floorKey(KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace));
@@ -158,7 +158,7 @@ public final class MomentGuard {
 
   private @Nullable Floor ofName(byte[] rawKey, byte[] key) {
     int database = databaseOf(KeyLayout.namespaceOf(rawKey));
-    return floorOf(present.history().exclusions().hiding(database, key, revision, lastRevision));
+    return floorOf(present.history().exclusions().hiding(database, key, revision, lastRevision), database);
   }
 
   private List<Exclusion> hidingIn(int namespace) {
@@ -181,33 +181,40 @@ public final class MomentGuard {
    * reason only if it explains all such keys.
    */
   private @Nullable FloorReason reasonToExcludeSome(byte[] rawKey) {
-    return hidingIn(KeyLayout.namespaceOf(rawKey)).stream()
-        .min(
-            Comparator.comparing(
-                    (Exclusion each) -> each.scope().database() == Exclusion.Scope.ALL_DATABASES)
-                .thenComparing(each -> each.scope().isCache()))
-        .map(Exclusion::reason)
+    int namespace = KeyLayout.namespaceOf(rawKey);
+    return reasonOfAll(hidingIn(namespace), databaseOf(namespace));
+  }
+
+  private @Nullable FloorReason reasonOfAll(List<Exclusion> hiding, int database) {
+    return hiding.stream()
+        .map(each -> present.history().exclusions().reasonOf(each, database))
+        .min(Comparator.comparing(reason -> reason == FloorReason.CACHE))
         .orElse(null);
   }
 
-  private @Nullable Floor floorOf(@Nullable Exclusion hiding) {
+  private @Nullable Floor floorOf(@Nullable Exclusion hiding, int database) {
     if (hiding == null) {
       return null;
     }
     long first = Math.min(hiding.untilRevision(), lastRevision);
-    return new Floor(hiding.reason(), first, present.stampOf(first));
+    return new Floor(present.history().exclusions().reasonOf(hiding, database), first, present.stampOf(first));
   }
 
-  /** Whether the counts of a namespace may include keys that must not be shown. */
-  boolean hidesSomeOf(int namespace) {
-    Past past = present.past();
-    long entryEnd = KeyCountDelta.entryEndBefore(past, revision);
-    Exclusions exclusions = present.history().exclusions();
-    if (!hidingIn(namespace).isEmpty()
-        || !exclusions.hidingIn(databaseOf(namespace), entryEnd, lastRevision).isEmpty()) {
-      return true;
-    }
-    return floorIn(KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace), entryEnd) != null;
+  /**
+   * Why the counts of a namespace may include keys that must not be shown; null if they do not. The
+   * cache is the reason only if there is no other.
+   */
+  @Nullable FloorReason reasonToMiscount(int namespace) {
+    long entryEnd = KeyCountDelta.entryEndBefore(present.past(), revision);
+    int database = databaseOf(namespace);
+    List<Exclusion> hiding = new ArrayList<>(hidingIn(namespace));
+    hiding.addAll(present.history().exclusions().hidingIn(database, entryEnd, lastRevision));
+    FloorReason excluded = reasonOfAll(hiding, database);
+    FloorReason floor =
+        excluded == null || excluded == FloorReason.CACHE
+            ? floorIn(KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace), entryEnd)
+            : null;
+    return floor != null ? floor : excluded;
   }
 
   /**

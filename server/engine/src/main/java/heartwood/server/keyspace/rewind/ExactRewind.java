@@ -1,5 +1,6 @@
 package heartwood.server.keyspace.rewind;
 
+import heartwood.server.keyspace.Exclusions;
 import heartwood.server.keyspace.Floor;
 import heartwood.server.keyspace.HistoryRules;
 import heartwood.server.keyspace.KeyCopy;
@@ -56,19 +57,25 @@ public final class ExactRewind {
     void key(int database, byte[] key);
   }
 
-  /** The patterns whose keys had no history at the moment. Deleted ones have left no trace. */
-  public List<byte[]> excludedPatterns() {
-    return keyspace.history().exclusions().patternsHiding(revision, keyspace.lastRevision());
+  /** The keys that had no history at the moment. Deleted ones have left no trace. */
+  public List<Exclusions.Span> exclusions() {
+    return keyspace.history().exclusions().spansHiding(revision, keyspace.lastRevision());
   }
 
-  /** Visits the keys that {@link #run} will leave out, as far as their names are known. */
+  /** Visits the keys that {@link #run} will leave out, as far as they are known and no cache keys. */
   public void visitUnknownKeys(Visitor visitor) {
     for (int database = 0; database < keyspace.databases().count(); database++) {
       select(database);
       MomentGuard guard = then.guard();
       if (guard != null) {
         int selected = database;
-        visitUnknownKeys(guard, key -> visitor.key(selected, key));
+        visitUnknownKeys(
+            guard,
+            key -> {
+              if (!keyspace.history().cache().covers(selected, key)) {
+                visitor.key(selected, key);
+              }
+            });
       }
     }
   }

@@ -53,7 +53,9 @@ final class RewindTarget {
     /** From here on: the key lacks history, so the job only reports it. */
     TRIMMED,
     PURGED,
-    EXCLUDED
+    EXCLUDED,
+    CACHE,
+    FORMER_CACHE
   }
 
   private static final Phase[] PHASES = Phase.values();

@@ -35,6 +35,10 @@ public final class ValueRestorer {
     PURGED,
     /** Likewise, see {@link FloorReason#EXCLUDED}. */
     EXCLUDED,
+    /** Likewise, see {@link FloorReason#CACHE}. A page lists only one such key. */
+    CACHE,
+    /** Likewise, see {@link FloorReason#FORMER_CACHE}. */
+    FORMER_CACHE,
     /** Some units of the key have their old values again, and the others stay. */
     MERGED,
     /** Not a key: a search index was dropped in the interval, and does not come back. */

@@ -1,5 +1,6 @@
 package heartwood.server.command.data.history;
 
+import heartwood.server.keyspace.FloorReason;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -337,6 +338,9 @@ public final class RewindCommand {
     private boolean hasAllKeys;
     private long pageRows;
 
+    /** A page lists one cache key, which stands for all. Millions would only slow the undo. */
+    private boolean hasCacheKey;
+
     /** What the revision that switches the page's keys writes, without their elements. */
     private long pageBytes;
 
@@ -454,6 +458,9 @@ public final class RewindCommand {
 
     /** Returns whether the page has room for more. */
     private boolean add(byte[] key, Keyspace then) {
+      if (isCacheKey(key)) { // Its value from before the setting may be stale.
+        return !options.listsMissing || addMissing(new MissingKeys.Key(key, true, FloorReason.CACHE), 0);
+      }
       keys.add(key);
       KeyEntry was = then.find(key);
       pageRows += rowsOf(was) + (options.undo.isEmpty() ? 0 : UNDO_ROWS);
@@ -466,13 +473,20 @@ public final class RewindCommand {
 
     /** A name that is not whole may match the pattern. */
     private boolean addMissing(MissingKeys.Key key, long revision) {
-      if ((!key.isWhole() || options.page.matches(key.name(), keyspace))
+      boolean isOfCache = key.reason() == FloorReason.CACHE;
+      if (!(isOfCache && hasCacheKey)
+          && (!key.isWhole() || options.page.matches(key.name(), keyspace))
           && (!options.isOnlyRewound || isRewind(revision))
           && missing.putIfAbsent(ByteBuffer.wrap(key.name()), key) == null) {
+        hasCacheKey |= isOfCache;
         pageRows++;
         pageBytes += ValueRestorer.keyBytes(key.name());
       }
       return hasRoom();
+    }
+
+    private boolean isCacheKey(byte[] key) {
+      return keyspace.history().cache().covers(keyspace.databases().selected(), key);
     }
 
     private boolean hasRoom() {

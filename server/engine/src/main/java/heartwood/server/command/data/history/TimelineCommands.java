@@ -2,6 +2,7 @@ package heartwood.server.command.data.history;
 
 import static heartwood.server.command.ReplyParts.field;
 
+import heartwood.server.keyspace.Exclusions;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -62,13 +63,25 @@ public final class TimelineCommands {
   private static void info(Arguments args, Keyspace keyspace, ReplySink reply) {
     long last = new Moments(keyspace).find(new Moment.Now()).revision();
     HistorySettings settings = HistorySettings.read(keyspace.reads());
-    reply.map(10);
+    List<Exclusions.Span> caches = keyspace.history().exclusions().spansOfCache();
+    reply.map(caches.isEmpty() ? 10 : 11);
     infoMoment("horizon", keyspace, keyspace.past().horizon(), reply);
     infoMoment("last", keyspace, last, reply);
     field(reply, "history-retention-ms", settings.retentionMillis());
     field(reply, "history-max-bytes", settings.maxBytes());
     field(reply, "pins", new Pins(keyspace).all().size());
     field(reply, "incarnation", Moment.incarnationText(keyspace.incarnation()));
+    if (!caches.isEmpty()) {
+      reply.bulk("caches");
+      reply.array(caches.size());
+      for (Exclusions.Span each : caches) {
+        reply.map(3);
+        reply.bulk("pattern");
+        reply.bulk(each.pattern());
+        field(reply, "database", each.database());
+        field(reply, "last-revision-before", each.beforeRevision());
+      }
+    }
   }
 
   private static void infoMoment(String name, Keyspace keyspace, long revision, ReplySink reply) {
