@@ -385,6 +385,20 @@ tests:
           - { labels: '{alertname="HeartwoodRescuePassword", instance="a1"}', value: 1 }
           - { labels: '{alertname="HeartwoodFeedHidden", instance="a2"}', value: 1 }
 
+  - name: a cache that stays over its limit, or has a queue, is a warning
+    interval: 1m
+    input_series:
+      - { series: 'heartwood_cache_over_limit{instance="a1"}', values: 1x30 }
+      - { series: 'heartwood_cache_over_limit{instance="a2"}', values: 0x14 1x15 }
+      - { series: 'heartwood_cache_has_queue{instance="a1"}', values: 0x30 }
+      - { series: 'heartwood_cache_has_queue{instance="a2"}', values: 0x14 1x15 }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing", instance=~"a."})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodCacheOverLimit", instance="a1"}', value: 1 }
+          - { labels: '{alertname="HeartwoodCacheHasQueue", instance="a2"}', value: 1 }
+
   - name: data near its quota is a warning, at its quota critical, and without a quota nothing
     interval: 1m
     input_series:

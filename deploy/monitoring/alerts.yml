@@ -274,6 +274,20 @@ groups:
         annotations:
           summary: "A key on {{ $labels.instance }} has the name of a change feed, so readers of that feed get no changes."
           action: "Rename or delete the keys that begin with __changes__: or __diffs__:."
+      - alert: HeartwoodCacheOverLimit
+        expr: heartwood_cache_over_limit == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The cache on {{ $labels.instance }} is over cache-max-bytes, and too few of its keys have an expiry to be evicted."
+          action: "Give its keys an expiry, raise cache-max-bytes, or run CONFIG SET cache-evicts all."
+      - alert: HeartwoodCacheHasQueue
+        expr: heartwood_cache_has_queue == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A client of {{ $labels.instance }} has blocked on a cache key. That key is probably a queue, whose jobs can be evicted."
+          action: "INFO cache on that node names the key. Change cache-keys or cache-databases so that they leave it out."
       - alert: HeartwoodHistoryHeld
         expr: heartwood_history_held == 1
         for: 10m

@@ -61,6 +61,8 @@ tls:
   peerName: heartwood-peer
 
 # Further directives, the same on all nodes. For example: {log-format: json, read-mode: lease}
+# For a cache: {cache-keys: "page:* view:*", cache-databases: 1, cache-max-bytes: 2gb, cache-evicts: all}
+# Only a new cluster reads settings of the whole cluster, such as these. An existing one needs CONFIG SET.
 config: {}
 
 # The leader-priority of each pod, from pod 0 on. With [0, 10], pod 1 leads while it is healthy.

@@ -162,7 +162,10 @@ def check_form(rig: Rig, host: Host, name: str, form: Form, owner: str | None) -
         assert form.user or Path(f"/proc/{server['process_id']}").stat().st_uid == 999, "the server does not run as user 999"
         if form.password:
             assert first_reply(host.address, form).startswith("-NOAUTH"), f"{form.command} needs no password"
-        assert ("nothing is evicted" in process.log.read_text()) == ("allkeys-lru" in form.command)
+        if "allkeys-lru" in form.command:
+            host.rig.until("the warning about eviction", lambda: "then cache-max-bytes 256mb" in process.log.read_text())
+        else:
+            assert "nothing is evicted" not in process.log.read_text()
     assert host.shell(path, form, form.health_check).returncode != 0, "a stopped node is healthy"
     if volume:
         volume.expect_untouched()

@@ -1,7 +1,7 @@
 """The verdict of import --check must come true, and its advice must lead to a node that starts.
 
 Each round checks a real server, stops it, and starts a node on its files. After a refusal the server comes back, and the
-operator does what the check has printed. So new advice needs a line in Operator.follow.
+operator does what the check has printed. So new advice needs a line in Operator.follow, or in Operator.name_cache.
 """
 from __future__ import annotations
 
@@ -37,6 +37,7 @@ SET_UPS = {
     "plain-6": SetUp("6", gives_config=False, prints="lacks CLIENT NO-TOUCH"),
     "plain-7-unseen": SetUp("7", gives_config=False, prints="does not check redis.conf"),
     "cache": SetUp("8", ["maxmemory 100mb", "maxmemory-policy allkeys-lru"], prints="eviction: "),
+    "volatile-cache": SetUp("valkey", ["maxmemory 1gb", "maxmemory-policy volatile-lfu"], prints="cache-evicts expiring"),
     "deleted-string": SetUp("7", [AOF], ["SET large LARGE", "DEL large"], 1),
     "deleted-string-unseen": SetUp("8", [AOF], ["SET large LARGE", "DEL large"], prints="Could not check: the append-only file",
                                    gives_config=False),
@@ -139,6 +140,14 @@ class Operator:
             self.start_redis()
         return found
 
+    def name_cache(self, text: str) -> dict[str, str]:
+        """Gives the node the advised settings of a cache, as variables because Redis reads the file too. Returns them."""
+        advice = re.search(r"settings: cache-keys (\S+) or cache-databases NUMBER, (.*?)\. All matching keys lose their history", text)
+        assert advice, text
+        settings = {"cache-keys": advice[1].replace("PREFIX", "page"), **dict(re.findall(r"then ([a-z-]+) (\w+)", advice[2]))}
+        self.heartwood[1:1] = [f"HEARTWOOD_{name.upper().replace('-', '_')}={value}" for name, value in settings.items()]
+        return settings
+
     def write_data(self, saves: bool, rewrites: bool, with_preamble: bool) -> None:
         if with_preamble:
             self.client.config_set("aof-use-rdb-preamble", "yes")
@@ -156,6 +165,11 @@ def switch_one(rig: Rig, set_up: SetUp) -> None:
         operator.send(line)
     report = operator.check()
     assert set_up.prints in report, report
+    cache = {}
+    if "eviction: " in report:
+        cache = operator.name_cache(report) | {"cache-max-bytes": str(operator.client.info("memory")["maxmemory"])}
+        report = operator.check()
+        assert "cache-keys" not in report and "eviction: " not in report, report
     for refusals in range(MAX_ROUNDS):
         if "A node would start, as far as" in report and operator.follow(report):
             report = operator.check()
@@ -163,6 +177,7 @@ def switch_one(rig: Rig, set_up: SetUp) -> None:
         assert bool(refusal) == ("A node would not start" in report), f"{report}\nThe node: {refusal or 'started'}"
         if not refusal:
             assert refusals == set_up.refusals, f"{refusals} refusals (expected: {set_up.refusals})"
+            assert cache.items() <= operator.client.config_get("cache-*").items(), f"the node lacks {cache}"
             return
         operator.start_redis()
         advice = operator.follow(report)

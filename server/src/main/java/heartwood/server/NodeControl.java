@@ -5,6 +5,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.config.Directives;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.StandingWarnings;
 import heartwood.server.types.DataTypes;
@@ -50,6 +51,11 @@ public record NodeControl(ServerNode node) {
   /** The Raft ticks since the node's start. Its timeouts count these, and not the time. */
   public long tickCount() {
     return node.tickCount.get();
+  }
+
+  /** The settings of the cache, as far as the node has applied them. */
+  public CacheSettings cacheSettings() {
+    return node.core().engine.state().cache().status().settings();
   }
 
   /** The node's current term. */

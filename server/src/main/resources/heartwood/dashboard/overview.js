@@ -4,7 +4,7 @@
 import { addressOf, originOf } from './addresses.js';
 import { byId, counted, dateOf, timeOf } from './data/elements.js';
 import { advise, html, say, set, termClass } from './svg.js';
-import { count, duration, entries, list, size } from './words.js';
+import { count, duration, entries, list, percent, size } from './words.js';
 
 /** @typedef {{text: string, note?: string, isAlarm?: boolean}} Figure */
 
@@ -98,6 +98,28 @@ function expiryOf(reports, { nodes, warnings }) {
   };
 }
 
+/**
+ * Each function gets the caches in the current reports, of which there is at least one, and the picture.
+ *
+ * @type {Record<string, (caches: any[], picture: any) => Figure>}
+ */
+const CACHE = {
+  Size: (caches, { warnings }) => {
+    const cache = caches.find(({ isCounted }) => isCounted) ?? caches[0];
+    return {
+      text: `${bytes(cache.bytes)} ${cache.maxBytes > 0 ? `of ${bytes(cache.maxBytes)}` : 'without a limit'}`,
+      note: cache.isCounted ? counted(cache.keys, 'key') : 'still counting',
+      isAlarm: warns(warnings, 'CacheOverLimit')
+    };
+  },
+  // Each node counts only the reads that it has answered, but all evictions.
+  'Hit rate since start': caches => {
+    const [hits, misses] = ['hits', 'misses'].map(name => caches.reduce((sum, cache) => sum + cache[name], 0));
+    return { text: hits + misses === 0 ? '–' : `${percent(hits, hits + misses)} %`, note: counted(hits + misses, 'read') };
+  },
+  'Evicted since start': caches => ({ text: counted(Math.max(...caches.map(({ evictedKeys }) => evictedKeys)), 'key') })
+};
+
 /** A value with a note below it. Its elements stay, and so does a selection in them. */
 class Cell {
   #text = html('span');
@@ -152,14 +174,23 @@ function roleOf({ name, role, member }, { cutOff, nodes }) {
   return role === 'follower' && member.vote !== 'voter' ? member.vote : role;
 }
 
+/** Fills a description list with a cell for each figure. */
+function addFigures(id, figures) {
+  return Object.entries(figures).map(([name, of]) => {
+    const cell = new Cell(html('dd'));
+    byId(id).append(html('div', {}, html('dt', {}, name), cell.element));
+    return { of, cell };
+  });
+}
+
 export class Overview {
   #rows = new Map();
-  #safeguards = Object.entries(SAFEGUARDS).map(([name, of]) => ({ name, of, cell: new Cell(html('dd')) }));
+  #safeguards = addFigures('safeguards', SAFEGUARDS);
+  #cache = addFigures('cache-figures', CACHE);
 
   constructor() {
     byId('member-columns').append(...['Node', 'Address', ...Object.keys(COLUMNS)]
       .map(name => html('th', { role: 'columnheader', scope: 'col', 'data-name': name }, name)));
-    byId('safeguards').append(...this.#safeguards.map(({ name, cell }) => html('div', {}, html('dt', {}, name), cell.element)));
   }
 
   draw(picture) {
@@ -175,6 +206,11 @@ export class Overview {
     say(byId('clients'), live.length === 0 ? '' : counted(clientCount, 'client') + (live.length < names.length ? ' on the nodes that answer' : ''));
     const reports = live.filter(({ upkeep }) => upkeep);
     this.#safeguards.forEach(({ of, cell }) => cell.draw(reports.length > 0 ? of(reports, picture) : UNKNOWN));
+    const caches = live.map(({ cache }) => cache).filter(Boolean);
+    byId('cache').hidden = caches.length === 0;
+    if (caches.length > 0) {
+      this.#cache.forEach(({ of, cell }) => cell.draw(of(caches, picture)));
+    }
     drawWarnings(picture.warnings);
   }
 }

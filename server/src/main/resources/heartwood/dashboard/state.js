@@ -1,7 +1,7 @@
 // The cluster's health: a sentence, its cause, what to do, and the main figures.
 
 import { advise, html, say, set } from './svg.js';
-import { count, duration, size, tenths } from './words.js';
+import { count, duration, percent, size, tenths } from './words.js';
 
 const NONE = ['–'];
 const UNKNOWN = ['unknown'];
@@ -17,7 +17,7 @@ const FIGURES = {
     const counts = nodes.filter(({ view }) => view.isLive).map(({ view }) => view.report.data);
     const [hits, misses] = ['hits', 'misses'].map(name => counts.reduce((sum, data) => sum + data?.[name], 0));
     // A node before release 0.9.0 does not report them.
-    return Number.isNaN(hits) ? UNKNOWN : hits + misses === 0 ? NONE : [tenths(Math.floor(1000 * hits / (hits + misses)) / 10), '%'];
+    return Number.isNaN(hits) ? UNKNOWN : hits + misses === 0 ? NONE : [percent(hits, hits + misses), '%'];
   },
   'History reaches back': ({ teller: { report: { history, atMillis } } }) => {
     const oldest = history.oldestMillis ?? history.horizonMillis;

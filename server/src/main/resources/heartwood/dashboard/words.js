@@ -40,6 +40,9 @@ export function size(bytes) {
 
 export const bytes = number => (number < 2 ** 20 ? `${tenths(number / 1024)} KB` : size(number).join(' '));
 
+/** A share in percent. It is rounded down, so that one miss shows. */
+export const percent = (part, whole) => tenths(Math.floor(1000 * part / whole) / 10);
+
 /** "n1", "n1 and n2", "n1, n2 and n3". */
 export const list = names => names.join(', ').replace(/, (\w+)$/, ' and $1');
 

@@ -27,7 +27,7 @@ final class NewerRecords {
 
   private NewerRecords() {}
 
-  /** Heartwood evicts no key, so this prefix can be dropped. */
+  /** Only the settings of the cache decide what Heartwood may evict, so this prefix is dropped. */
   static boolean isEvictionFlag(int code, Dialect dialect) {
     return dialect == Dialect.NEWER_REDIS && code == KEY_NOEVICT;
   }

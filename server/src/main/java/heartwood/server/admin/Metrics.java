@@ -53,6 +53,15 @@ final class Metrics {
     clients(text, report);
     commands(text);
     storage(text, report);
+    CacheMetrics.write(text, statistics.cache(), statistics.cacheCounts());
+    text.gauge(
+        "cache_over_limit",
+        "1 while the cache is over its limit, and too few keys can be evicted",
+        warningCount(report, Warning.CACHE_OVER_LIMIT));
+    text.gauge(
+        "cache_has_queue",
+        "1 for an hour after a client has blocked on a cache key at this leader",
+        warningCount(report, Warning.CACHE_HAS_QUEUE));
     TlsMetrics.write(text, statistics.tls());
     text.gauge(
         "rescue_password_set",

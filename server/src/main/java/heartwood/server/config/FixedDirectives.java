@@ -36,7 +36,7 @@ public interface FixedDirectives {
   Directive<String> MAXMEMORY_POLICY =
       FIXED_GROUP
           .fixed("maxmemory-policy", text("noeviction"), "noeviction")
-          .help("Nothing is evicted.");
+          .help("Only cache-max-bytes starts eviction, and only of cache keys.");
   Directive<String> REPLICA_READ_ONLY =
       FIXED_GROUP
           .fixed("replica-read-only", text("yes"), "yes")

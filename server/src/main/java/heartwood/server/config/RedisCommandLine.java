@@ -31,6 +31,7 @@ public final class RedisCommandLine {
   private final ServerConfig config;
   private final @Nullable Path file;
   private final boolean skipsUnsupported;
+  private final boolean lacksCache;
 
   /**
    * @param onRemark receives each warning, as a sentence
@@ -57,15 +58,23 @@ public final class RedisCommandLine {
     config =
         read.withContainer(
             images.container().withLostPassword(read, ConfigReader.fileOf(flags), environment));
-    if (!value("maxmemory-policy").equalsIgnoreCase("noeviction")
-        && ValueType.memoryValue(value("maxmemory")) > 0) {
-      onRemark.accept(
-          "maxmemory-policy "
-              + value("maxmemory-policy")
-              + " has no effect: nothing is evicted, so the data can grow until the disk is full."
-              + " Give the keys an expiry. Expired values stay in history, which gives way to new"
-              + " writes unless history-max-bytes or a pin is set");
-    }
+    boolean evicts =
+        !value("maxmemory-policy").equalsIgnoreCase("noeviction")
+            && ValueType.memoryValue(value("maxmemory")) > 0;
+    lacksCache = evicts && !CacheAdvice.isFollowedIn(config);
+  }
+
+  /**
+   * The warning for a Redis that evicts, if its settings name no cache; otherwise null. It is no
+   * remark, because the node's data may have a cache from CONFIG SET.
+   */
+  public @Nullable String evictionWarning() {
+    return lacksCache
+        ? "maxmemory-policy "
+            + value("maxmemory-policy")
+            + " has no effect: nothing is evicted, so the data can grow until the disk is full. "
+            + new CacheAdvice(value("maxmemory"), value("maxmemory-policy")).asDirectives()
+        : null;
   }
 
   /**

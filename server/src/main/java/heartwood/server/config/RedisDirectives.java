@@ -56,9 +56,7 @@ final class RedisDirectives {
               "min-slaves-to-write", "so many followers are not in every majority of the members"),
           Map.entry("maxmemory", "is not an amount of memory"),
           Map.entry(
-              "maxmemory-policy",
-              "nothing is evicted here, so a cache would grow without limit: give its keys an"
-                  + " expiry, limit their history with history-retention or history-exclude-pattern, and leave out maxmemory"));
+              "maxmemory-policy", "nothing is evicted by maxmemory, only by cache-max-bytes"));
 
   private RedisDirectives() {}
 
@@ -93,6 +91,10 @@ final class RedisDirectives {
           ": give each user, including default, the ACL rule -"
               + words.get(0).toLowerCase(Locale.ROOT);
     }
+    if (name.equals("maxmemory-policy")) {
+      CacheAdvice advice = new CacheAdvice(String.join(" ", maxmemory), String.join(" ", words));
+      reason += ". " + advice.asDirectives() + ". To keep all keys, leave out maxmemory";
+    }
     return reason == null || isHarmless(name, words, maxmemory, config) ? null : reason;
   }
 
@@ -119,7 +121,8 @@ final class RedisDirectives {
               || isBetween(value, 0, config.get(Directives.CLUSTER_MEMBERS).size() / 2)
               || isBetween(value, 0, config.get(Directives.CLUSTER_PEERS).size() / 2);
       case "maxmemory" -> isMemory(value);
-      case "maxmemory-policy" -> value.equals("noeviction") || isZero(maxmemory);
+      case "maxmemory-policy" ->
+          value.equals("noeviction") || isZero(maxmemory) || CacheAdvice.isFollowedIn(config);
       default -> value.isEmpty();
     };
   }

@@ -47,6 +47,7 @@ import heartwood.server.replication.apply.HistoryFactor;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics.Blocking;
+import heartwood.server.report.NodeStatistics.CacheQueue;
 import heartwood.server.threads.IdleRounds;
 import heartwood.server.threads.Relay;
 import heartwood.server.tracking.TrackingTable;
@@ -612,6 +613,11 @@ public final class CommandEngine {
         waitingCount() + state.feeds().blockedCount() + more.clients(),
         routes.blocked().keyCount() + more.keys(),
         routes.blocked().groupKeyCount() + more.groupKeys());
+  }
+
+  /** The cache key that a client has last blocked on, if any. Any thread. */
+  public @Nullable CacheQueue cacheQueue() {
+    return routes.blocked().cacheQueue();
   }
 
   /** How many reads after READONLY were refused because the state was too old. */

@@ -12,6 +12,7 @@ import heartwood.server.command.Login;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.config.CacheAdvice;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
@@ -210,8 +211,21 @@ final class ConfigCommands {
       }
       reply.ok();
     } catch (ConfigChangeException e) {
-      reply.error(failure(e.directive(), e.reason()));
+      reply.error(failure(e.directive(), e.reason() + cacheAdvice(e.directive(), values)));
     }
+  }
+
+  /** What follows the refusal of a setting. Empty unless it asks for eviction without a cache. */
+  private String cacheAdvice(String refused, Map<String, String> values) {
+    String limit = Directives.MAXMEMORY.name();
+    String policy = Directives.MAXMEMORY_POLICY.name();
+    if (!List.of(limit, policy).contains(refused)
+        || CacheAdvice.isFollowedIn(statistics.cache().settings())) {
+      return "";
+    }
+    return ". "
+        + new CacheAdvice(values.getOrDefault(limit, ""), values.getOrDefault(policy, ""))
+            .asCommands();
   }
 
   /**

@@ -14,6 +14,7 @@ import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ErrorCounts;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CacheCounts;
+import heartwood.server.report.NodeStatistics.CacheQueue;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.NodeStatistics.Cpu;
 import heartwood.server.report.NodeStatistics.DatabaseStatistics;
@@ -404,6 +405,13 @@ final class StatisticsSections {
     lines.put("cache_hits", counts.hits());
     lines.put("cache_misses", counts.misses());
     lines.put("cache_evicted_keys", counts.evictedKeys());
+    CacheQueue queue = statistics.cacheQueue();
+    if (queue != null
+        && users
+            .rightsOf(connection.userNumber(), null)
+            .mayRead(Arguments.of("info"), BusiestKeys.beginningOf(queue.name()))) {
+      lines.put("cache_blocked_key", "db=" + queue.database() + ",key=" + queue.name());
+    }
   }
 
   void keyspace(Connection connection, InfoLines lines) {

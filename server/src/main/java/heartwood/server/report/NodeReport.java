@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicationId the same on all members of one cluster, as {@code master_replid} in INFO;
  *     null from nodes up to release 0.9.0
  * @param members all members in the order of their numbers, including the node itself
+ * @param cache null unless the settings name cache keys
  * @param upkeep null from nodes before release 0.3.0
  * @param warnings what an operator should do, the most urgent first. Null means unknown: in the
  *     first second of a node, and from nodes before release 0.3.0
@@ -36,6 +37,7 @@ public record NodeReport(
     Load load,
     History history,
     Data data,
+    @Nullable Cache cache,
     @Nullable Upkeep upkeep,
     @Nullable List<Warning> warnings,
     List<Entry> entries,
@@ -245,6 +247,25 @@ public record NodeReport(
       long vectorCopyMissingBytes) {}
 
   /**
+   * The cache, as this node estimates it.
+   *
+   * @param bytes the stored size of its keys
+   * @param maxBytes 0 for no limit
+   * @param isCounted false while the node still counts, so that the size and the keys are too low
+   * @param hits this node's reads of existing cache keys, since the start or CONFIG RESETSTAT
+   * @param misses likewise, the reads of missing cache keys
+   * @param evictedKeys likewise, the evictions that it has applied
+   */
+  public record Cache(
+      long bytes,
+      long maxBytes,
+      long keys,
+      boolean isCounted,
+      long hits,
+      long misses,
+      long evictedKeys) {}
+
+  /**
    * What runs out or gets old unless an operator takes care of it.
    *
    * @param diskHeadroomBytes how much can be written before disk-min-free is reached
@@ -290,6 +311,12 @@ public record NodeReport(
 
     /** Another cluster answers at a voter's address, but does not claim this cluster's nodes. */
     public static final String FOREIGN_VOTER = "ForeignVoter";
+
+    /** The cache is over its limit, and too few of its keys may be evicted. */
+    public static final String CACHE_OVER_LIMIT = "CacheOverLimit";
+
+    /** A client has blocked on a cache key. */
+    public static final String CACHE_HAS_QUEUE = "CacheHasQueue";
 
     /** From the most urgent to the least. */
     public enum Severity {

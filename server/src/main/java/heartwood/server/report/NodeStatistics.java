@@ -8,6 +8,7 @@ import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.search.vector.VectorCopy;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The counters of this node. Thread-safe and never blocks. */
 public interface NodeStatistics {
@@ -43,6 +44,14 @@ public interface NodeStatistics {
   CacheStatus cache();
 
   CacheCounts cacheCounts();
+
+  /**
+   * Whether this node leads, and has too few evictable keys to bring the cache within its limit.
+   */
+  boolean isCacheExhausted();
+
+  /** Null unless a client has blocked on a cache key in the last hour, while this node led. */
+  @Nullable CacheQueue cacheQueue();
 
   LimitCounts limitCounts();
 
@@ -245,6 +254,13 @@ public interface NodeStatistics {
    * @param evictedKeys each node counts the evictions that it applies
    */
   record CacheCounts(long hits, long misses, long evictedKeys) {}
+
+  /**
+   * A cache key that a client has blocked on.
+   *
+   * @param name see {@link BusiestKeys#printable}
+   */
+  record CacheQueue(int database, String name) {}
 
   /** The entries and snapshots that this node has sent to peers, before and after compression. */
   record ReplicationBytes(long plain, long sent) {}

@@ -19,6 +19,7 @@ public final class Secrets {
   public static boolean isPrivateSetting(String name) {
     return ConfigReader.SECRETS.contains(name)
         || name.equals(SharedSetting.HISTORY_EXCLUDE_PATTERN.setting())
+        || name.equals(SharedSetting.CACHE_KEYS.setting())
         || name.equals(Directives.TRACE_OTLP_ENDPOINT.name());
   }
 

@@ -37,6 +37,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The counters of the node, for INFO and similar commands. Thread-safe.
@@ -332,6 +333,16 @@ public final class NodeCounters implements NodeStatistics {
   public CacheCounts cacheCounts() {
     return new CacheCounts(
         keyspace.cacheHits.sum(), keyspace.cacheMisses.sum(), keyspace.evictedKeys.sum());
+  }
+
+  @Override
+  public boolean isCacheExhausted() {
+    return engine.evictor().isExhausted();
+  }
+
+  @Override
+  public @Nullable CacheQueue cacheQueue() {
+    return engine.cacheQueue();
   }
 
   @Override

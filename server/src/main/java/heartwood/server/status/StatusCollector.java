@@ -7,6 +7,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
+import heartwood.server.cache.CacheStatus;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.fault.Faults;
@@ -102,6 +103,8 @@ public final class StatusCollector implements NodeReporter {
 
   /** What the rules have last found; null before the first sample. */
   private volatile @Nullable List<NodeReport.Warning> warnings;
+
+  private volatile List<NodeReport.Warning> cacheWarnings = List.of();
 
   /** The writes up to the last sample; -1 before the first. Confined to the sampling thread. */
   private long sampledWriteCount = -1;
@@ -207,7 +210,7 @@ public final class StatusCollector implements NodeReporter {
         warnings == null && isStanding(NodeReport.Warning.RIVAL_CLUSTER) ? List.of() : warnings;
     return found == null
         ? null
-        : Stream.concat(standing.stream(), found.stream())
+        : Stream.concat(standing.stream(), Stream.concat(found.stream(), cacheWarnings.stream()))
             .sorted(Comparator.comparing(NodeReport.Warning::severity))
             .toList();
   }
@@ -277,6 +280,9 @@ public final class StatusCollector implements NodeReporter {
       rules.skipSecond();
       return;
     }
+    // A node without a leader may have missed the last settings.
+    cacheWarnings =
+        leadership.present().isKnown() ? CacheWarnings.of(self.toString(), statistics) : List.of();
     warnings =
         rules.check(
             newReport(),
@@ -340,6 +346,7 @@ public final class StatusCollector implements NodeReporter {
         load,
         history(),
         data(),
+        cache(),
         upkeep(),
         allWarnings(),
         probe.entries(),
@@ -595,6 +602,22 @@ public final class StatusCollector implements NodeReporter {
         traffic.keyspaceMisses(),
         copy.bytes(),
         copy.missingBytes());
+  }
+
+  private NodeReport.@Nullable Cache cache() {
+    CacheStatus cache = statistics.cache();
+    if (!cache.settings().namesKeys()) {
+      return null;
+    }
+    NodeStatistics.CacheCounts counts = statistics.cacheCounts();
+    return new NodeReport.Cache(
+        cache.bytes(),
+        cache.settings().maxBytes(),
+        cache.keys(),
+        cache.isCounted(),
+        counts.hits(),
+        counts.misses(),
+        counts.evictedKeys());
   }
 
   private NodeReport.Upkeep upkeep() {

@@ -33,6 +33,7 @@ final class FakeReporter implements NodeReporter {
         new NodeReport.Data(0, 0, false, 0, 0, 0, 0),
         null,
         null,
+        null,
         List.of(),
         List.of(),
         null);

@@ -77,9 +77,10 @@ class RedisCommandLineTest {
 
   @Test
   void anEvictionPolicyIsAcceptedWithAWarning() throws ConfigException {
-    read("--maxmemory", "256mb", "--maxmemory-policy", "allkeys-lru");
+    RedisCommandLine redis = read("--maxmemory", "256mb", "--maxmemory-policy", "allkeys-lru");
 
-    assertThat(remarks).anyMatch(remark -> remark.contains("nothing is evicted"));
+    assertThat(redis.evictionWarning()).contains("nothing is evicted", "cache-max-bytes 256mb");
+    assertThat(FirstValues.given(redis.config())).isEmpty();
   }
 
   @Test

@@ -410,6 +410,16 @@ public final class FakeNode
   }
 
   @Override
+  public boolean isCacheExhausted() {
+    return false;
+  }
+
+  @Override
+  public @Nullable CacheQueue cacheQueue() {
+    return null;
+  }
+
+  @Override
   public SharedLimit.Values sharedLimits() {
     return SharedLimit.Values.DEFAULT;
   }

@@ -362,9 +362,13 @@ class ServerCommandsTest {
   void evictionIsRefusedWithTheAlternative() {
     assertThat(node.send(client, "CONFIG SET maxmemory 1gb"))
         .startsWith("-ERR")
-        .contains("give its keys an expiry", "history-exclude-pattern");
-    assertThat(node.send(client, "CONFIG SET maxmemory-policy allkeys-lru"))
-        .contains("nothing is evicted");
+        .contains("CONFIG SET cache-keys PREFIX:*", "NUMBER, then CONFIG SET cache-max-bytes 1gb.");
+    assertThat(node.send(client, "CONFIG SET maxmemory-policy volatile-lru"))
+        .contains("nothing is evicted", "CONFIG SET cache-evicts expiring", "cache-max-bytes SIZE");
+
+    CacheSettings settings = CacheSettings.NONE.withDatabases(List.of(1)).withMaxBytes(5000);
+    node.cache = new CacheStatus(settings, 0, 0, 0, true);
+    assertThat(node.send(client, "CONFIG SET maxmemory 1gb")).endsWith("by cache-max-bytes\r\n");
   }
 
   @Test

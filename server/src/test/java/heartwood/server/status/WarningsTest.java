@@ -94,6 +94,7 @@ class WarningsTest {
                   0, 0, Percentiles.NONE, Percentiles.NONE, 0, applyQueue, 0, 0, 800, 0, 0, -1, 0),
               new NodeReport.History(9, 5, NOW - HOUR, DAY, NOW - HOUR, null),
               new NodeReport.Data(0, 200, isDiskLow, 0, 0, 0, missingCopyBytes),
+              null,
               new NodeReport.Upkeep(
                   headroomBytes, forecast, backupMillis, archiveMillis, expiresMillis),
               null,

@@ -121,6 +121,27 @@ class OverviewTest {
   }
 
   @Test
+  void theCacheIsShownOnlyOnceThereIsOne() {
+    browser.awaitText("#safeguards", "Last backup");
+    browser.await("document.querySelector('#cache').hidden");
+    try (LocalCluster own =
+        LocalCluster.withAdminPorts(1, "--cache-keys", "page:*", "--cache-max-bytes", "1mb")) {
+      own.awaitInfo(1, "cache", "cache_max_bytes", 1 << 20);
+      own.call(1, "SET", "page:large", "v".repeat(2 << 20));
+      own.awaitInfo(1, "cache", "cache_evicted_keys", 1);
+      own.call(1, "SET", "page:small", "v".repeat(1 << 19));
+      own.call(1, "MGET", "page:small", "page:large", "page:a", "page:b", "other");
+
+      browser.load("http://127.0.0.1:" + own.address(1).adminPort() + "/");
+
+      browser.awaitText("#cache", "Size0.5 MB of 1.0 MB 1 key");
+      browser.awaitText("#cache", "Hit rate since start25.0 % 4 readsEvicted since start1 key");
+      browser.await("!document.querySelector('#cache').hidden");
+      load();
+    }
+  }
+
+  @Test
   void figuresAndAxesHaveUnits() {
     awaitMatch("#figures", ".*History reaches back\\d+ (s|min) limit 24 h.*");
     awaitMatch("#figures", ".*Free disk[\\d.,]+ [MGT]B.*");

@@ -53,7 +53,8 @@ class SwitchCheckTest {
               "types: a value of the type vectorset (key \"vectors\")",
               "databases: the setting databases is 32",
               "databases: database 20",
-              "eviction: maxmemory-policy is allkeys-lru");
+              "eviction: maxmemory-policy is allkeys-lru",
+              "cache-keys PREFIX:* or cache-databases NUMBER, then cache-max-bytes 1gb.");
       assertThat(redis.client.info("persistence")).contains("rdb_changes_since_last_save:0\r");
       assertThat(check(directory.resolve("dump.rdb"), 1))
           .contains(

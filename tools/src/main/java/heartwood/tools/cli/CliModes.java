@@ -56,7 +56,7 @@ final class CliModes {
   void requireSupported() {
     if (wantsHotKeys) {
       throw Failure.usage(
-          "--hotkeys needs an eviction policy. Send HOTKEYS START METRICS 1 CPU, and later HOTKEYS GET.");
+          "--hotkeys needs Redis' LFU counters. Send HOTKEYS START METRICS 1 CPU, and later HOTKEYS GET.");
     }
     if (pipes || wantsKeyStatistics) {
       throw Failure.usage(

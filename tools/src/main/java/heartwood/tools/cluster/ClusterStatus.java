@@ -325,7 +325,7 @@ record ClusterStatus(
     return commitIndex - member.appliedIndex();
   }
 
-  String json(PlainAddresses plain, List<OpenFlush> flushes) {
+  String json(PlainAddresses plain, List<OpenFlush> flushes, NodeReport.@Nullable Cache cache) {
     List<Object> rows = new ArrayList<>();
     for (MemberStatus member : members) {
       Map<String, @Nullable Object> row = new LinkedHashMap<>();
@@ -360,6 +360,9 @@ record ClusterStatus(
     all.put("connect", plain);
     if (!flushes.isEmpty()) {
       all.put("flushes", flushes);
+    }
+    if (cache != null) {
+      all.put("cache", cache);
     }
     return JsonText.of(all);
   }

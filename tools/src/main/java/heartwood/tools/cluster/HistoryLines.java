@@ -58,10 +58,10 @@ final class HistoryLines {
     return Optional.empty();
   }
 
-  /** The fields that the other methods read. Empty without a reply. */
+  /** The fields that the other methods and {@link CacheSummary} read. Empty without a reply. */
   static Map<String, String> ask(ClientOptions node) {
     try (RedisClient client = new RedisClient(node)) {
-      return Words.infoFields(client.call("INFO", "history"));
+      return Words.infoFields(client.call("INFO", "history", "cache"));
     } catch (IOException e) {
       return Map.of(); // The table of members shows why.
     }

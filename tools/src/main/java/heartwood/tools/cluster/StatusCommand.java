@@ -140,8 +140,13 @@ public final class StatusCommand implements Callable<Integer> {
     boolean needsHistory = !options.isJson() || status.reports().main() == null;
     List<Map<String, String>> histories = needsHistory ? survey.histories(nodes) : List.of();
     List<OpenFlush> flushes = FlushLines.find(status, histories);
+    boolean hasCache =
+        new CacheSummary(histories).figures() != null
+            || status.reports().reports().stream().anyMatch(report -> report.cache() != null);
+    CacheSummary cache =
+        new CacheSummary(hasCache ? survey.histories(status.reachable(nodes)) : List.of());
     if (options.isJson()) {
-      Stdio.out().println(status.json(plain, flushes));
+      Stdio.out().println(status.json(plain, flushes, cache.figures()));
     } else {
       plain.lines().forEach(Stdio.out()::println);
       Stdio.out().print(status.table());
@@ -152,12 +157,14 @@ public final class StatusCommand implements Callable<Integer> {
       if (status.isHealthy()) {
         HistoryLines.reach(histories).ifPresent(Stdio.out()::println);
       }
+      cache.lines().forEach(Stdio.out()::println);
       status.reports().warningLines().forEach(Stdio.out()::println);
       if (status.reports().warnings().stream()
           .anyMatch(each -> each.name().equals("HistoryShort"))) {
         HistoryLines.writers(histories).ifPresent(Stdio.out()::println);
       }
       status.infoWarnings().forEach(each -> Stdio.out().println("Warning: " + each.text()));
+      cache.queueLines().forEach(Stdio.out()::println);
       if (!status.hasReachableMember()) {
         heldNodeWarning().lines().forEach(Stdio.out()::println);
       }

@@ -149,7 +149,7 @@ final class Survey {
     return PlainAddresses.of(members, member -> await(member).info());
   }
 
-  /** The fields of {@code INFO history} from each of these nodes that has replied so far. */
+  /** The fields of {@code INFO history cache} from each of these nodes that has replied so far. */
   List<Map<String, String>> histories(List<ClientOptions> nodes) {
     List<CompletableFuture<Map<String, String>>> asked =
         replying(nodes).stream()

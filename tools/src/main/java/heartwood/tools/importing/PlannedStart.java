@@ -2,6 +2,7 @@ package heartwood.tools.importing;
 
 import heartwood.server.auth.ConfiguredUsers;
 import heartwood.server.command.CommandTable;
+import heartwood.server.config.CacheAdvice;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.HeapShare;
@@ -71,6 +72,18 @@ final class PlannedStart {
 
   private ServerConfig config() {
     return redis == null ? ServerConfig.defaults() : redis.config();
+  }
+
+  boolean hasCache() {
+    return CacheAdvice.isFollowedIn(config());
+  }
+
+  /** Prints the warning that the start would log, if the configuration asks for eviction. */
+  void noteEviction() {
+    String warning = redis == null ? null : redis.evictionWarning();
+    if (warning != null) {
+      settings.report("Note: %s.", warning);
+    }
   }
 
   long budgetBytes() {

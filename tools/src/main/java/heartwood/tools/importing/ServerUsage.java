@@ -2,6 +2,7 @@ package heartwood.tools.importing;
 
 import heartwood.resp.Reply;
 import heartwood.server.command.CommandTable;
+import heartwood.server.config.CacheAdvice;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.tools.client.RetryingClient;
@@ -63,7 +64,10 @@ final class ServerUsage {
     this.settings = settings;
   }
 
-  void check(List<RetryingClient> servers) {
+  /**
+   * @param hasCache whether the node's settings name a cache, which replaces Redis' eviction
+   */
+  void check(List<RetryingClient> servers, boolean hasCache) {
     for (RetryingClient server : servers) {
       checkCommands(server);
       checkModules(server);
@@ -73,7 +77,9 @@ final class ServerUsage {
         }
         checkDisabledCommands(server);
       }
-      checkEviction(server);
+      if (!hasCache) {
+        checkEviction(server);
+      }
       checkReplication(server);
     }
     missingCalls.forEach(
@@ -93,7 +99,7 @@ final class ServerUsage {
     }
     if (asksForAccesses) {
       settings.report(
-          "Note: OBJECT is in use. Heartwood keeps no access times, so OBJECT IDLETIME is always 0,"
+          "Note: OBJECT is in use. Heartwood reports no access times, so OBJECT IDLETIME is always 0,"
               + " and OBJECT FREQ fails. A job that deletes idle keys finds none.");
     }
     if (!bundledModules.isEmpty()) {
@@ -225,8 +231,11 @@ final class ServerUsage {
         || !(policy.equals("noeviction") || "0".equals(memory.get("maxmemory")))) {
       obstacles.add(
           Kind.EVICTION,
-          "maxmemory-policy is %s, and evicted_keys is %s. Heartwood evicts nothing, so give the keys of a cache an expiry"
+          "maxmemory-policy is %s, and evicted_keys is %s. Heartwood evicts only the keys that you name"
               .formatted(policy, evicted));
+      obstacles.advise(
+          new CacheAdvice(memory.getOrDefault("maxmemory", ""), policy).asDirectives()
+              + ". Redis refuses these settings, so keep them out of a file that it reads.");
     }
   }
 

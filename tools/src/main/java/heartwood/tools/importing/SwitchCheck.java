@@ -33,8 +33,10 @@ final class SwitchCheck {
     if (source.servers().isEmpty()) {
       obstacles.addUnchecked(
           "commands in use, modules and eviction, which only a running server shows");
+      start.noteEviction();
     } else {
-      new ServerUsage(obstacles, arguments.isEmpty(), settings).check(source.servers());
+      new ServerUsage(obstacles, arguments.isEmpty(), settings)
+          .check(source.servers(), start.hasCache());
     }
     SourceCheck data = start.newCheck();
     if (start.savesNothing() && !source.servers().isEmpty()) {

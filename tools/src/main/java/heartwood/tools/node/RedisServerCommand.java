@@ -2,6 +2,9 @@ package heartwood.tools.node;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.NodeControl;
+import heartwood.server.ServerNode;
+import heartwood.server.config.CacheAdvice;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
@@ -61,6 +64,14 @@ public final class RedisServerCommand extends ServerCommand {
   @Override
   void prepareData() throws IOException {
     new FirstImport(jvm, requireNonNull(redis)).run();
+  }
+
+  @Override
+  List<String> warningsAbout(ServerNode node) {
+    String warning = requireNonNull(redis).evictionWarning();
+    return warning == null || CacheAdvice.isFollowedIn(new NodeControl(node).cacheSettings())
+        ? List.of()
+        : List.of(warning);
   }
 
   @Override

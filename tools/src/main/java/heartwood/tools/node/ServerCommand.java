@@ -102,7 +102,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     List<String> remarks = new ArrayList<>();
     ServerConfig config = config(remarks);
     jvm.configureLog(config);
-    remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
+    remarks.forEach(ServerCommand::logRemark);
     Sizing.of(config).log();
     List<SmallLimit> limits = SmallLimit.detect();
     for (SmallLimit limit : limits) { // The node may not live until it has a status.
@@ -132,6 +132,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
           .warnings()
           .put(limit.name(), limit.severity(), limit.text(), limit.remedy());
     }
+    warningsAbout(node).forEach(ServerCommand::logRemark);
     jvm.onHangUp(
         () -> {
           logger.info("SIGHUP received, reloading any TLS files");
@@ -185,6 +186,15 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
 
   /** Runs before the node opens its directory. */
   void prepareData() throws IOException {}
+
+  /** The remarks about the configuration that depend on the node's data. */
+  List<String> warningsAbout(ServerNode node) {
+    return List.of();
+  }
+
+  private static void logRemark(String remark) {
+    logger.warn("configuration warning text=\"{}\"", remark);
+  }
 
   /** Picocli does not parse directives, so it would not find its own option among them. */
   static boolean asksForHelp(List<String> arguments) {

@@ -4,9 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.admin.JsonText;
 import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.report.Secrets;
 import org.junit.jupiter.api.Test;
 
 class RedactionTest {
+  @Test
+  void theKeysAndPatternsOfTheCacheAreHidden() {
+    assertThat(Redaction.text("cache_hits:3\r\ncache_blocked_key:db=0,key=marker\r\n"))
+        .contains("cache_hits:3")
+        .doesNotContain("marker");
+    assertThat(Secrets.isPrivateSetting("cache-keys")).isTrue();
+  }
+
   @Test
   void warningAboutADumpLosesItsKey() {
     String status =

@@ -62,6 +62,7 @@ class FrameTest {
         new NodeReport.Data(0, 0, false, 0, 0, 0, 0),
         null,
         null,
+        null,
         List.of(),
         events,
         null);

@@ -19,6 +19,7 @@ import heartwood.server.replication.Ticket;
 import heartwood.server.replication.apply.BlockedExecution;
 import heartwood.server.replication.apply.BlockedExecution.Supply;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.report.NodeStatistics.CacheQueue;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -71,6 +72,7 @@ public final class BlockedClients implements WritePath.Retries {
   private final QueueChecks checks;
   private final Waiters waiters;
   private final BlockedReader.Shared readers;
+  private final CacheQueues cacheQueues;
 
   /** The clients that the next entry retries. It also has some that are no longer due. */
   private final ArrayDeque<BlockedClient> due = new ArrayDeque<>();
@@ -109,6 +111,7 @@ public final class BlockedClients implements WritePath.Retries {
             writes::maybePropose);
     this.waiters = new Waiters(node, raftLoop, apply, completion, queues, checks);
     this.readers = new BlockedReader.Shared(raftLoop, apply, writes, execution, waiters);
+    this.cacheQueues = new CacheQueues(() -> state.cache().status().settings());
     state.listeners().onWrites(new KeySignals(queues, waiters, raftLoop, checks::signal));
   }
 
@@ -132,6 +135,11 @@ public final class BlockedClients implements WritePath.Retries {
     return queues.groupKeyCount();
   }
 
+  /** The cache key that a client has last blocked on, if any. Any thread. */
+  public @Nullable CacheQueue cacheQueue() {
+    return cacheQueues.latest();
+  }
+
   /**
    * Adds a blocked client.
    *
@@ -141,12 +149,14 @@ public final class BlockedClients implements WritePath.Retries {
   public void add(CommandBatch batch, BlockingRequest asked, Ticket ticket, long beginNanos) {
     if (!batch.isWrite(0)) {
       BlockedReader reader = new BlockedReader(readers, batch, asked);
+      cacheQueues.onBlocked(reader, beginNanos);
       if (waiters.tryAdd(reader, beginNanos)) {
         reader.begin(node);
       }
       return;
     }
     BlockedClient blocked = new BlockedClient(this, batch, asked, ticket);
+    cacheQueues.onBlocked(blocked, beginNanos);
     longestTryBytes = Math.max(count() == 0 ? 0 : longestTryBytes, blocked.tryBytes());
     if (!waiters.tryAdd(blocked, beginNanos) || waiters.tryEnd(blocked)) {
       return;
@@ -299,6 +309,7 @@ public final class BlockedClients implements WritePath.Retries {
   public void tick(long nowNanos) {
     checks.tick();
     waiters.tick(nowNanos);
+    cacheQueues.tick(waiters.all(), nowNanos);
   }
 
   /** For how long after a moment {@link #tick} has nothing urgent to do. */

@@ -41,13 +41,18 @@ public final class BusiestKeys {
   public record Key(int database, String name, long writtenBytes) {
     /** The bytes that the name stands for. */
     public byte[] beginning() {
-      if (name.indexOf('\\') < 0) {
-        return name.getBytes(ISO_8859_1);
-      }
-      return URLDecoder.decode(
-              name.replace("%", "%25").replace("+", "%2b").replace("\\x", "%"), ISO_8859_1)
-          .getBytes(ISO_8859_1);
+      return beginningOf(name);
     }
+  }
+
+  /** The inverse of {@link #printable}. */
+  public static byte[] beginningOf(String name) {
+    if (name.indexOf('\\') < 0) {
+      return name.getBytes(ISO_8859_1);
+    }
+    return URLDecoder.decode(
+            name.replace("%", "%25").replace("+", "%2b").replace("\\x", "%"), ISO_8859_1)
+        .getBytes(ISO_8859_1);
   }
 
   private record Name(int database, String text) {}
@@ -107,7 +112,8 @@ public final class BusiestKeys {
     return tally;
   }
 
-  private static String printable(byte[] key) {
+  /** The beginning of a key, as a value in INFO. */
+  public static String printable(byte[] key) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < Math.min(key.length, MAX_NAME_BYTES); i++) {
       if (key[i] > ' ' && key[i] <= '~' && ",=\\".indexOf(key[i]) < 0) {

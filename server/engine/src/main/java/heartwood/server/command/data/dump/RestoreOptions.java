@@ -5,7 +5,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEntry;
 
-/** The options of RESTORE. IDLETIME and FREQ are only checked: no access times are kept. */
+/** The options of RESTORE. IDLETIME and FREQ are only checked: no key stores its use. */
 record RestoreOptions(boolean mayReplace, boolean isTtlAbsolute) {
   private static final int TTL = 2;
   private static final int MAX_FREQUENCY = 255;

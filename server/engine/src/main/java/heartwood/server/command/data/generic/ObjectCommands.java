@@ -42,7 +42,7 @@ public final class ObjectCommands {
     }
   }
 
-  /** OBJECT REFCOUNT and IDLETIME: values are not shared, and access times are not recorded. */
+  /** OBJECT REFCOUNT and IDLETIME: values are not shared, and no key stores an access time. */
   private static void number(Arguments args, Keyspace keyspace, ReplySink reply, long number) {
     if (keyspace.peek(args.bytes(2)).exists()) {
       reply.integer(number);

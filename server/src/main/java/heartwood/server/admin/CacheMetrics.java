@@ -1,0 +1,21 @@
+package heartwood.server.admin;
+
+import heartwood.server.cache.CacheStatus;
+import heartwood.server.report.NodeStatistics.CacheCounts;
+
+/** The metrics of the cache. Stateless. */
+final class CacheMetrics {
+  private CacheMetrics() {}
+
+  static void write(MetricsText text, CacheStatus cache, CacheCounts counts) {
+    text.gauge("cache_used_bytes", "The stored size of the cache keys", cache.bytes());
+    text.gauge("cache_keys", "The number of cache keys", cache.keys());
+    text.gauge("cache_max_bytes", "cache-max-bytes; 0 for no limit", cache.settings().maxBytes());
+    text.counter("cache_hits_total", "Reads of existing cache keys on this node", counts.hits());
+    text.counter("cache_misses_total", "Reads of missing cache keys on this node", counts.misses());
+    text.counter(
+        "cache_evicted_keys_total",
+        "Evicted keys; every node counts the same evictions",
+        counts.evictedKeys());
+  }
+}

@@ -1,0 +1,133 @@
+package heartwood.server.status;
+
+import static heartwood.server.report.NodeReport.Warning.Severity.NOTICE;
+import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
+
+import heartwood.server.cache.CacheStatus;
+import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.NodeStatistics.CacheQueue;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Warnings} about the cache. They name no key and no pattern, because not everyone who
+ * sees the status may read the data. Immutable.
+ *
+ * @param isExhausted whether this node leads, and has found too few keys to evict
+ * @param diskSpareBytes how much the data can grow on this node's disk, if history gives way
+ * @param quotaSpareBytes the same under max-data-bytes; negative above it
+ */
+record CacheWarnings(
+    CacheStatus cache,
+    boolean isExhausted,
+    @Nullable CacheQueue queue,
+    long diskSpareBytes,
+    long quotaSpareBytes) {
+
+  static List<Warning> of(String node, NodeStatistics statistics) {
+    CacheStatus cache = statistics.cache();
+    if (cache.settings().isUnset()) {
+      return List.of();
+    }
+    NodeStatistics.History history = statistics.history();
+    long quotaBytes = statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES);
+    // The size of the data is measured less often than that of the cache.
+    long usedBytes =
+        Math.max(cache.bytes(), statistics.limitCounts().dataBytes() - history.bytes());
+    return new CacheWarnings(
+            cache,
+            statistics.isCacheExhausted(),
+            statistics.cacheQueue(),
+            statistics.disk().headroomBytes() + history.space().reclaimableBytes(),
+            quotaBytes == 0 ? Long.MAX_VALUE : quotaBytes - usedBytes)
+        .find(node);
+  }
+
+  List<Warning> find(String node) {
+    List<Warning> found = new ArrayList<>();
+    if (queue != null) {
+      found.add(
+          new Warning(
+              Warning.CACHE_HAS_QUEUE,
+              WARNING,
+              null,
+              "A client has blocked on a cache key in database "
+                  + queue.database()
+                  + ". That key is probably a queue, whose jobs can be evicted and have no history.",
+              "INFO cache on the leader names the key. Change cache-keys or cache-databases so that they leave it out."));
+    }
+    if (!cache.settings().namesKeys()) {
+      checkLimitWithoutKeys(found);
+    } else if (cache.settings().maxBytes() == 0) {
+      checkKeysWithoutLimit(found);
+    } else if (cache.isCounted()) {
+      checkEviction(found);
+      checkSpace(node, found);
+    }
+    return found;
+  }
+
+  private void checkLimitWithoutKeys(List<Warning> found) {
+    if (cache.settings().maxBytes() > 0) {
+      found.add(
+          new Warning(
+              "CacheWithoutKeys",
+              WARNING,
+              null,
+              "cache-max-bytes is set, but no setting names cache keys, so nothing is evicted.",
+              "Run CONFIG SET cache-keys PREFIX:* or CONFIG SET cache-databases NUMBER."
+                  + " All matching keys lose their history, with or without an expiry."));
+    }
+  }
+
+  /** An operator may want to see the size first, or rely on expiries. */
+  private void checkKeysWithoutLimit(List<Warning> found) {
+    if (cache.keys() > 0) {
+      found.add(
+          new Warning(
+              "CacheWithoutLimit",
+              NOTICE,
+              null,
+              "The cache has no limit, so nothing is evicted.",
+              "Run CONFIG SET cache-max-bytes SIZE, unless all its keys expire soon enough."));
+    }
+  }
+
+  /** If all keys may go, a search that finds too few has only raced with writes. */
+  private void checkEviction(List<Warning> found) {
+    if (cache.isOverLimit()
+        && cache.settings().evictsOnlyExpiring()
+        && (isExhausted || cache.evictableKeys() == 0)) {
+      found.add(
+          new Warning(
+              Warning.CACHE_OVER_LIMIT,
+              WARNING,
+              null,
+              "The cache is over cache-max-bytes, and too few of its keys have an expiry to be evicted. It can fill the disk.",
+              "Give its keys an expiry, raise cache-max-bytes, or run CONFIG SET cache-evicts all."));
+    }
+  }
+
+  private void checkSpace(String node, List<Warning> found) {
+    long growthBytes = cache.settings().maxBytes() - cache.bytes();
+    boolean isOfDisk = diskSpareBytes < quotaSpareBytes;
+    long spareBytes = Math.min(diskSpareBytes, quotaSpareBytes);
+    if (growthBytes > spareBytes) {
+      found.add(
+          new Warning(
+              "CacheLimitTooHigh",
+              WARNING,
+              isOfDisk ? node : null,
+              "cache-max-bytes does not fit, because "
+                  + (isOfDisk ? "the disk of " + node : "max-data-bytes")
+                  + " leaves only about "
+                  + (Math.max(0, cache.bytes() + spareBytes) >> 20)
+                  + " MB for the cache. Writes would be refused before a key is evicted.",
+              "Lower cache-max-bytes, or "
+                  + (isOfDisk ? "enlarge the disk." : "raise max-data-bytes.")));
+    }
+  }
+}

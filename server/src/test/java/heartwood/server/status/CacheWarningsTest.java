@@ -1,0 +1,102 @@
+package heartwood.server.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.cache.CacheStatus;
+import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.report.NodeStatistics.CacheQueue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class CacheWarningsTest {
+  private static final long MB = 1 << 20;
+
+  // A cache whose limit just fits.
+  private CacheSettings settings =
+      CacheSettings.NONE.withPatterns(List.of("secret:*")).withMaxBytes(100 * MB);
+  private long bytes = 40 * MB;
+  private long keys = 9;
+  private long evictableKeys = 9;
+  private boolean isCounted = true;
+  private boolean isExhausted;
+  private @Nullable CacheQueue queue;
+  private long diskSpareBytes = 60 * MB;
+  private long quotaSpareBytes = 60 * MB;
+
+  @Test
+  void aCacheThatEvictionWillShrinkHasNoWarning() {
+    assertThat(names()).isEmpty();
+
+    bytes = 200 * MB;
+    settings = settings.withOnlyExpiring(true);
+    assertThat(names()).isEmpty();
+  }
+
+  @Test
+  void tooFewEvictableKeysMatterOnlyAboveTheLimit() {
+    settings = settings.withOnlyExpiring(true);
+    evictableKeys = 0;
+    bytes = 100 * MB;
+    assertThat(names()).isEmpty();
+
+    bytes++;
+    assertThat(names()).containsExactly("CacheOverLimit WARNING null");
+
+    evictableKeys = 1;
+    isExhausted = true;
+    assertThat(names()).containsExactly("CacheOverLimit WARNING null");
+
+    isCounted = false;
+    assertThat(names()).isEmpty();
+  }
+
+  @Test
+  void aLimitThatDoesNotFitNamesTheTighterBound() {
+    diskSpareBytes = 50 * MB;
+    assertThat(names()).containsExactly("CacheLimitTooHigh WARNING n1");
+    assertThat(find().get(0).text()).contains("the disk of n1 leaves only about 90 MB");
+
+    quotaSpareBytes = 10 * MB;
+    assertThat(names()).containsExactly("CacheLimitTooHigh WARNING null");
+    assertThat(find().get(0).text()).contains("max-data-bytes leaves only about 50 MB");
+  }
+
+  @Test
+  void aLimitWithoutKeysIsAWarning() {
+    settings = settings.withPatterns(List.of());
+    assertThat(names()).containsExactly("CacheWithoutKeys WARNING null");
+
+    settings = settings.withMaxBytes(0);
+    assertThat(names()).isEmpty();
+  }
+
+  @Test
+  void keysWithoutALimitAreANoticeOnceTheyExist() {
+    settings = settings.withMaxBytes(0);
+    assertThat(names()).containsExactly("CacheWithoutLimit NOTICE null");
+
+    keys = 0;
+    assertThat(names()).isEmpty();
+  }
+
+  @Test
+  void theWarningAboutAQueueNamesNoKey() {
+    queue = new CacheQueue(3, "secret:jobs");
+
+    assertThat(names()).containsExactly("CacheHasQueue WARNING null");
+    assertThat(find().toString()).contains("database 3").doesNotContain("secret");
+  }
+
+  private List<String> names() {
+    return find().stream()
+        .map(each -> each.name() + " " + each.severity() + " " + each.node())
+        .toList();
+  }
+
+  private List<Warning> find() {
+    CacheStatus cache = new CacheStatus(settings, bytes, keys, evictableKeys, isCounted);
+    return new CacheWarnings(cache, isExhausted, queue, diskSpareBytes, quotaSpareBytes).find("n1");
+  }
+}

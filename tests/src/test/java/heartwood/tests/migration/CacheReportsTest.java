@@ -1,0 +1,117 @@
+package heartwood.tests.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
+import heartwood.testsupport.Await;
+import heartwood.testsupport.HttpCall;
+import java.io.IOException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What the admin port, INFO and {@code heartwood status} say about a cache. */
+@Tag("slow")
+class CacheReportsTest {
+  @Test
+  void eachNodeCountsItsOwnReadsAndAllEvictions() throws IOException {
+    try (LocalCluster cluster = LocalCluster.withAdminPorts(3, "--follower-reads", "read-index")) {
+      cluster.awaitVersion();
+      int leader = cluster.awaitLeader();
+      int follower = cluster.follower();
+      assertThat(get(cluster, leader, "/v1/status")).contains("\"cache\":null");
+      assertThat(status(cluster, leader) + status(cluster, leader, "--json"))
+          .contains("healthy")
+          .doesNotContain("Cache", "cache");
+
+      cluster.call(leader, "CONFIG", "SET", "cache-keys", "c:*");
+      cluster.call(leader, "CONFIG", "SET", "cache-max-bytes", "20kb");
+      cluster.call(leader, "SET", "c:large", "v".repeat(30_000));
+      cluster.awaitInfo(follower, "cache", "cache_evicted_keys", 1);
+      cluster.call(leader, "SET", "c:small", "v");
+      cluster.call(leader, "GET", "c:small");
+      cluster.call(follower, "MGET", "c:small", "c:large", "c:small", "other");
+
+      assertThat(get(cluster, follower, "/metrics").lines())
+          .contains(
+              "heartwood_cache_keys 1",
+              "heartwood_cache_max_bytes 20480",
+              "heartwood_cache_hits_total 2",
+              "heartwood_cache_misses_total 1",
+              "heartwood_cache_evicted_keys_total 1");
+      assertThat(get(cluster, leader, "/v1/status"))
+          .contains("\"keys\":1,\"isCounted\":true,\"hits\":1,\"misses\":0,\"evictedKeys\":1}");
+      assertThat(status(cluster, leader))
+          .contains("of 20.0 KB, 1 key, hit rate 75.0 %, 1 evicted.");
+      assertThat(status(cluster, leader, "--json")).contains("\"hits\":3,\"misses\":1,");
+    }
+  }
+
+  @Test
+  void aQueueIsReportedUntilTheSettingsLeaveItOut() throws IOException {
+    try (LocalCluster cluster = LocalCluster.withAdminPorts(1);
+        RawConnection worker = cluster.connect(1);
+        RawConnection stranger = cluster.connect(1)) {
+      cluster.awaitVersion();
+      cluster.call(1, "ACL", "SETUSER", "app", "on", ">x", "~app:*", "+info");
+      stranger.call("AUTH", "app", "x");
+      worker.send("BLPOP", "other", "c:jobs", "0");
+      worker.flush();
+      cluster.awaitInfo(1, "clients", "total_blocking_keys", 2);
+
+      cluster.call(1, "CONFIG", "SET", "cache-keys", "c:*");
+      awaitText(cluster, "/metrics", "heartwood_cache_has_queue 1");
+      assertThat(status(cluster, 1)).contains("probably a queue", "c:jobs in database 0");
+      assertThat(Replied.text(stranger.call("INFO")) + get(cluster, 1, "/v1/status"))
+          .contains("warning_CacheHasQueue", "cache_enabled:1")
+          .doesNotContain("c:jobs");
+
+      cluster.call(1, "CONFIG", "SET", "cache-keys", "page:*");
+      awaitText(cluster, "/metrics", "heartwood_cache_has_queue 0");
+
+      cluster.call(1, "RPUSH", "page:backlog", "job");
+      cluster.call(1, "BLPOP", "page:backlog", "0");
+      assertThat(cluster.info(1, "cache"))
+          .containsEntry("cache_blocked_key", "db=0,key=page:backlog");
+    }
+  }
+
+  @Test
+  void aCacheThatCannotShrinkOrCannotFitIsReported() {
+    try (LocalCluster cluster =
+        LocalCluster.withAdminPorts(
+            1,
+            "--cache-databases",
+            "0",
+            "--cache-evicts",
+            "expiring",
+            "--cache-max-bytes",
+            "20kb")) {
+      cluster.awaitInfo(1, "cache", "cache_max_bytes", 20_480);
+
+      cluster.call(1, "SET", "lasting", "v".repeat(30_000));
+      awaitText(cluster, "/metrics", "heartwood_cache_over_limit 1");
+
+      cluster.call(1, "CONFIG", "SET", "max-data-bytes", "20mb");
+      cluster.call(1, "CONFIG", "SET", "cache-max-bytes", "21mb");
+      awaitText(cluster, "/v1/status", "because max-data-bytes leaves only about");
+      assertThat(get(cluster, 1, "/v1/status")).doesNotContain("CacheOverLimit");
+    }
+  }
+
+  private static void awaitText(LocalCluster cluster, String path, String text) {
+    Await.until(text, Await.BOUND, () -> get(cluster, 1, path).contains(text));
+  }
+
+  private static String get(LocalCluster cluster, int node, String path) {
+    return HttpCall.to(cluster.address(node).adminPort(), path).get().body();
+  }
+
+  private static String status(LocalCluster cluster, int node, String... more) {
+    Stream<Object> words =
+        Stream.of("status", "-p", cluster.address(node).proxyPort(), "--timeout", "1m");
+    return new ToolRun(Stream.concat(words, Stream.of(more)).toArray()).expect(0);
+  }
+}

@@ -1,0 +1,90 @@
+package heartwood.tools.cluster;
+
+import heartwood.server.report.NodeReport.Cache;
+import heartwood.tools.console.Progress;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cache of a cluster, from the INFO of its members. Immutable.
+ *
+ * @param infos the fields of each member that has replied
+ */
+record CacheSummary(List<Map<String, String>> infos) {
+  private static final Pattern QUEUE = Pattern.compile("db=(\\d+),key=(.*)");
+
+  /**
+   * Null without a cache. Each node counts only the reads that it has answered, so those add up.
+   * But each applies all evictions, so the node that has run longest has counted most.
+   */
+  @Nullable Cache figures() {
+    List<Map<String, String>> known =
+        infos.stream().filter(info -> "1".equals(info.get("cache_enabled"))).toList();
+    if (known.isEmpty()) {
+      return null;
+    }
+    Map<String, String> counted =
+        known.stream()
+            .filter(info -> number(info, "cache_counted") == 1)
+            .findFirst()
+            .orElse(known.get(0));
+    return new Cache(
+        number(counted, "cache_used_bytes"),
+        number(counted, "cache_max_bytes"),
+        number(counted, "cache_used_keys"),
+        number(counted, "cache_counted") == 1,
+        numbers("cache_hits").sum(),
+        numbers("cache_misses").sum(),
+        numbers("cache_evicted_keys").max().orElse(0));
+  }
+
+  private LongStream numbers(String field) {
+    return infos.stream().mapToLong(info -> number(info, field));
+  }
+
+  private static long number(Map<String, String> info, String field) {
+    return Long.parseLong(info.getOrDefault(field, "0"));
+  }
+
+  /** No line without a cache. */
+  List<String> lines() {
+    Cache cache = figures();
+    if (cache == null) {
+      return List.of();
+    }
+    long reads = cache.hits() + cache.misses();
+    return List.of(
+        String.format(
+            Locale.ROOT,
+            "Cache: %s%s %s, %,d %s, %s, %,d evicted.",
+            cache.isCounted() ? "" : "at least ",
+            Progress.bytesText(cache.bytes()),
+            cache.maxBytes() == 0
+                ? "without a limit"
+                : "of " + Progress.bytesText(cache.maxBytes()),
+            cache.keys(),
+            cache.keys() == 1 ? "key" : "keys",
+            reads == 0
+                ? "no reads"
+                : "hit rate " + Math.floor(1e3 * cache.hits() / reads) / 10 + " %",
+            cache.evictedKeys()));
+  }
+
+  /** A warning names no key. INFO does, if the user may read that key. */
+  List<String> queueLines() {
+    return infos.stream()
+        .map(info -> QUEUE.matcher(info.getOrDefault("cache_blocked_key", "")))
+        .filter(Matcher::matches)
+        .map(
+            key ->
+                "The cache key that a client has blocked on: %s in database %s."
+                    .formatted(key.group(2), key.group(1)))
+        .distinct()
+        .toList();
+  }
+}
