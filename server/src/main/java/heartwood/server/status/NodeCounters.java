@@ -37,6 +37,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The counters of the node, for INFO and similar commands. Thread-safe.
@@ -326,6 +327,22 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public CacheStatus cache() {
     return state.cache().status();
+  }
+
+  @Override
+  public CacheCounts cacheCounts() {
+    return new CacheCounts(
+        keyspace.cacheHits.sum(), keyspace.cacheMisses.sum(), keyspace.evictedKeys.sum());
+  }
+
+  @Override
+  public boolean isCacheExhausted() {
+    return engine.evictor().isExhausted();
+  }
+
+  @Override
+  public @Nullable CacheQueue cacheQueue() {
+    return engine.cacheQueue();
   }
 
   @Override
