@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.ConfigReader;
 import heartwood.server.keyspace.history.DiskLimit;
+import heartwood.testsupport.Await;
 import heartwood.testsupport.SingleNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,6 +160,33 @@ class ConfigEditsTest {
     assertThat(warnings).singleElement().asString().endsWith(": user app.");
     run(users(true) + " --history-retention 3h", "PING");
     assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void cacheLinesWaitForTheirVersionAndEndWithTheirRemoval() throws Exception {
+    String lines = "--cache-keys c:* --cache-max-bytes 1mb";
+    try (ServerNode node = start(lines + " --cluster-version-max 9")) {
+      Await.until(
+          "the warning",
+          () ->
+              node.core().data.warnings().stream()
+                  .anyMatch(each -> each.text().contains("pending")));
+    }
+
+    assertThat(run(lines, "CONFIG GET cache-*"))
+        .contains("cache-keys c:*", "cache-max-bytes 1048576");
+    assertThat(run("--cache-keys c:*", "CONFIG GET cache-*"))
+        .contains("cache-keys c:*", "cache-max-bytes 0");
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void cacheLinesApplyWithoutARecord() throws Exception {
+    run("--history-retention 1h", "SET c:1 v");
+    Files.delete(data.resolve("CONFIGURED"));
+
+    assertThat(run("--cache-databases 1 --cache-databases 2", "CONFIG GET cache-databases"))
+        .contains("cache-databases 1 2");
   }
 
   /** The flags for these users. */

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,47 @@ class FirstValuesTest {
       assertThat(warnings.all().get(1))
           .endsWith("max-data-bytes configured=\"1024\" cluster=\"0\"");
     }
+  }
+
+  @Test
+  void newClusterGetsItsCacheWithTheClusterVersion() throws Exception {
+    try (ServerNode node =
+        start("--cache-keys c:* --cache-max-bytes 1mb --cluster-version-max 9")) {
+      Await.until("the warning", () -> warningsOf(node).contains("pending"));
+
+      send(node, "CONFIG SET cluster-version-max 10");
+
+      Await.until(
+          "the limit", () -> node.core().engine.state().cache().status().settings().maxBytes() > 0);
+      Await.until("no warning", () -> warningsOf(node).isEmpty());
+      assertThat(send(node, "CONFIG GET cache-keys")).contains("c:*");
+    }
+  }
+
+  @Test
+  void existingClusterGetsNoCacheFromALineAndPrintsTheCommands() throws Exception {
+    try (ServerNode node = start("--history-retention 7d")) {
+      send(node, "SET c:1 v");
+    }
+
+    try (ServerNode node = start("--cache-keys c:* --cache-keys d:* --cache-max-bytes 1mb")) {
+      String[] commands = {
+        "CONFIG SET cache-keys \"c:* d:*\"", "CONFIG SET cache-max-bytes 1048576"
+      };
+      Await.until("the warning", () -> !warningsOf(node).isEmpty());
+      assertThat(warningsOf(node)).contains("Run " + String.join(", then ", commands));
+      assertThat(send(node, "CONFIG GET cache-max-bytes")).contains("cache-max-bytes 0");
+
+      send(node, commands);
+
+      Await.until("no warning", () -> warningsOf(node).isEmpty());
+    }
+  }
+
+  private static String warningsOf(ServerNode node) {
+    return node.core().data.warnings().stream()
+        .map(each -> each.text() + " " + each.remedy())
+        .collect(Collectors.joining());
   }
 
   private ServerNode start(String flags) throws ConfigException {

@@ -81,7 +81,8 @@ public final class FirstValues {
 
   /**
    * The given values that need an entry, and that the releases of all members can apply. For
-   * history-max-bytes, even the default differs from no value.
+   * history-max-bytes, even the default differs from no value. Those of the cache wait for their
+   * version.
    */
   public static Map<SharedSetting, String> toLog(ServerConfig config) {
     int version = config.get(Directives.CLUSTER_VERSION_MAX);
@@ -93,7 +94,7 @@ public final class FirstValues {
                 (each.getValue().equals(each.getKey().defaultText())
                         && each.getKey() != SharedSetting.HISTORY_MAX_BYTES)
                     || each.getKey().isAuto(each.getValue())
-                    || !each.getKey().isIn(version));
+                    || !(each.getKey().isIn(version) || each.getKey().isOfCache()));
     return values;
   }
 }

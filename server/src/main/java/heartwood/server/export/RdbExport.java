@@ -2,7 +2,6 @@ package heartwood.server.export;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.keyspace.FloorReason;
 import heartwood.rdb.KeyText;
 import heartwood.rdb.RdbFormat;
 import heartwood.rdb.RdbWriter;
@@ -12,6 +11,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.data.DataType;
 import heartwood.server.command.script.LibraryPortability;
+import heartwood.server.keyspace.FloorReason;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.ScalarType;
@@ -38,8 +38,6 @@ final class RdbExport {
 
   /** Redis logs the fields whose names begin with %. */
   private static final String WARNING = "%heartwood-warning";
-
-  private static final String NO_CACHE_KEYS = "cache keys are left out, because they have no history";
 
   private static final int KEYS_A_PAGE = 256;
 
@@ -88,8 +86,8 @@ final class RdbExport {
     for (int database = 0; hasKeys && database < keyspace.databases().count(); database++) {
       keyspace.databases().select(database);
       FloorReason hiding = keyspace.databases().reasonToHideKeys();
-      if (hiding == FloorReason.CACHE && !warnings.contains(NO_CACHE_KEYS)) {
-        warnings.add(NO_CACHE_KEYS);
+      if (hiding == FloorReason.CACHE && !warnings.contains(Exports.NO_CACHE_KEYS)) {
+        warnings.add(Exports.NO_CACHE_KEYS);
       } else if (hiding != null && hiding != FloorReason.CACHE && !request.allowsMissing()) {
         throw new CommandException(
             "ERR keys of that moment may be missing, because their history was excluded, trimmed"

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes RDB files in the background. Thread-safe; no method blocks. */
 public interface Exports {
+  /** A warning at the start of a file of an earlier moment. */
+  String NO_CACHE_KEYS = "cache keys are left out, because they have no history";
+
   /**
    * What to write.
    *

@@ -1,13 +1,13 @@
 package heartwood.server.recovery;
 
-import heartwood.server.keyspace.Exclusions;
-import heartwood.server.keyspace.FloorReason;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Exclusions;
+import heartwood.server.keyspace.FloorReason;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.ImportRunningException;
 import heartwood.server.keyspace.rewind.ExactRewind;

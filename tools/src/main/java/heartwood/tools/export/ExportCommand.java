@@ -3,6 +3,7 @@ package heartwood.tools.export;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.rdb.Crc64;
+import heartwood.server.local.Exports;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.MomentOption;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +44,9 @@ import picocli.CommandLine.Option;
     description = "Writes a cluster's data as an RDB file that Redis and Valkey load.",
     footer = {"", "The first node that answers does the work, so name a follower first."})
 public final class ExportCommand implements Callable<Integer> {
+  /** A file's first warning lies within so many bytes. */
+  private static final int HEAD_BYTES = 1024;
+
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int CHUNK_BYTES = 64 << 10;
   private static final Pattern KEYS = Pattern.compile("\\+keys (\\d+) (\\d+) (\\d+)");
@@ -97,6 +102,7 @@ public final class ExportCommand implements Callable<Integer> {
     Path scriptFile = isStandard ? null : Path.of(target + ".indexes");
     long bytes;
     IndexScript script;
+    boolean lacksCache;
     try (Output output =
             isStandard ? OutputFile.standard() : OutputFile.create(Path.of(target), mayReplace);
         RedisClient client = connectToFirst()) {
@@ -108,6 +114,7 @@ public final class ExportCommand implements Callable<Integer> {
       if (keyCount == 0 && !moment.equalsIgnoreCase("now") && !MomentOption.isRevision(moment)) {
         throw MomentOption.withoutKeys("--at", moment);
       }
+      lacksCache = lacksCache(in, bytes);
       script = IndexScript.peek(in, bytes);
       copy(in, bytes, output.stream());
       if (scriptFile != null) {
@@ -127,9 +134,19 @@ public final class ExportCommand implements Callable<Integer> {
     if (skipsFunctions) {
       report.println("The file has no function libraries.");
     }
+    if (lacksCache) {
+      report.println("The file has no cache keys, because they have no history.");
+    }
     script.report(scriptFile, report);
     report.flush();
     return ExitCode.OK;
+  }
+
+  private static boolean lacksCache(BufferedInputStream in, long fileBytes) throws IOException {
+    in.mark(HEAD_BYTES);
+    byte[] head = in.readNBytes((int) Math.min(fileBytes, HEAD_BYTES));
+    in.reset();
+    return new String(head, StandardCharsets.ISO_8859_1).contains(Exports.NO_CACHE_KEYS);
   }
 
   private RedisClient connectToFirst() {

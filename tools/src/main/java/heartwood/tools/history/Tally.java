@@ -2,7 +2,6 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
-import org.jspecify.annotations.Nullable;
 import heartwood.rdb.KeyText;
 import heartwood.server.keyspace.rewind.OnExpired;
 import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the results of a rewind by database, and keeps a few examples. Confined to one thread. */
 final class Tally {
@@ -53,7 +53,10 @@ final class Tally {
     losses = new Losses(onConflict != OnConflict.RESTORE);
   }
 
-  /** Returns false for an index that stays dropped, for a cache key, or if the key was counted before. */
+  /**
+   * Returns false for an index that stays dropped, for a cache key, or if the key was counted
+   * before.
+   */
   boolean add(Rewind.Key key) {
     if (key.outcome() == Outcome.DROPPED) {
       droppedIndexes.add(
@@ -137,7 +140,12 @@ final class Tally {
   List<String> leftOut() {
     List<String> lines = new ArrayList<>(droppedIndexes);
     for (Outcome outcome :
-        EnumSet.of(Outcome.EXPIRED, Outcome.TRIMMED, Outcome.PURGED, Outcome.EXCLUDED, Outcome.FORMER_CACHE)) {
+        EnumSet.of(
+            Outcome.EXPIRED,
+            Outcome.TRIMMED,
+            Outcome.PURGED,
+            Outcome.EXCLUDED,
+            Outcome.FORMER_CACHE)) {
       rows.forEach(
           (database, ofDatabase) -> {
             Row row = ofDatabase.get(outcome);

@@ -203,6 +203,22 @@ class BackupTest {
   }
 
   @Test
+  void momentBeforeTheBackupNeedsNoFlagForCacheKeys() throws Exception {
+    String before;
+    try (TestNode node = new TestNode(source)) {
+      node.run("CONFIG SET cache-keys cache:*", "MSET a 1 cache:a 1 cache:b 1");
+      before = node.now();
+      node.run("DEL a cache:a", "SET cache:b 2");
+    }
+    try (TestNode node = new TestNode(source)) {
+      backUp(node);
+    }
+
+    assertThat(succeeding("restore", file, "--dir", restored, "--at", before))
+        .contains("1 keys", "the cache keys that were written");
+  }
+
+  @Test
   void rewoundMomentHasNothingThatWasWrittenAfterIt() throws Exception {
     AdjustableClock clock = new AdjustableClock();
     String before;

@@ -1,8 +1,8 @@
 package heartwood.server.keyspace;
 
-import org.jspecify.annotations.Nullable;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.version.Feature;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The numbered databases of a keyspace: selects, swaps and empties them, and counts their keys.

@@ -1,12 +1,12 @@
 package heartwood.server.keyspace;
 
-import java.util.Arrays;
 import heartwood.server.keyspace.Exclusion.Scope;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -218,7 +218,9 @@ public final class Exclusions {
 
   /** The exclusions that hide keys at the given revision. */
   public List<Span> spansHiding(long revision, long lastRevision) {
-    return hidingIn(Namespaces.NO_DATABASE, revision, lastRevision).stream().map(this::spanOf).toList();
+    return hidingIn(Namespaces.NO_DATABASE, revision, lastRevision).stream()
+        .map(this::spanOf)
+        .toList();
   }
 
   /** The exclusions of the cache, ended ones too, with the oldest first. */

@@ -1,10 +1,10 @@
 package heartwood.server.keyspace;
 
-import java.util.ArrayList;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -158,7 +158,8 @@ public final class MomentGuard {
 
   private @Nullable Floor ofName(byte[] rawKey, byte[] key) {
     int database = databaseOf(KeyLayout.namespaceOf(rawKey));
-    return floorOf(present.history().exclusions().hiding(database, key, revision, lastRevision), database);
+    return floorOf(
+        present.history().exclusions().hiding(database, key, revision, lastRevision), database);
   }
 
   private List<Exclusion> hidingIn(int namespace) {
@@ -197,7 +198,8 @@ public final class MomentGuard {
       return null;
     }
     long first = Math.min(hiding.untilRevision(), lastRevision);
-    return new Floor(present.history().exclusions().reasonOf(hiding, database), first, present.stampOf(first));
+    return new Floor(
+        present.history().exclusions().reasonOf(hiding, database), first, present.stampOf(first));
   }
 
   /**

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class ExclusionTest {
-  private final Exclusion active = new Exclusion("tmp:*".getBytes(UTF_8), 10, Exclusion.ACTIVE, 1);
+  private final Exclusion active =
+      new Exclusion(
+          Exclusion.Scope.ofPattern(false, "tmp:*".getBytes(UTF_8)), 10, Exclusion.ACTIVE, 1);
 
   /** What was born in the revision that set the pattern may have died since. */
   @Test

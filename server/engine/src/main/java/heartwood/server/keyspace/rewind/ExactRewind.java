@@ -62,7 +62,9 @@ public final class ExactRewind {
     return keyspace.history().exclusions().spansHiding(revision, keyspace.lastRevision());
   }
 
-  /** Visits the keys that {@link #run} will leave out, as far as they are known and no cache keys. */
+  /**
+   * Visits the keys that {@link #run} will leave out, as far as they are known and no cache keys.
+   */
   public void visitUnknownKeys(Visitor visitor) {
     for (int database = 0; database < keyspace.databases().count(); database++) {
       select(database);

@@ -1,6 +1,5 @@
 package heartwood.server.command.data.history;
 
-import heartwood.server.keyspace.FloorReason;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -13,6 +12,7 @@ import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.FloorReason;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyIndexes;
 import heartwood.server.keyspace.Keyspace;
@@ -459,7 +459,8 @@ public final class RewindCommand {
     /** Returns whether the page has room for more. */
     private boolean add(byte[] key, Keyspace then) {
       if (isCacheKey(key)) { // Its value from before the setting may be stale.
-        return !options.listsMissing || addMissing(new MissingKeys.Key(key, true, FloorReason.CACHE), 0);
+        return !options.listsMissing
+            || addMissing(new MissingKeys.Key(key, true, FloorReason.CACHE), 0);
       }
       keys.add(key);
       KeyEntry was = then.find(key);

@@ -2,7 +2,6 @@ package heartwood.server.command.data.history;
 
 import static heartwood.server.command.ReplyParts.field;
 
-import heartwood.server.keyspace.Exclusions;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -11,6 +10,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.data.common.ScanOptions;
+import heartwood.server.keyspace.Exclusions;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.KeyDiff;
 import heartwood.server.keyspace.history.Pins;
