@@ -12,12 +12,14 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.ImportRunningException;
 import heartwood.server.keyspace.rewind.ExactRewind;
 import heartwood.server.keyspace.script.FunctionLibraries;
+import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.search.index.Indexer;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -28,6 +30,7 @@ final class StateRewind {
   private final VersionedStore store;
   private final Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
   private final Timeline.Point point;
+  private final boolean endsEviction;
   private final List<String> omissions = new ArrayList<>();
 
   /**
@@ -82,6 +85,14 @@ final class StateRewind {
     if (keys.exclusions().stream().anyMatch(each -> each.reason() == FloorReason.CACHE)) {
       omissions.add("the cache keys that were written or deleted after the moment");
     }
+    // The later settings stay, and a wrong pattern among them would evict the restored keys again.
+    CacheSettings cache = keyspace.history().cache();
+    CacheSettings then = CacheSettings.read(store.past().at(point.revision()));
+    endsEviction = cache.maxBytes() > 0 && !Arrays.equals(cache.encode(), then.encode());
+    if (endsEviction) {
+      omissions.add(
+          "the settings of the cache, which were changed later. Check cache-keys and cache-databases, and then set cache-max-bytes again");
+    }
   }
 
   Timeline.Point point() {
@@ -99,6 +110,9 @@ final class StateRewind {
     beginEntry();
     FunctionLibraries libraries = new FunctionLibraries(keyspace);
     libraries.loadedAfter(point.revision()).forEach(libraries::remove);
+    if (endsEviction) {
+      keyspace.history().change(keyspace.history().cache().withMaxBytes(0), keyspace);
+    }
     try {
       long expiredKeyCount =
           new ExactRewind(keyspace, point.revision(), point.stampMillis())

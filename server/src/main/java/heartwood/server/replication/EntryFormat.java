@@ -160,9 +160,13 @@ public final class EntryFormat {
   }
 
   /**
-   * A copy of an entry that does not sweep, and has one command several times instead of its own.
+   * A copy of an entry that does not sweep or evict, and has one command several times instead of
+   * its own.
    */
   public static byte[] replaceCommands(byte[] payload, byte[] command, int count) {
+    if (evicts(payload)) {
+      return eviction(new byte[0], version(payload), stampMillis(payload), seed(payload));
+    }
     int offset = commandsOffset(payload);
     byte[] copy = Arrays.copyOf(payload, offset + count * command.length);
     for (int i = 0; i < count; i++) {

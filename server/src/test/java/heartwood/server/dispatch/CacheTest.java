@@ -106,6 +106,26 @@ class CacheTest {
   }
 
   @Test
+  void valueAboveTheLimitGoesAlone() {
+    limit("100k");
+    client.run(sets("c:", 50, ""));
+
+    client.run("SET c:large " + VALUE.repeat(200));
+
+    assertThat(rig.ask(client, "DBSIZE")).isEqualTo(":50");
+    assertThat(rig.ask(client, "EXISTS c:large")).isEqualTo(":0");
+  }
+
+  @Test
+  void flushOfAnotherDatabaseKeepsItsDiff() {
+    client.run("CONFIG SET cache-databases 1", "SET order paid");
+    long flush = rig.state.revision() + 1;
+    client.run("FLUSHDB");
+
+    assertThat(rig.ask(client, "TIMELINE SHOW @" + flush)).contains("paid").doesNotContain("cache");
+  }
+
+  @Test
   void keysWithoutAnExpiryStayAndDelayNoWrite() {
     rig.ask(client, "CONFIG SET cache-evicts expiring");
     limit("50k");

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import heartwood.server.cache.Cache;
+import heartwood.server.keyspace.GarbageSize;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.version.ClusterVersion;
+import heartwood.storage.Cursor;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -64,6 +68,41 @@ class CacheCountTest {
 
     assertThat(pages).isGreaterThan(4);
     assertThat(cache.status().bytes()).isEqualTo(countAgain());
+  }
+
+  @Test
+  void largeDocumentIsEstimatedClosely() {
+    String element = "\"" + "v".repeat(100) + "\",";
+    write("JSON.SET c:large $ [" + element.repeat(60_000) + "0]");
+
+    long storedBytes = 0;
+    try (Cursor rows =
+        replica.store.read().scan(KeyLayout.objectPosition(0), KeyLayout.objectPosition(99))) {
+      while (rows.next()) {
+        storedBytes += GarbageSize.storedBytes(rows.key().remaining(), rows.value().remaining());
+      }
+    }
+    assertThat(countAgain()).isCloseTo(storedBytes, withinPercentage(10));
+  }
+
+  @Test
+  void trimmedEntriesDoNotCountWhileTheyWaitForTheSweep() {
+    write("EVAL for\ni=1,9000\ndo\nredis.call('XADD',KEYS[1],'*','f','v')end 1 c:stream");
+
+    write("XTRIM c:stream MAXLEN 10");
+
+    assertThat(count()).isLessThan(2000);
+  }
+
+  @Test
+  void skippedEvictionKeepsItsRevision() {
+    write("TIMELINE SET cache-max-bytes 1mb");
+    byte[] eviction = EntryFormat.eviction(new byte[] {-1}, ClusterVersion.LATEST, 1, 0);
+    long revision = replica.state.revision();
+
+    replica.apply(EntryFormat.replaceCommands(eviction, new byte[0], 0), null);
+
+    assertThat(replica.state.revision()).isEqualTo(revision + 2);
   }
 
   @ParameterizedTest

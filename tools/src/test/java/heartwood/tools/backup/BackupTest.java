@@ -219,6 +219,26 @@ class BackupTest {
   }
 
   @Test
+  void momentBeforeAWrongCachePatternIsNotEvictedAgain() throws Exception {
+    String before;
+    try (TestNode node = new TestNode(source)) {
+      node.run("SET order " + "x".repeat(20_000));
+      before = node.now();
+      node.run("CONFIG SET cache-keys o*", "CONFIG SET cache-max-bytes 10k");
+    }
+    try (TestNode node = new TestNode(source)) {
+      backUp(node);
+    }
+
+    assertThat(succeeding("restore", file, "--dir", restored, "--at", before))
+        .contains("1 keys", "set cache-max-bytes again");
+
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("CONFIG", "GET", "cache-max-bytes")).isEqualTo("cache-max-bytes 0");
+    }
+  }
+
+  @Test
   void rewoundMomentHasNothingThatWasWrittenAfterIt() throws Exception {
     AdjustableClock clock = new AdjustableClock();
     String before;

@@ -5,6 +5,8 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.storage.ReadTxn;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,11 @@ public final class Cache implements CacheListener {
    * An eviction frees this part of the limit beyond the excess, so that its victims are a batch.
    */
   private static final int BATCH_SHARE = 100;
+
+  private static final int MAX_OVERSIZED = 16;
+
+  /** The metadata keys that one write has grown by more than the limit, since the last search. */
+  private final List<byte[]> oversized = new ArrayList<>();
 
   private volatile CacheStatus status = CacheStatus.NONE;
 
@@ -96,9 +103,13 @@ public final class Cache implements CacheListener {
   }
 
   /** Begins a search, if there are {@link #excessBytes}. It is valid until another is attached. */
-  public VictimSearch searchVictims() {
+  public VictimSearch searchVictims(ReadTxn txn) {
     UseTable table = Objects.requireNonNull(uses);
-    return new VictimSearch(keyspace(), status.settings(), table, size(), excessBytes());
+    VictimSearch search =
+        new VictimSearch(keyspace(), status.settings(), table, size(), excessBytes());
+    oversized.forEach(each -> search.addIfOversized(each, txn));
+    oversized.clear();
+    return search;
   }
 
   @Override
@@ -111,7 +122,15 @@ public final class Cache implements CacheListener {
 
   @Override
   public void onSave(byte[] metadataKey, boolean wasStored, byte @Nullable [] row, ReadTxn txn) {
-    onGrowth(size().onSave(metadataKey, wasStored, row, txn));
+    long grownBytes = size().onSave(metadataKey, wasStored, row, txn);
+    if (uses != null && grownBytes > status.settings().maxBytes()) {
+      if (oversized.size() == MAX_OVERSIZED) {
+        oversized.remove(0); // A follower never searches.
+      }
+      oversized.add(metadataKey);
+    } else {
+      onGrowth(grownBytes);
+    }
     if (row != null) {
       onUse(metadataKey);
     }

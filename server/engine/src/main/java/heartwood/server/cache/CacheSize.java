@@ -89,14 +89,14 @@ final class CacheSize {
     if (before != null) {
       change.addKey(before, -1);
       change.bytes -= RowMeter.metadataBytes(metadataKey.length, before);
-      change.bytes -= keepsObject ? 0 : meter.objectBytes(before, txn);
+      change.bytes -= keepsObject ? 0 : meter.objectBytes(metadataKey, before, txn);
     }
     if (after != null) {
       change.addKey(after, 1);
       change.bytes +=
           keepsObject
               ? RowMeter.metadataBytes(metadataKey.length, after)
-              : meter.keyBytes(metadataKey.length, after, txn);
+              : meter.keyBytes(metadataKey, after, txn);
     }
     return addChange(metadataKey);
   }
@@ -123,7 +123,7 @@ final class CacheSize {
       tally.forget();
       return;
     }
-    tally.doubt(bytes); // Until a sweep deletes these rows, they are measured with their value.
+    tally.doubt(bytes); // The range may still have rows that an earlier write has unlinked.
     change.clear();
     change.bytes = -bytes;
     addChange(metadataKey);
@@ -184,7 +184,7 @@ final class CacheSize {
         pageMeter.onVisit(row);
         if (settings.covers(database, MetadataRow.keyOf(rows.key(), row))) {
           page.addKey(row, 1);
-          page.bytes += pageMeter.keyBytes(rows.key().remaining(), row, txn);
+          page.bytes += pageMeter.keyBytes(KeyLayout.bytes(rows.key()), row, txn);
         }
       }
     }

@@ -8,6 +8,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
+import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +54,9 @@ final class RowMeter {
   }
 
   /** A key with its value. */
-  long keyBytes(int keyLength, ByteBuffer row, ReadTxn txn) {
-    return metadataBytes(keyLength, row) + (MetadataRow.isPacked(row) ? 0 : objectBytes(row, txn));
+  long keyBytes(byte[] metadataKey, ByteBuffer row, ReadTxn txn) {
+    return metadataBytes(metadataKey.length, row)
+        + (MetadataRow.isPacked(row) ? 0 : objectBytes(metadataKey, row, txn));
   }
 
   /** A metadata row, with its row in the expiry index. */
@@ -64,15 +66,17 @@ final class RowMeter {
         + (expires ? GarbageSize.storedBytes(keyLength + Long.BYTES, 1) : 0);
   }
 
-  /** The element rows that a metadata row refers to. */
-  long objectBytes(ByteBuffer row, ReadTxn txn) {
+  /** The element rows that a metadata row refers to, without the unlinked ones. */
+  long objectBytes(byte[] metadataKey, ByteBuffer row, ReadTxn txn) {
     long objectId = MetadataRow.objectIdOf(row);
     if (objectId == KeyEntry.NO_OBJECT) {
       return 0;
     }
-    KeyType type = keyspace.typeOf(row);
+    byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(metadataKey), row);
+    KeyEntry entry = keyspace.decode(key, metadataKey, new Row(0, row), 0);
+    KeyType type = entry.requireType();
     byte[] from = KeyLayout.objectPosition(objectId);
-    return sum(from, KeyLayout.after(from), type, type.rowsOf(MetadataRow.sizeOf(row)), txn);
+    return sum(from, KeyLayout.after(from), type, type.rowsOf(entry.size()), entry.linkedRows(txn));
   }
 
   /** The rows {@code from <= key < to}; -1 if they are too many to add up. */

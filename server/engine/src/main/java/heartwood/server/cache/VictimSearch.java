@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Chooses one batch of keys to evict. Entries may be applied between its pages. Confined to the
@@ -20,7 +22,8 @@ import java.util.List;
  *
  * <p>In each database, a hand moves over the keys in their stored order, which is that of their
  * hashes. It collects eight candidates for each victim, and the coldest go. Where evictable keys
- * are rare, it settles for as few as two, so that the eviction keeps up.
+ * are rare, it settles for as few as two, so that the eviction keeps up. For the same reason, no
+ * database gets more rows than the one with the most evictable keys has needed.
  */
 public final class VictimSearch {
   private static final int CANDIDATES_A_VICTIM = 8;
@@ -77,6 +80,9 @@ public final class VictimSearch {
 
   private boolean isExhausted;
 
+  /** The most rows for each further walk, once the first has ended. */
+  private long maxWalkRows = Long.MAX_VALUE;
+
   VictimSearch(
       Keyspace keyspace, CacheSettings settings, UseTable uses, CacheSize size, long excessBytes) {
     this.keyspace = keyspace;
@@ -85,12 +91,24 @@ public final class VictimSearch {
     Amount total = size.total();
     victimCount =
         (int) Math.min(MAX_VICTIMS, MIN_VICTIMS + (double) excessBytes * total.keys / total.bytes);
-    for (Tally each : size.tallies()) {
+    List<Tally> tallies = new ArrayList<>(size.tallies());
+    tallies.sort(Comparator.comparingLong(each -> -each.amount().evictableKeys(settings)));
+    for (Tally each : tallies) {
       long keys = each.amount().evictableKeys(settings);
       if (keys > 0) {
         walks.add(
             new Walk(each, keys, (double) victimCount * keys / total.evictableKeys(settings)));
       }
+    }
+  }
+
+  /** Makes a key the first victim if it exceeds the limit. Evicting others would not save it. */
+  void addIfOversized(byte[] metadataKey, ReadTxn txn) {
+    Row row = txn.get(metadataKey);
+    if (row != null
+        && settings.mayEvict(MetadataRow.expiryOf(row.value()) != KeyEntry.NO_EXPIRY)
+        && new RowMeter(keyspace).keyBytes(metadataKey, row.value(), txn) > settings.maxBytes()) {
+      candidates.add(new Candidate(metadataKey, Double.POSITIVE_INFINITY, 0));
     }
   }
 
@@ -101,6 +119,9 @@ public final class VictimSearch {
       Walk walk = walks.getFirst();
       if (advance(walk, meter, txn, stampMillis)) {
         walks.removeFirst();
+        if (maxWalkRows == Long.MAX_VALUE) {
+          maxWalkRows = Math.max(CacheSize.PAGE_ROWS, walk.visitedRows);
+        }
       }
     }
     return walks.isEmpty();
@@ -116,10 +137,11 @@ public final class VictimSearch {
     try (Cursor rows = txn.scan(tally.hand, walk.hasWrapped ? walk.origin : tally.end())) {
       rows.reuseBuffers();
       while (rows.next()) {
-        if (walk.hasEnough() || meter.workRows() >= CacheSize.PAGE_ROWS) {
+        boolean hasEnded = walk.hasEnough() || walk.visitedRows >= maxWalkRows;
+        if (hasEnded || meter.workRows() >= CacheSize.PAGE_ROWS) {
           tally.hand = KeyLayout.bytes(rows.key());
-          isComplete &= !walk.hasEnough() || walk.foundKeys >= walk.evictableKeys;
-          return walk.hasEnough();
+          isComplete &= !hasEnded || walk.foundKeys >= walk.evictableKeys;
+          return hasEnded;
         }
         ByteBuffer row = rows.value();
         meter.onVisit(row);
@@ -156,6 +178,7 @@ public final class VictimSearch {
             .thenComparingLong(Candidate::writtenRevision));
     RowMeter meter = new RowMeter(keyspace);
     List<byte[]> victims = new ArrayList<>();
+    Set<ByteBuffer> seen = new HashSet<>();
     long freedBytes = 0;
     long batchBytes = 0;
     for (Candidate each : candidates) {
@@ -167,9 +190,10 @@ public final class VictimSearch {
       }
       Row row = txn.get(each.metadataKey);
       if (row != null
+          && seen.add(ByteBuffer.wrap(each.metadataKey))
           && keyspace.databases().numberOf(KeyLayout.namespaceOf(each.metadataKey)) >= 0) {
         victims.add(each.metadataKey);
-        freedBytes += meter.keyBytes(each.metadataKey.length, row.value(), txn);
+        freedBytes += meter.keyBytes(each.metadataKey, row.value(), txn);
         batchBytes += each.metadataKey.length;
       }
     }

@@ -171,7 +171,7 @@ public final class MetadataRow {
   }
 
   /** The size of a value that has an object. */
-  public static long sizeOf(ByteBuffer row) {
+  static long sizeOf(ByteBuffer row) {
     return row.getLong(row.position() + objectOffset(flags(row)) + 8);
   }
 

@@ -174,7 +174,14 @@ public final class MomentGuard {
     if (namespaces == null) {
       namespaces = present.namespacesAt(revision);
     }
-    return namespaces.databaseOf(namespace);
+    int database = namespaces.databaseOf(namespace);
+    if (database != Namespaces.NO_DATABASE) {
+      return database;
+    }
+    // The diff of a flush reads the new namespace just before it began.
+    return revision < present.lastRevision()
+        ? present.namespacesAt(revision + 1).databaseOf(namespace)
+        : present.databases().numberOf(namespace);
   }
 
   /**

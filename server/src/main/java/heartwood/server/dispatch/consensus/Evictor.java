@@ -109,7 +109,7 @@ public final class Evictor {
       search = null;
     } else {
       if (search == null || searchedStore != state.store()) {
-        search = cache.searchVictims();
+        search = cache.searchVictims(state.store().read());
         searchedStore = state.store();
         searchBeganNanos = nanoClock.getAsLong();
       }

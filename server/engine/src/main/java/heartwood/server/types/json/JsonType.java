@@ -20,6 +20,7 @@ import heartwood.server.types.json.text.JsonPrinter;
 import heartwood.server.types.json.value.JsonDocument;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,11 @@ public enum JsonType implements DataType, TreeType, DocumentType {
     JsonDeleteCommands.register(table);
     JsonScalarCommands.register(table);
     JsonArrayCommands.register(table);
+  }
+
+  @Override
+  public double weightOf(ByteBuffer row) {
+    return (double) row.remaining() / ROW_BYTES;
   }
 
   @Override
