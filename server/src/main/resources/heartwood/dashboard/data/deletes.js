@@ -37,6 +37,7 @@ export class Deletion {
 
   #client = `heartwood-delete-${crypto.getRandomValues(new BigUint64Array(1))[0].toString(36)}`;
   #mayName = false;
+  #isNameRecorded = false;
 
   /** @param {Selection} selection */
   constructor(selection) {
@@ -89,7 +90,27 @@ export class Deletion {
       yield;
       if (keys.length > 0) {
         await this.#delete(keys);
+        await this.#checkName(keys[0]);
       }
+    }
+  }
+
+  /**
+   * History keeps only so many names of clients. Without ours, the undo must take the whole interval.
+   *
+   * @param {string} key one that was just deleted
+   */
+  async #checkName(key) {
+    if (!this.undo?.client || this.#isNameRecorded) {
+      return;
+    }
+    const [{ reply }] = await callAll([['HISTORY', key, 'COUNT', 1, 'NOVALUES', 'WITHAUTHOR']], { database: this.selection.database });
+    const [revision, , command] = reply?.[0] ?? [];
+    const name = reply?.[0]?.at(-1);
+    this.#isNameRecorded = name === this.#client;
+    if (command === 'del' && revision > this.undo.to && name === null) {
+      this.undo.client = undefined;
+      this.warning = 'History has no space for the name of this deletion. So its undo also takes back what other clients write to these keys meanwhile.';
     }
   }
 
