@@ -59,7 +59,7 @@ public final class VictimSearch {
     }
 
     boolean hasEnough() {
-      return foundKeys >= Math.min(evictableKeys, victims * CANDIDATES_A_VICTIM)
+      return foundKeys >= Math.min((double) evictableKeys, victims * CANDIDATES_A_VICTIM)
           || (foundKeys >= victims * MIN_CANDIDATES_A_VICTIM
               && visitedRows >= victims * ROWS_A_VICTIM);
     }
