@@ -56,9 +56,9 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
   }
 
   /**
-   * Deletes a row and its history: nothing that can still be read may refer to it. The change is
-   * not listed. Does nothing if the key has no row. The caller must not change the array
-   * afterwards.
+   * Deletes a row without keeping its last version: nothing that can still be read may refer to
+   * that. Earlier versions stay until the horizon. The change is not listed. Does nothing if the
+   * key has no row. The caller must not change the array afterwards.
    */
   void forget(byte[] key);
 

@@ -1,13 +1,18 @@
 package heartwood.server.dispatch;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.keyspace.event.DestructiveWrites.Undo;
+import heartwood.server.replication.apply.CommitListeners;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which writes the state machine reports for the node's events. */
 class DestructiveWritesTest {
@@ -34,6 +39,33 @@ class DestructiveWritesTest {
     call("AUTH ada any|FLUSHALL");
 
     assertThat(reported).containsExactly("FLUSH [0, 3] 3 ada " + lastWrite());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"history-exclude-pattern c:*", "cache-keys c:*", "cache-databases 1"})
+  void flushOfKeysWithoutHistoryIsNotReported(String setting) {
+    assertThat(call("CONFIG SET " + setting)).isEqualTo("+OK");
+    call("SET order 1|SELECT 1|SET c:1 1|FLUSHDB|SET c:1 1|FLUSHALL");
+
+    assertThat(reported).containsExactly("FLUSH [0] 1 default " + lastWrite());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void oneOrderAmongManyExcludedKeysIsReportedOnceTheSweepHasFoundIt(boolean hasOrder) {
+    CommitListeners listeners = rig.state.listeners();
+    listeners.onPastFlushes(found -> found.forEach(each -> reported.add("late " + each.emptied())));
+    listeners.maybeReportPastFlushes();
+    call("TIMELINE SET history-exclude-pattern c:*");
+    call("MSET" + IntStream.range(0, 3000).mapToObj(i -> " c:" + i + " 1").collect(joining()));
+    call((hasOrder ? "SET order 1|" : "") + "FLUSHDB");
+
+    for (int i = 0; i < 15; i++) {
+      listeners.maybeReportPastFlushes();
+      call("DEL none"); // Each entry sweeps a slice.
+    }
+
+    assertThat(reported).isEqualTo(hasOrder ? List.of("late [0]") : List.of());
   }
 
   @Test

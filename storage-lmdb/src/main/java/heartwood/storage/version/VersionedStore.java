@@ -52,6 +52,9 @@ public final class VersionedStore implements Store {
   /** The approximate size of a version without its key and value. */
   private static final int VERSION_BYTES = 16;
 
+  /** The first rules under which a listed change counts as written bytes without a version too. */
+  private static final int COUNTED_CHANGES_RULES = 10;
+
   /** No size of the history makes checkpoints smaller than this. */
   private static final long MIN_RUN_BYTES = 1 << 20;
 
@@ -289,6 +292,7 @@ public final class VersionedStore implements Store {
         }
         if (isListed(writes, i)) {
           listed.add(key, row, writes.operation(i));
+          writtenBytes += !isFormerKept && rules >= COUNTED_CHANGES_RULES ? key.length : 0;
         }
       } else if (key[0] == kinds.floors() && value != null && isUrgentFloor(value)) {
         rotation.requestCheckpoint(); // The versions below this floor must leave the disk soon.

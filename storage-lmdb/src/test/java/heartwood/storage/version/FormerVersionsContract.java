@@ -202,7 +202,7 @@ abstract class FormerVersionsContract extends StoreContract {
     long written = store.past().writtenBytes(5) - store.past().writtenBytes(4);
     store.checkpoint();
 
-    assertThat(written).isZero();
+    assertThat(written).as("only its entry in the list").isEqualTo(key("k").length);
     assertThat(bornOnDisk(store, "k")).containsExactly(3L, 1L);
     assertThat(get(store.past().at(3), "k")).isEqualTo("second@3");
     assertThat(get(store.past().at(4), "k")).isNull();

@@ -64,6 +64,8 @@ class FeatureVersionsTest {
       CACHE
       STRING_DIFFERENCES
       EARLY_FLUSH_SWEEPS
+      LIGHT_EXCLUDED_WRITES
+      QUOTA_LIMIT
       """;
 
   @Test

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.FlushedDatabase.Loss;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.version.Feature;
 
@@ -43,11 +44,23 @@ public final class Databases {
       return;
     }
     keyspace.writer().onWrite();
-    keyspace.destructiveWrites().add(DestructiveWrites.Kind.FLUSH, database, dead.keys());
+    FlushSweep.maybeQueue(keyspace, database, dead.namespace);
+    reportFlush(database, dead);
     GarbageQueue.add(keyspace.writes(), KeyLayout.DEAD_NAMESPACE, dead.namespace);
     keyspace.writer().onGarbage();
     namespaces().renew(database, keyspace.writes());
     select(selected);
+  }
+
+  /** To clear a cache is routine, and no undo brings its keys back. So that is not reported. */
+  private void reportFlush(int database, NamespaceCounts dead) {
+    long revision = keyspace.writes().revision();
+    Loss loss = new FlushedDatabase(keyspace, revision, database, dead.namespace).loss();
+    if (loss == Loss.RESTORABLE) {
+      keyspace.destructiveWrites().add(DestructiveWrites.Kind.FLUSH, database, dead.keys());
+    } else if (loss == Loss.UNDECIDED) {
+      keyspace.destructiveWrites().addUndecidedFlush(database, dead.keys());
+    }
   }
 
   /** Exchanges the keys of two databases. */

@@ -70,6 +70,11 @@ record Exclusion(Scope scope, long fromRevision, long untilRevision, long firstO
     return revision >= fromRevision && revision < Math.min(untilRevision, lastRevision);
   }
 
+  /** Whether no moment can show the object of an excluded key. */
+  boolean hidesObject(long objectId, boolean isMoved) {
+    return !isMoved && objectId >= firstObjectId;
+  }
+
   /** Returns a copy of this exclusion that ends at the revision that removed its scope. */
   Exclusion endedIn(long revision) {
     return new Exclusion(scope, fromRevision, revision, firstObjectId);

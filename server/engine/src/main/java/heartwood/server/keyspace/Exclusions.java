@@ -146,6 +146,11 @@ public final class Exclusions {
     return null;
   }
 
+  /** The exclusions of a database that were active at the end of a revision, the oldest first. */
+  List<Exclusion> activeAt(long revision, int database) {
+    return hidingIn(database, revision, Long.MAX_VALUE);
+  }
+
   /**
    * The exclusion that hides a key at the given revision, or null. If there are several, the one
    * that ends last.

@@ -28,12 +28,12 @@ public final class ExpiryIndex {
     this.table = table;
   }
 
-  void add(WriteTxn txn, byte[] metadataKey, long expiry) {
-    txn.put(KeyLayout.expiryKey(table, metadataKey, expiry), FORMAT);
+  void add(WriteTxn txn, byte[] metadataKey, long expiry, boolean isFormerKept) {
+    txn.put(KeyLayout.expiryKey(table, metadataKey, expiry), FORMAT, isFormerKept);
   }
 
-  void addByFields(WriteTxn txn, byte[] metadataKey, long expiry) {
-    txn.put(KeyLayout.expiryKey(table, metadataKey, expiry), FORMAT_BY_FIELDS);
+  void addByFields(WriteTxn txn, byte[] metadataKey, long expiry, boolean isFormerKept) {
+    txn.put(KeyLayout.expiryKey(table, metadataKey, expiry), FORMAT_BY_FIELDS, isFormerKept);
   }
 
   /** The key of a row. */

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.Exclusion.Scope;
 import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
@@ -7,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A database as a flush found it, read from the history. Confined to the thread of its keyspace,
@@ -21,28 +22,59 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
   private static final int FLUSHES_PER_DATABASE = 3;
   private static final int MAX_SCANNED_ROWS = 500;
 
+  /** So many routine flushes of a database do not hide an earlier one of the same database. */
+  private static final int MAX_ROUTINE_FLUSHES = 10_000;
+
+  /** How many keys {@link #loss} looks at, beyond those that the sweep has seen. */
+  private static final int PROBED_KEYS = 64;
+
+  /** What a flush has removed. */
+  public enum Loss {
+    /** Some of its keys may have a history. */
+    RESTORABLE,
+    /** Only keys without history. */
+    ROUTINE,
+    /** The {@link FlushSweep} has not finished, and has met only keys without history. */
+    UNDECIDED
+  }
+
   /**
-   * The revisions above the horizon of the last flushes, and of each database's last few flushes or
-   * swaps. The newest comes first.
+   * The revisions of the last flushes, and of each database's last few flushes or swaps that were
+   * not routine. The newest comes first.
+   *
+   * @param after all revisions are above this one, and above the horizon
    */
-  public static List<Long> revisions(Keyspace present, int maxCount) {
+  public static List<Long> revisions(Keyspace present, long after, int maxCount) {
     NavigableSet<Long> revisions = new TreeSet<>();
+    long from = Math.max(after, present.past().horizon());
     // Only a flush takes a new namespace.
-    addLast(present, KeyLayout.metaKey(KeyLayout.META_NEXT_NAMESPACE), maxCount, revisions);
+    try (Past.Versions versions =
+        present
+            .past()
+            .versions(
+                KeyLayout.metaKey(KeyLayout.META_NEXT_NAMESPACE), from, present.lastRevision())) {
+      while (revisions.size() < maxCount && versions.next() && versions.born() > from) {
+        revisions.add(versions.born());
+      }
+    }
     for (int number = 0; number < present.state().namespaces().databaseCount(); number++) {
-      byte[] row = KeyLayout.metaKey(KeyLayout.META_DATABASE, number);
-      addLast(present, row, FLUSHES_PER_DATABASE, revisions);
+      revisions.addAll(lastOf(present, number, from));
     }
     return List.copyOf(revisions.descendingSet());
   }
 
-  private static void addLast(Keyspace present, byte[] row, int count, Set<Long> revisions) {
-    Past past = present.past();
-    try (Past.Versions versions = past.versions(row, past.horizon(), present.lastRevision())) {
-      for (int i = 0; i < count && versions.next() && versions.born() > past.horizon(); i++) {
-        revisions.add(versions.born());
+  private static List<Long> lastOf(Keyspace present, int number, long from) {
+    List<Long> revisions = new ArrayList<>();
+    List<Namespaces.Span> spans =
+        Namespaces.spans(present.past(), number, from, present.lastRevision(), MAX_ROUTINE_FLUSHES);
+    for (int i = 1; i < spans.size() && revisions.size() < FLUSHES_PER_DATABASE; i++) {
+      long revision = spans.get(i).last() + 1;
+      if (new FlushedDatabase(present, revision, number, spans.get(i).namespace()).loss()
+          != Loss.ROUTINE) {
+        revisions.add(revision);
       }
     }
+    return revisions;
   }
 
   /** The databases that a revision has flushed. */
@@ -56,6 +88,41 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
       }
     }
     return flushed;
+  }
+
+  /** It reads a few rows, which count in no budget. Only notices may depend on the result. */
+  public Loss loss() {
+    List<Scope> scopes =
+        present.history().exclusions().activeAt(revision, number).stream()
+            .map(Exclusion::scope)
+            .toList();
+    if (scopes.stream().anyMatch(each -> each.glob().matchesAllWith(new byte[0]))) {
+      return Loss.ROUTINE;
+    }
+    FreedKeys freed = scopes.isEmpty() ? null : FreedKeys.read(present.latest(), namespace);
+    if (scopes.isEmpty() || (freed != null && freed.hasHistory)) {
+      return Loss.RESTORABLE;
+    }
+    return freed != null && freed.isComplete() ? Loss.ROUTINE : probe(scopes, freed);
+  }
+
+  private Loss probe(List<Scope> scopes, @Nullable FreedKeys freed) {
+    byte[] start = KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace);
+    try (Cursor rows =
+        present.latest().scan(freed == null ? start : freed.next, KeyLayout.after(start))) {
+      for (int i = 0; rows.next(); i++) {
+        // A long name could take long to match.
+        if (i == PROBED_KEYS
+            || KeyLayout.isHashed(rows.key().remaining(), KeyLayout.DIRECTORY_HEAD)) {
+          return freed == null ? Loss.RESTORABLE : Loss.UNDECIDED;
+        }
+        byte[] name = KeyLayout.tail(rows.key(), KeyLayout.DIRECTORY_HEAD);
+        if (scopes.stream().noneMatch(each -> each.mayInclude(number, name))) {
+          return Loss.RESTORABLE;
+        }
+      }
+    }
+    return Loss.ROUTINE;
   }
 
   public long keyCount() {

@@ -31,6 +31,7 @@ public final class GarbageQueue {
   static final long PURGED = 0;
 
   private final WriteTxn txn;
+  private final Exclusions exclusions;
   private final IntConsumer namespaceGone;
   private final Runnable floorGone;
   private int budgetRows;
@@ -39,8 +40,9 @@ public final class GarbageQueue {
    * @param namespaceGone called with each namespace that has no rows left
    * @param floorGone called for each floor that the horizon has reached
    */
-  GarbageQueue(WriteTxn txn, IntConsumer namespaceGone, Runnable floorGone) {
+  GarbageQueue(WriteTxn txn, Exclusions exclusions, IntConsumer namespaceGone, Runnable floorGone) {
     this.txn = txn;
+    this.exclusions = exclusions;
     this.namespaceGone = namespaceGone;
     this.floorGone = floorGone;
   }
@@ -90,7 +92,7 @@ public final class GarbageQueue {
     byte[] to = KeyLayout.deadKey(horizon, (byte) 0, 0);
     while (budgetRows > 0) {
       byte[] first = firstKey(from, to);
-      if (first == null || !sweepOne(first)) {
+      if (first == null || !sweepOne(first, horizon)) {
         return;
       }
       txn.delete(first);
@@ -99,7 +101,7 @@ public final class GarbageQueue {
     }
   }
 
-  private boolean sweepOne(byte[] deadKey) {
+  private boolean sweepOne(byte[] deadKey, long horizon) {
     ByteBuffer key = ByteBuffer.wrap(deadKey);
     byte kind = key.get(9);
     long id = key.getLong(10);
@@ -107,6 +109,7 @@ public final class GarbageQueue {
       case KeyLayout.DEAD_OBJECT -> key.getLong(1) == PURGED ? sweepPurged(id) : sweepObject(id);
       case KeyLayout.DEAD_RANGES -> sweepUnlinked(id, key.getLong(1));
       case KeyLayout.DEAD_NAMESPACE -> sweepNamespace((int) id);
+      case KeyLayout.DEAD_EXCLUDED -> sweepExcluded((int) id, horizon);
       case KeyLayout.DEAD_FOOTPRINT -> true;
       case KeyLayout.DEAD_INDEX ->
           sweepRange(KeyLayout.indexPosition(id), KeyLayout.indexPosition(id + 1));
@@ -184,6 +187,16 @@ public final class GarbageQueue {
     return sweepRange(KeyLayout.objectPosition(objectId), KeyLayout.objectPosition(objectId + 1));
   }
 
+  /** If the horizon has reached the flush, the item of its namespace frees all rows. */
+  private boolean sweepExcluded(int namespace, long horizon) {
+    FreedKeys freed = FreedKeys.read(txn, namespace);
+    if (freed == null || freed.revision < horizon) {
+      return true;
+    }
+    budgetRows -= new FlushSweep(txn, freed, exclusions).run(budgetRows);
+    return freed.isComplete();
+  }
+
   private boolean sweepNamespace(int namespace) {
     byte[] from = KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace);
     byte[] to = KeyLayout.after(from);
@@ -206,6 +219,7 @@ public final class GarbageQueue {
       return false;
     }
     txn.forget(KeyLayout.metaKey(KeyLayout.META_COUNTS, namespace));
+    txn.forget(FreedKeys.rawKey(namespace));
     namespaceGone.accept(namespace);
     return true;
   }
@@ -232,8 +246,12 @@ public final class GarbageQueue {
     return switch (deadKey[9]) {
       case KeyLayout.DEAD_OBJECT -> List.of(GarbageSize.Range.of(KeyLayout.objectPosition(id)));
       case KeyLayout.DEAD_NAMESPACE ->
-          Stream.of(KeyLayout.DIRECTORY, KeyLayout.EXPIRY, KeyLayout.FIELDS)
-              .map(table -> GarbageSize.Range.of(KeyLayout.namespacePosition(table, (int) id)))
+          Stream.of(
+                  KeyLayout.namespacePosition(KeyLayout.DIRECTORY, (int) id),
+                  KeyLayout.namespacePosition(KeyLayout.EXPIRY, (int) id),
+                  KeyLayout.namespacePosition(KeyLayout.FIELDS, (int) id),
+                  FreedKeys.rawKey((int) id))
+              .map(GarbageSize.Range::of)
               .toList();
       case KeyLayout.DEAD_RANGES ->
           UnlinkedRanges.of(txn, id, ByteBuffer.wrap(deadKey).getLong(1)).stream()

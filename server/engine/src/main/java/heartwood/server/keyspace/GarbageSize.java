@@ -104,6 +104,10 @@ public final class GarbageSize {
           break;
         }
         item = KeyLayout.bytes(items.key());
+        if (item[9] == KeyLayout.DEAD_NAMESPACE
+            && FlushSweep.isQueued(txn, (int) ByteBuffer.wrap(item).getLong(10))) {
+          break; // The rows that its sweep will free must not be in the sum.
+        }
         foundBytes = 0;
         if (!Arrays.equals(item, place[ITEM])) {
           place[ROW] = START;

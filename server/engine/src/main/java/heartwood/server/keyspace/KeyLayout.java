@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *                                                              kind 3: format 1 │ FLOOR without 43
  *                                                              kind 4: see Footprints; 5: an index
  *                                                              kind 6: an object's unlinked ranges
+ *                                                              kind 7: see FlushSweep
  *   COUNTER    42 │ 01                                         → next object id
  *              42 │ 02                                         → number of floors
  *              42 │ 03                                         → the budget, see RevisionMeter
@@ -60,6 +61,7 @@ import org.jspecify.annotations.Nullable;
  *              42 │ 30, 31 or 32 │ …                           → see GarbageSize
  *              42 │ 33                                         → see HistoryFactor
  *              42 │ 34                                         → see DiskLimit
+ *              42 │ 35 │ namespace 4                           → see FreedKeys
  *   FLOOR      43 │ metadata key …, or 03 │ object id 8        → see Floor
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
  *              44 │ 02 │ place 4                               → see ScriptPlaces
@@ -141,6 +143,7 @@ public final class KeyLayout {
   static final byte COUNTER_GARBAGE_ITEM = 0x32;
   private static final byte COUNTER_HISTORY_FACTOR = 0x33;
   private static final byte COUNTER_DISK_LIMIT = 0x34;
+  static final byte COUNTER_FREED_KEYS = 0x35;
 
   /** The kinds of the rows of {@link FieldExpiries}. No type may use them for anything else. */
   public static final byte FIELD = 2;
@@ -163,6 +166,7 @@ public final class KeyLayout {
   static final byte DEAD_FOOTPRINT = 4;
   static final byte DEAD_INDEX = 5;
   static final byte DEAD_RANGES = 6;
+  static final byte DEAD_EXCLUDED = 7;
 
   /** Bytes before the key in a metadata row, and before the member in a hashed element. */
   public static final int DIRECTORY_HEAD = 15;

@@ -55,6 +55,9 @@ public final class KeyWriter {
   private final RecentCreations creations;
   private @Nullable BusiestKeys busiestKeys;
 
+  /** The exclusions whose keys {@link #busiestKeys} has forgotten. */
+  private Exclusions uncounted = Exclusions.NONE;
+
   private long writeCount;
   private boolean hasSavedKey;
   private long writtenBytes;
@@ -70,7 +73,7 @@ public final class KeyWriter {
     this.creations = new RecentCreations(keyspace);
   }
 
-  /** From now on, counts the bytes that each key writes. */
+  /** From now on, counts the bytes that each key with a history writes. */
   public void countIn(BusiestKeys keys) {
     busiestKeys = keys;
   }
@@ -137,6 +140,10 @@ public final class KeyWriter {
     storedItems.keep();
     expiredKeys.keep();
     expiredFields.keep();
+    if (busiestKeys != null && keyspace.history().exclusions() != uncounted) {
+      uncounted = keyspace.history().exclusions();
+      busiestKeys.forget((database, key) -> uncounted.activeOf(database, key) != null);
+    }
   }
 
   /** Forgets everything since the last commit. */
@@ -322,7 +329,10 @@ public final class KeyWriter {
       saveTimesAndCounts(txn, entry, row != null);
     }
     Exclusion exclusion = keyspace.history().exclusionOf(entry);
-    boolean isFormerKept = exclusion == null || entry.storedVersion < exclusion.fromRevision();
+    boolean isFormerKept =
+        entry.isStored
+            ? exclusion == null || entry.storedVersion < exclusion.fromRevision()
+            : isNewRowCounted(entry);
     if (entry.storedObjectId != entry.objectId()) {
       if (entry.storedObjectId != KeyEntry.NO_OBJECT && !entry.storedIsPacked) {
         // A purge finds a waiting object by the last version that held it.
@@ -355,9 +365,15 @@ public final class KeyWriter {
     count(entry, entry.rawKey.length + (row == null ? 0 : row.length));
   }
 
+  /** A new row has no former version. But the store counts its bytes if it is told to keep one. */
+  private boolean isNewRowCounted(KeyEntry entry) {
+    return keyspace.history().exclusionOf(entry) == null
+        || !keyspace.has(Feature.LIGHT_EXCLUDED_WRITES);
+  }
+
   private void count(KeyEntry entry, int bytes) {
     BusiestKeys keys = busiestKeys;
-    if (keys != null && keys.isSampled(bytes)) {
+    if (keys != null && keyspace.history().exclusionOf(entry) == null && keys.isSampled(bytes)) {
       keys.sample(keyspace.databases().numberOf(entry.counts), entry.key);
     }
   }
@@ -395,9 +411,7 @@ public final class KeyWriter {
    */
   private static boolean queueDead(WriteTxn txn, KeyEntry entry, @Nullable Exclusion exclusion) {
     boolean isForgotten =
-        exclusion != null
-            && !entry.storedIsMoved
-            && entry.storedObjectId >= exclusion.firstObjectId();
+        exclusion != null && exclusion.hidesObject(entry.storedObjectId, entry.storedIsMoved);
     if (isForgotten) {
       GarbageQueue.addPurged(txn, entry.storedObjectId);
     } else {
@@ -431,10 +445,11 @@ public final class KeyWriter {
     if (goneAt == KeyEntry.NO_EXPIRY || (stored == goneAt && isSameKind)) {
       return;
     }
+    boolean isFormerKept = stored == goneAt || isNewRowCounted(entry);
     if (entry.expiry() == KeyEntry.NO_EXPIRY) {
-      ExpiryIndex.KEYS.addByFields(txn, entry.rawKey, goneAt);
+      ExpiryIndex.KEYS.addByFields(txn, entry.rawKey, goneAt, isFormerKept);
     } else {
-      ExpiryIndex.KEYS.add(txn, entry.rawKey, goneAt);
+      ExpiryIndex.KEYS.add(txn, entry.rawKey, goneAt, isFormerKept);
     }
   }
 
@@ -448,7 +463,7 @@ public final class KeyWriter {
       deleteIndexRow(txn, entry, ExpiryIndex.FIELDS.rawKey(entry.rawKey, stored), false);
     }
     if (first != KeyEntry.NO_EXPIRY) {
-      ExpiryIndex.FIELDS.add(txn, entry.rawKey, first);
+      ExpiryIndex.FIELDS.add(txn, entry.rawKey, first, isNewRowCounted(entry));
     }
   }
 

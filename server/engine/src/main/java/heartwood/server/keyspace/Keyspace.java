@@ -360,7 +360,11 @@ public final class Keyspace {
     KeyspaceState ended = state();
     ended.nextObjectId().write(txn, KeyLayout.COUNTER_NEXT_OBJECT);
     ended.namespaces().writeCounts(txn);
-    new GarbageQueue(txn, ended.namespaces()::forget, ended.history()::onFloorGone)
+    new GarbageQueue(
+            txn,
+            ended.history().exclusions(),
+            ended.namespaces()::forget,
+            ended.history()::onFloorGone)
         .sweep(sweepRows, horizon);
     ended.history().writeFloorCount(txn);
   }

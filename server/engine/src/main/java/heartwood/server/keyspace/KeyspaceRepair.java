@@ -160,8 +160,8 @@ public final class KeyspaceRepair {
           index(
               rawKey,
               MetadataRow.expiryOf(value) != KeyEntry.NO_EXPIRY,
-              timeIn(KeyLayout.EXPIRY, value),
-              timeIn(KeyLayout.FIELDS, value));
+              MetadataRow.timeIn(KeyLayout.EXPIRY, value),
+              MetadataRow.timeIn(KeyLayout.FIELDS, value));
         },
         KeyLayout.DIRECTORY);
     return objectIds.build().sorted().toArray();
@@ -202,16 +202,8 @@ public final class KeyspaceRepair {
     Row row = rows.get(rawKey);
     return row == null
         || !isKept(rawKey, row.value())
-        || timeIn(expiry.key().slice().get(), row.value()) != ExpiryIndex.expiryOf(expiry);
-  }
-
-  private static long timeIn(byte table, ByteBuffer row) {
-    if (table == KeyLayout.EXPIRY) {
-      return MetadataRow.goneAtOf(row);
-    }
-    return MetadataRow.mayElementsExpire(row)
-        ? MetadataRow.firstElementExpiryOf(row)
-        : KeyEntry.NO_EXPIRY;
+        || MetadataRow.timeIn(expiry.key().slice().get(), row.value())
+            != ExpiryIndex.expiryOf(expiry);
   }
 
   private void writeCounts() {
@@ -247,7 +239,8 @@ public final class KeyspaceRepair {
             KeyLayout.COUNTER_FLOORS,
             KeyLayout.COUNTER_GARBAGE_SUM,
             KeyLayout.COUNTER_GARBAGE_PLACE,
-            KeyLayout.COUNTER_GARBAGE_ITEM)
+            KeyLayout.COUNTER_GARBAGE_ITEM,
+            KeyLayout.COUNTER_FREED_KEYS)
         .forEach(counter -> deleteIf(row -> true, KeyLayout.COUNTER, counter));
     forEach(
         job -> findings.onOtherLoss("A REWIND or FT.DROPINDEX was running, and stays unfinished."),

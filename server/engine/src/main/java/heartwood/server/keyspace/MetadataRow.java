@@ -164,6 +164,14 @@ public final class MetadataRow {
     return KeyEntry.goneAt(expiry, sizeOf(row), expiringElementsOf(row), lastElementExpiryOf(row));
   }
 
+  /** The time under which EXPIRY or FIELDS lists a row, or {@link KeyEntry#NO_EXPIRY}. */
+  static long timeIn(byte table, ByteBuffer row) {
+    if (table == KeyLayout.EXPIRY) {
+      return goneAtOf(row);
+    }
+    return mayElementsExpire(row) ? firstElementExpiryOf(row) : KeyEntry.NO_EXPIRY;
+  }
+
   public static long objectIdOf(ByteBuffer row) {
     int flags = flags(row);
     boolean hasObject = (flags & HAS_OBJECT) != 0;

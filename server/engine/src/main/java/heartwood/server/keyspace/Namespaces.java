@@ -122,17 +122,21 @@ public final class Namespaces {
    * The namespaces that a database had in the revisions {@code from} to {@code to}, newest first.
    */
   public static List<Span> spans(Past past, int database, long from, long to) {
+    return spans(past, database, from, to, Integer.MAX_VALUE);
+  }
+
+  static List<Span> spans(Past past, int database, long from, long to, int maxCount) {
     List<Span> spans = new ArrayList<>();
     byte[] rawKey = KeyLayout.metaKey(KeyLayout.META_DATABASE, database);
     long last = to;
     try (Past.Versions versions = past.versions(rawKey, from, to)) {
-      while (versions.next()) {
+      while (spans.size() < maxCount && versions.next()) {
         long first = Math.max(from, versions.born());
         spans.add(new Span(namespaceOf(versions.value()), first, last));
         last = versions.born() - 1;
       }
     }
-    if (last >= from) {
+    if (last >= from && spans.size() < maxCount) {
       spans.add(new Span(database, from, last)); // its first namespace
     }
     return spans;

@@ -334,7 +334,13 @@ public enum Feature {
   STRING_DIFFERENCES(10),
 
   /** A sweep frees the flushed rows of keys without history, before the horizon reaches them. */
-  EARLY_FLUSH_SWEEPS(10);
+  EARLY_FLUSH_SWEEPS(10),
+
+  /** A write of a key without history counts only its entry in the list of changes. */
+  LIGHT_EXCLUDED_WRITES(10),
+
+  /** History gives way to max-data-bytes. */
+  QUOTA_LIMIT(10);
 
   private final int since;
 

@@ -39,8 +39,8 @@ public final class CommitListeners {
 
   private volatile @Nullable Consumer<List<PastFlushes.Flush>> pastFlushes;
 
-  /** Whether a state was loaded whose flushes the listener does not know. */
-  private boolean hasUnreportedFlushes;
+  /** The listener may not know the flushes after this revision. Long.MAX_VALUE if it knows all. */
+  private long reportedRevision = Long.MAX_VALUE;
 
   /** The slow log has no value that was purged up to this revision. */
   private long purgedRevision;
@@ -57,7 +57,7 @@ public final class CommitListeners {
   }
 
   void onLoaded() {
-    hasUnreportedFlushes = true;
+    reportedRevision = 0;
     purgeSlowLog(); // A snapshot may include a purge.
     state.keyspace().events().listener(events);
     state.keyspace().changes().listener(changes);
@@ -132,16 +132,19 @@ public final class CommitListeners {
     pastFlushes = listener;
   }
 
-  /** Called regularly. Reads the history only after a start or a snapshot. */
+  /** Called regularly. Reads the history only after a start, a snapshot or an undecided flush. */
   public void maybeReportPastFlushes() {
     Consumer<List<PastFlushes.Flush>> listener = pastFlushes;
-    if (!hasUnreportedFlushes || listener == null) {
+    if (reportedRevision == Long.MAX_VALUE || listener == null) {
       return;
     }
-    hasUnreportedFlushes = false;
+    long afterRevision = reportedRevision;
+    reportedRevision = Long.MAX_VALUE;
     try {
       if (state.isInitialized()) {
-        listener.accept(new PastFlushes(state.reading(), SlicedRewind::isRewind).find());
+        PastFlushes flushes = new PastFlushes(state.reading(), SlicedRewind::isRewind);
+        listener.accept(flushes.find(afterRevision));
+        reportedRevision = flushes.decidedRevision();
       }
     } catch (RuntimeException e) { // Damage in old history must not keep a node from starting.
       logger.warn("cannot read the flushes in the history", e);
@@ -150,6 +153,9 @@ public final class CommitListeners {
 
   /** Called after each write, with the number of its user. */
   void reportDestructiveWrites(int user) {
+    if (state.keyspace().destructiveWrites().takeUndecidedFlush()) {
+      reportedRevision = Math.min(reportedRevision, state.revision() - 1);
+    }
     List<DestructiveWrites.Total> totals = state.keyspace().destructiveWrites().take();
     boolean hasSavedKey = state.keyspace().writer().hasSavedKey();
     for (int i = 0; i < totals.size(); i++) {

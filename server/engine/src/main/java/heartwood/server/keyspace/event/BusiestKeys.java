@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -54,6 +55,10 @@ public final class BusiestKeys {
 
   private static final class Tally {
     final Name name;
+
+    /** The beginning of the key that was sampled last. */
+    byte[] lastKey = {};
+
     long samples;
     long weight;
 
@@ -76,6 +81,8 @@ public final class BusiestKeys {
   public synchronized void sample(int database, byte[] key) {
     Tally tally = tallyOf(ofKeys, new Name(database, printable(key)));
     Tally prefix = tallyOf(ofPrefixes, new Name(database, printable(prefixOf(key))));
+    tally.lastKey = Arrays.copyOf(key, Math.min(key.length, MAX_NAME_BYTES));
+    prefix.lastKey = tally.lastKey;
     while (bytesUntilSample < 0) {
       tally.samples++;
       tally.weight++;
@@ -139,6 +146,13 @@ public final class BusiestKeys {
         .sorted(Comparator.comparingLong(Key::writtenBytes).reversed())
         .limit(REPORTED_KEYS)
         .toList();
+  }
+
+  /** Forgets some keys, and the prefixes whose last sampled key is one of them. */
+  public synchronized void forget(BiPredicate<Integer, byte[]> isOfDatabaseAndKey) {
+    for (Map<Name, Tally> tallies : List.of(ofKeys, ofPrefixes)) {
+      tallies.values().removeIf(each -> isOfDatabaseAndKey.test(each.name.database, each.lastKey));
+    }
   }
 
   public synchronized void reset() {

@@ -52,6 +52,9 @@ public final class DestructiveWrites {
 
   private final Map<Kind, Total> totals = new EnumMap<>(Kind.class);
 
+  /** The flushes that may have removed only keys without history. */
+  private @Nullable Total undecided;
+
   /** The undo whose last page began most recently, and the revision at which that page began. */
   private @Nullable Undo pendingUndo;
 
@@ -68,6 +71,23 @@ public final class DestructiveWrites {
     if (keyCount > 0) {
       totals.merge(kind, new Total(kind, List.of(database), keyCount), Total::plus);
     }
+  }
+
+  /** Records a flush that may have removed only keys without history. A later sweep finds out. */
+  public void addUndecidedFlush(int database, long keyCount) {
+    Total more = new Total(Kind.FLUSH, List.of(database), keyCount);
+    undecided = undecided == null ? more : undecided.plus(more);
+  }
+
+  /**
+   * Whether the revision has only undecided flushes. Otherwise they count as a part of its other
+   * flushes. Call it before {@link #take}.
+   */
+  public boolean takeUndecidedFlush() {
+    Total taken = undecided;
+    undecided = null;
+    return taken != null
+        && totals.computeIfPresent(Kind.FLUSH, (kind, known) -> known.plus(taken)) == null;
   }
 
   /** The first page of an undo of all keys begins. */
@@ -114,6 +134,7 @@ public final class DestructiveWrites {
 
   public void discard() {
     completedUndo = null;
+    undecided = null;
     totals.clear();
   }
 }

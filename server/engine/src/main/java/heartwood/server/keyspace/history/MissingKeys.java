@@ -2,12 +2,14 @@ package heartwood.server.keyspace.history;
 
 import heartwood.server.keyspace.Databases;
 import heartwood.server.keyspace.FloorReason;
+import heartwood.server.keyspace.FreedKeys;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.KeyScan;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
 import heartwood.server.keyspace.MomentGuard;
 import heartwood.server.keyspace.name.Slots;
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The old rows of these keys exist on some nodes only. So the result depends only on what all
  * nodes share: the list of changes, the floors, the exclusions, and the latest rows. Those include
- * the rows of a flushed namespace.
+ * the rows of a flushed namespace. Of those that a sweep has freed, {@link FreedKeys} has a few
+ * names and counts the rest.
  */
 public final class MissingKeys {
 
@@ -85,8 +88,23 @@ public final class MissingKeys {
     return isSwapped ? Math.min(end, scan(secondNamespace, position, count)) : end;
   }
 
+  private void addFreed(int namespace, long from) {
+    FreedKeys freed =
+        present.has(Feature.EARLY_FLUSH_SWEEPS)
+            ? FreedKeys.read(present.latest(), namespace)
+            : null;
+    for (byte[] rawKey : freed == null ? List.<byte[]>of() : freed.named()) {
+      long position = KeyScan.cursorValue(ByteBuffer.wrap(rawKey));
+      Key key = position < from ? null : find(rawKey);
+      if (key != null) {
+        scanned.add(new Scanned(position, key));
+      }
+    }
+  }
+
   /** A purge may have deleted a key's row, but its floor has the name too. */
   private long scan(int namespace, long position, long count) {
+    addFreed(namespace, position);
     byte[] from = KeyScan.rawPosition(namespace, position);
     byte[] to = KeyLayout.directoryPosition(namespace, Slots.COUNT, 0);
     return Math.min(

@@ -1,6 +1,7 @@
 package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.FlushedDatabase;
+import heartwood.server.keyspace.FlushedDatabase.Loss;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Namespaces;
@@ -19,7 +20,8 @@ import java.util.function.IntPredicate;
 
 /**
  * Finds the flushes in the history, for a node that has not seen them because it has restarted or
- * got a snapshot. Confined to the thread of its keyspace, valid until the next write.
+ * got a snapshot, or that has waited for a sweep to show whether a flush was routine. Confined to
+ * the thread of its keyspace, valid until the next write.
  *
  * <p>History does not say whether an undo reached its last page, and a plain REWIND leaves no
  * {@link UndoRecord}. So a sample of the flushed keys decides too. It has the keys that an undo
@@ -46,6 +48,7 @@ public final class PastFlushes {
   private final Past past;
   private final IntPredicate isRewind;
   private final RevisionAuthors authors;
+  private long decidedRevision = Long.MAX_VALUE;
 
   /**
    * @param isRewind tests the id of a command
@@ -57,9 +60,9 @@ public final class PastFlushes {
     authors = new RevisionAuthors(present);
   }
 
-  /** The last flushes, the oldest first. */
-  public List<Flush> find() {
-    List<Long> revisions = FlushedDatabase.revisions(present, MAX_FLUSHES);
+  /** The last flushes that have removed keys with a history, the oldest first. */
+  public List<Flush> find(long afterRevision) {
+    List<Long> revisions = FlushedDatabase.revisions(present, afterRevision, MAX_FLUSHES);
     if (revisions.isEmpty()) {
       return List.of();
     }
@@ -76,6 +79,11 @@ public final class PastFlushes {
     return flushes;
   }
 
+  /** {@link #find} has left out undecided flushes after this revision. Long.MAX_VALUE if none. */
+  public long decidedRevision() {
+    return decidedRevision;
+  }
+
   private List<UndoRecord> undosAfter(long revision) {
     List<UndoRecord> undos = new ArrayList<>();
     UndoRecord undo = UndoRecord.lastAt(present, present.lastRevision());
@@ -89,7 +97,7 @@ public final class PastFlushes {
   private Flush read(long revision, String user, List<UndoRecord> undos) {
     Total total = new Total(Kind.FLUSH, List.of(), 0);
     Set<Integer> emptied = new HashSet<>();
-    for (FlushedDatabase database : FlushedDatabase.at(present, revision)) {
+    for (FlushedDatabase database : databasesToReport(revision)) {
       long keyCount = database.keyCount();
       if (keyCount > 0) {
         total = total.plus(new Total(Kind.FLUSH, List.of(database.number()), keyCount));
@@ -100,6 +108,19 @@ public final class PastFlushes {
     }
     total = total.besideWrites(hasWrittenKeys(revision));
     return new Flush(total, user, revision, past.stampOf(revision), Set.copyOf(emptied));
+  }
+
+  private List<FlushedDatabase> databasesToReport(long revision) {
+    List<FlushedDatabase> databases =
+        FlushedDatabase.at(present, revision).stream()
+            .filter(each -> each.loss() != Loss.ROUTINE)
+            .toList();
+    if (!databases.isEmpty()
+        && databases.stream().allMatch(each -> each.loss() == Loss.UNDECIDED)) {
+      decidedRevision = Math.min(decidedRevision, revision - 1);
+      return List.of();
+    }
+    return databases;
   }
 
   /** A flush changes no row of a key, so any such row is from its transaction or script. */

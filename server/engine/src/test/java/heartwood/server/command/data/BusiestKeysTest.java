@@ -29,6 +29,17 @@ class BusiestKeysTest extends DataRig.OfTexts {
   }
 
   @Test
+  void keysWithoutHistoryAreNotBlamedAlsoForTheirEarlierWrites() {
+    server.keyspace.writer().countIn(keys);
+    String value = " " + "v".repeat(300_000);
+    run("SET cache:1" + value, "SET order:1" + value);
+    run("TIMELINE SET history-exclude-pattern cache:*", "SET cache:2" + value);
+
+    assertThat(keys.top()).extracting(BusiestKeys.Key::name).containsExactly("order:1");
+    assertThat(keys.topPrefixes()).extracting(BusiestKeys.Key::name).containsExactly("order:");
+  }
+
+  @Test
   void topTenKeysAreListedWithoutLineBreaks() {
     server.keyspace.writer().countIn(keys);
     for (int i = 0; i < 12; i++) {

@@ -96,11 +96,25 @@ class PastFlushesTest {
     assertThat(find()).isEmpty();
   }
 
+  @Test
+  void routineFlushesAreLeftOutAndHideNoEarlierOne() {
+    server.write("admin", "TIMELINE SET history-exclude-pattern k*");
+    long before = server.write("good", "SET order 1");
+    server.write("admin", "FLUSHDB");
+    server.data.sweepRows = 1000;
+    for (int i = 0; i < 25; i++) {
+      server.write("good", FILL);
+      server.write("good", "FLUSHDB");
+    }
+
+    assertThat(find()).extracting(PastFlushes.Flush::revision).containsExactly(before + 1);
+  }
+
   private List<PastFlushes.Flush> find() {
     server.data.endEntry();
     Keyspace keyspace = server.data.keyspace;
     keyspace.begin(
         keyspace.latest(), new CommandContext(server.data.stampMillis, 0, server.data.revision));
-    return new PastFlushes(keyspace, SlicedRewind::isRewind).find();
+    return new PastFlushes(keyspace, SlicedRewind::isRewind).find(0);
   }
 }
