@@ -287,4 +287,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} keeps only {{ $value }} s of the past: its limit of size is reached."
-          action: "Enlarge the fullest disk, or raise history-max-bytes if history_limited_by names it. Or exclude keys that change all the time: INFO history names them."
+          action: "Enlarge the fullest disk, or raise the setting that history_limited_by names. Or exclude keys that change all the time: INFO history names them."

@@ -6,7 +6,7 @@ import { count, duration, size, tenths } from './words.js';
 const NONE = ['–'];
 const UNKNOWN = ['unknown'];
 
-const HISTORY_LIMITS = { disk: 'disk limit', 'history-max-bytes': 'size limit', pin: 'pinned' };
+const HISTORY_LIMITS = { disk: 'disk limit', 'max-data-bytes': 'data limit', 'history-max-bytes': 'size limit', pin: 'pinned' };
 
 /** Each function returns a value, its unit, and whether it needs attention; or null to hide the figure. A node of release 0.1.0 reports no data. */
 const FIGURES = {

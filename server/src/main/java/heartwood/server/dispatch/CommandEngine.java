@@ -418,9 +418,11 @@ public final class CommandEngine {
     if (freeSpace.ofDisk().get() == null) {
       freeSpace.hasRefused().set(false);
     }
+    boolean isOverQuota = freeSpace.ofQuota().get() != null;
     state
         .diskLimiter()
-        .measure(freeSpace.ofState(), freeSpace.hasRefused().get(), clock.monotonicNanos());
+        .measure(
+            freeSpace.ofState(), freeSpace.hasRefused().get(), isOverQuota, clock.monotonicNanos());
   }
 
   /** To be called about once a second, on any thread. */

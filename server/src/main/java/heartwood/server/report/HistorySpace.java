@@ -6,15 +6,29 @@ package heartwood.server.report;
  * @param capacityBytes the disk space that the current data and the reserves leave for history
  * @param reclaimableBytes the history that would give way to new writes
  * @param heldBy what will keep history beyond that capacity, once half of it is used; else empty
+ * @param storedBytes what history takes now
+ * @param keptInQuotaBy what keeps history from giving way to max-data-bytes; else empty
  */
 public record HistorySpace(
-    String limitedBy, long capacityBytes, long reclaimableBytes, String heldBy) {
+    String limitedBy,
+    long capacityBytes,
+    long reclaimableBytes,
+    String heldBy,
+    long storedBytes,
+    String keptInQuotaBy) {
   public static final String RETENTION = "history-retention";
   public static final String MAX_BYTES = "history-max-bytes";
   public static final String DISK = "disk";
   public static final String PIN = "pin";
+  public static final String QUOTA = "max-data-bytes";
+  public static final String VERSION = "cluster-version";
 
-  public static final HistorySpace UNKNOWN = new HistorySpace(RETENTION, 0, 0, "");
+  public static final HistorySpace UNKNOWN = new HistorySpace(RETENTION, 0, 0, "", 0, "");
+
+  /** The same, but none of the history would give way. */
+  public HistorySpace withNothingReclaimable() {
+    return new HistorySpace(limitedBy, capacityBytes, 0, heldBy, storedBytes, keptInQuotaBy);
+  }
 
   /**
    * How much history a node can keep. It gossips this.

@@ -539,31 +539,22 @@ final class Warnings {
           "A key has the name of a change feed, so readers of that feed get no changes.",
           "Rename or delete the keys that begin with __changes__: or __diffs__:.");
     }
-    if (facts.maxDataBytes() > 0 && facts.dataBytes() > 0.9 * facts.maxDataBytes()) {
-      boolean isReached = facts.dataBytes() >= facts.maxDataBytes();
-      warn(
-          "DataLimit",
-          isReached ? CRITICAL : WARNING,
-          null,
-          isReached
-              ? "The data has reached max-data-bytes, so commands that add data are refused."
-              : "The data takes more than 90 % of max-data-bytes.",
-          FIND_AND_FREE + " Or raise max-data-bytes.");
-    }
+    checkQuota(facts);
     NodeReport.History history = report.history();
     long keptMillis = report.atMillis() - history.horizonMillis();
     boolean isOfDisk = facts.history().limitedBy().equals(HistorySpace.DISK);
-    if ((isOfDisk || facts.isHistoryFull()) && keptMillis < 0.8 * history.retentionMillis()) {
+    boolean isOfQuota = facts.history().limitedBy().equals(HistorySpace.QUOTA);
+    if ((isOfDisk || isOfQuota || facts.isHistoryFull())
+        && keptMillis < 0.8 * history.retentionMillis()) {
+      String setting = isOfQuota ? HistorySpace.QUOTA : HistorySpace.MAX_BYTES;
       warn(
           "HistoryShort",
           WARNING,
           null,
           "History reaches back only "
               + span(keptMillis)
-              + (isOfDisk ? ", because of the disk space." : ", because of history-max-bytes."),
-          (isOfDisk
-                  ? "Enlarge the fullest disk, lower history-retention"
-                  : "Raise history-max-bytes")
+              + (", because of " + (isOfDisk ? "the disk space" : setting) + "."),
+          (isOfDisk ? "Enlarge the fullest disk, lower history-retention" : "Raise " + setting)
               + ", or exclude keys that change all the time: INFO history names them.");
     }
     if (facts.clusterVersion() < ClusterVersion.LATEST && lasts("version", LASTING_SECONDS)) {
@@ -574,6 +565,40 @@ final class Warnings {
           "The cluster runs version " + facts.clusterVersion() + " of its rules, not the latest.",
           "Upgrade all nodes, and remove cluster-version-max when you no longer need the way back.");
     }
+  }
+
+  /**
+   * History that does not give way may fill the rest of the quota, so it brings an early warning.
+   */
+  private void checkQuota(Facts facts) {
+    long historyBytes = Math.min(facts.dataBytes(), facts.history().storedBytes());
+    String keptBy = facts.history().keptInQuotaBy();
+    boolean isMostlyKept = !keptBy.isEmpty() && historyBytes > facts.dataBytes() / 2;
+    int percent = isMostlyKept ? 75 : 90;
+    if (facts.maxDataBytes() == 0 || facts.dataBytes() <= percent / 100.0 * facts.maxDataBytes()) {
+      return;
+    }
+    boolean isReached = facts.dataBytes() >= facts.maxDataBytes();
+    warn(
+        "DataLimit",
+        isReached ? CRITICAL : WARNING,
+        null,
+        (isReached
+                ? "The data has reached max-data-bytes, so commands that add data are refused."
+                : "The data takes more than " + percent + " % of max-data-bytes.")
+            + (" History is " + 100 * historyBytes / facts.dataBytes() + " % of it."),
+        (isMostlyKept ? toShortenHistory(keptBy) : FIND_AND_FREE) + " Or raise max-data-bytes.");
+  }
+
+  private static String toShortenHistory(String keptBy) {
+    return switch (keptBy) {
+      case HistorySpace.PIN -> "Remove old pins, which TIMELINE PINS lists.";
+      case HistorySpace.RETENTION ->
+          "Lower history-retention. History gives way by itself only at its default of 24h.";
+      case HistorySpace.MAX_BYTES ->
+          "Lower history-max-bytes, or set it to auto so that history gives way.";
+      default -> "Lower history-max-bytes. History gives way by itself from cluster version 10 on.";
+    };
   }
 
   /** Notes that a condition holds now. Returns whether it has held for so long without a break. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How history gives way to writes. The replica acts as a leader does, and the disk is a number. */
@@ -36,6 +37,7 @@ class DiskLimitTest {
   private long maxCopyBytes = -1;
   private boolean hasReserve = true;
   private boolean hasRefused;
+  private boolean isOverQuota;
   private boolean isConfigured;
   private List<NodeId> otherVoters = List.of();
 
@@ -250,6 +252,90 @@ class DiskLimitTest {
     assertThat(historyBytes()).isGreaterThan(DISK / 2);
   }
 
+  @Test
+  void historyGivesWayToTheQuotaWithAMargin() {
+    maxBytes = 100 * DISK;
+    marginBytes = 10 * DISK;
+    setQuota(DISK);
+    for (int i = 0; i < 150; i++) {
+      overwrite(1);
+      assertThat(historyBytes()).isLessThan(DISK * 9 / 10);
+    }
+
+    assertThat(historyBytes()).isGreaterThan(DISK * 3 / 4);
+    assertThat(limiter.status().limitedBy()).isEqualTo("max-data-bytes");
+    assertThat(write("REWIND k TO @2")).contains("COMPACTED", "max-data-bytes");
+
+    setQuota(0);
+    overwrite(50);
+    assertThat(historyBytes()).isGreaterThan(DISK);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLowerQuotaCutsHistoryAtOnceUnlessTheCurrentDataExceedsIt(boolean wouldHelp) {
+    maxBytes = 100 * DISK;
+    overwrite(60);
+    long before = historyBytes();
+    liveBytes = wouldHelp ? DISK / 4 : DISK / 2 + 1;
+
+    setQuota(DISK / 2);
+
+    assertThat(historyBytes())
+        .isBetween(wouldHelp ? DISK / 10 : before, wouldHelp ? DISK / 5 : 2 * before);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TIMELINE SET history-retention 25h, history-retention",
+    "TIMELINE SET history-max-bytes 10gb, history-max-bytes",
+    "TIMELINE PIN p now, pin",
+    "tenant, pin",
+    "version 9, cluster-version"
+  })
+  void settingsAndPinsKeepHistoryBeyondTheQuota(String holder, String keptBy) {
+    maxBytes = 100 * DISK;
+    version = holder.equals("version 9") ? 9 : version;
+    setQuota(DISK / 2);
+    overwrite(10);
+    if (holder.equals("tenant")) {
+      pinAsATenant();
+    } else if (holder.startsWith("TIMELINE")) {
+      write(holder);
+    }
+
+    overwrite(70);
+
+    assertThat(historyBytes()).isGreaterThan(69L * VALUE.length());
+    assertThat(limiter.status().keptInQuotaBy()).isEqualTo(keptBy);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFlushNearTheQuotaLosesItsUndoOnlyIfWritesAreRefused(boolean isRefusing) {
+    maxBytes = 100 * DISK;
+    for (int i = 0; i < 95; i++) {
+      write("SET k" + i + " " + VALUE);
+    }
+    write("FLUSHALL");
+    pass(10);
+    isOverQuota = isRefusing;
+
+    setQuota(historyBytes());
+    pass(60);
+
+    assertThat(historyBytes() > DISK / 2).isEqualTo(!isRefusing);
+  }
+
+  private void setQuota(long bytes) {
+    ConfigEntry entry = new ConfigEntry(0);
+    entry.add(
+        replica.table.get(InternalCommand.SET_LIMIT),
+        Arguments.of("config", "set", "max-data-bytes", Long.toString(bytes)));
+    replica.apply(entry.seal(version, ++nowMillis, 42, isCommitted -> {}).payload(), null);
+    pass(10);
+  }
+
   private void pinAsATenant() {
     ConfigEntry user = new ConfigEntry(0);
     user.add(
@@ -293,7 +379,7 @@ class DiskLimitTest {
           maxCopyBytes < 0 ? StateSpace.NO_COPY : liveBytes + historyBytes() - maxCopyBytes;
       StateSpace space =
           new StateSpace(tableBytes, maxBytes, marginBytes, hasReserve, dumps, missingBytes);
-      limiter.measure(() -> space, hasRefused, MILLISECONDS.toNanos(nowMillis));
+      limiter.measure(() -> space, hasRefused, isOverQuota, MILLISECONDS.toNanos(nowMillis));
       DiskLimit limit = limiter.wanted(otherVoters, isConfigured);
       if (limit != null) {
         lead(EntryProposal.ofDiskLimit(limit, version, nowMillis, 42, fate -> {}));

@@ -208,9 +208,11 @@ class WarningsTest {
     assertWarns("DataLimit CRITICAL null", node -> node.dataBytes = 101);
     assertWarns("HistoryShort WARNING null", node -> node.isHistoryFull = true);
     assertWarns(
-        "HistoryShort WARNING null", node -> node.history = new HistorySpace("disk", 9, 9, ""));
+        "HistoryShort WARNING null",
+        node -> node.history = new HistorySpace("disk", 9, 9, "", 9, ""));
     assertWarns(
-        "HistoryHeld WARNING n1", node -> node.history = new HistorySpace("pin", 9, 0, "pin"));
+        "HistoryHeld WARNING n1",
+        node -> node.history = new HistorySpace("pin", 9, 0, "pin", 9, ""));
     assertWarns("OldClusterVersion NOTICE null", node -> node.clusterVersion--);
   }
 
@@ -220,6 +222,22 @@ class WarningsTest {
     assertThat(node.after(60))
         .extracting(warning -> warning.name() + " " + warning.severity() + " " + warning.node())
         .containsExactly(expected);
+  }
+
+  @Test
+  void historyThatDoesNotGiveWayToTheQuotaIsNamedEarly() {
+    Node node = new Node();
+    node.dataBytes = 80;
+    node.history = new HistorySpace("history-retention", 999, 60, "", 60, "");
+    assertThat(node.after(0)).isEmpty();
+
+    node.history = new HistorySpace("history-retention", 999, 60, "", 60, "history-retention");
+    Warning warning = node.after(0).get(0);
+    assertThat(warning.text()).endsWith("75 % of max-data-bytes. History is 75 % of it.");
+    assertThat(warning.remedy()).startsWith("Lower history-retention.");
+
+    node.history = new HistorySpace("max-data-bytes", 999, 60, "", 60, "");
+    assertThat(node.after(0).get(0).text()).endsWith("only 1 h, because of max-data-bytes.");
   }
 
   @Test

@@ -7,6 +7,7 @@ import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SettingRow;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.Row;
@@ -170,7 +171,11 @@ public final class Timeline {
     }
     if (present.has(Feature.DISK_LIMIT)
         && DiskLimit.read(present.reads()).spanBytes() < settings.maxBytes()) {
-      return "history-max-bytes and the free disk space";
+      boolean mayBeQuota =
+          present.has(Feature.QUOTA_LIMIT)
+              && settings.retentionMillis() == HistorySettings.DEFAULT.retentionMillis()
+              && SharedLimit.MAX_DATA_BYTES.read(present.reads()) > 0;
+      return (mayBeQuota ? "max-data-bytes" : "history-max-bytes") + " and the free disk space";
     }
     // The horizon may be that of earlier settings, such as a shorter retention.
     Row row = present.reads().get(SettingRow.HISTORY.rawKey());

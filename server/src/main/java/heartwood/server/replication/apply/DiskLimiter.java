@@ -68,13 +68,15 @@ public final class DiskLimiter {
    *
    * @param disk returns null while the space is unknown
    * @param hasRefused whether the disk is low, and a client's write was refused for that
+   * @param isOverQuota whether the state is larger than max-data-bytes
    */
-  public void measure(Supplier<@Nullable StateSpace> disk, boolean hasRefused, long nowNanos) {
+  public void measure(
+      Supplier<@Nullable StateSpace> disk, boolean hasRefused, boolean isOverQuota, long nowNanos) {
     long durableIndex = state.store().durable().index(); // The sizes must not be older than this.
     StateSpace space = state.isInitialized() ? disk.get() : null;
     if (fit != null && space != null) {
       state.store().refresh();
-      offer = fit.measure(space, durableIndex, hasRefused, nowNanos);
+      offer = fit.measure(space, durableIndex, hasRefused, isOverQuota, nowNanos);
       status = fit.status();
       share = fit.share();
       maybeLog(nowNanos);
@@ -87,7 +89,7 @@ public final class DiskLimiter {
     boolean isHeld = !now.heldBy().isEmpty();
     String cause = isHeld ? now.heldBy() : now.limitedBy();
     Long lastNanos = loggedNanos.get(cause);
-    if (!(isHeld || cause.equals(HistorySpace.DISK))
+    if (!(isHeld || cause.equals(HistorySpace.DISK) || cause.equals(HistorySpace.QUOTA))
         || (lastNanos != null && nowNanos - lastNanos < LOG_PAUSE_NANOS)) {
       return;
     }
@@ -97,6 +99,10 @@ public final class DiskLimiter {
           "history cannot give way and may fill the disk, writes would then be refused heldBy={} capacityBytes={}",
           cause,
           now.capacityBytes());
+    } else if (cause.equals(HistorySpace.QUOTA)) {
+      logger.info(
+          "old history gives way to fit max-data-bytes spanBytes={}",
+          sweeper.retention().keptBytes());
     } else {
       logger.info(
           "old history gives way to fit the fullest disk spanBytes={}",

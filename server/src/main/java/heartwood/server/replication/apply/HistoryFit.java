@@ -8,7 +8,10 @@ import heartwood.storage.version.HistorySize;
 import heartwood.storage.version.VersionedStore;
 import java.util.concurrent.TimeUnit;
 
-/** Measures how much history fits on this node's disk. Confined to the apply thread. */
+/**
+ * Measures how much history fits on this node's disk, and into max-data-bytes. Confined to the
+ * apply thread.
+ */
 final class HistoryFit {
   /*
    * The state may grow to a ceiling, which is usually the disk's target. Below the ceiling, the node
@@ -22,6 +25,10 @@ final class HistoryFit {
    * History does not grow into the space of a drop-in's dumps, and is not cut for them either. If it has
    * taken that space already, it only does not grow back after it has shrunk.
    * Only an operator's request cuts it to where a copy of the state fits.
+   *
+   * The quota is a second ceiling, with a margin of its own. No other program takes its space, so
+   * a cut for it waits for nothing. It does not apply while the current data alone exceeds it,
+   * because no cut would then end the refusal of writes.
    */
 
   /** How long writes are refused before history makes up for space that others have taken. */
@@ -32,6 +39,9 @@ final class HistoryFit {
 
   /** This part of the margin stays for feeds and undos, unless writes are refused. */
   private static final int LEAST_SPAN = 8;
+
+  /** History leaves this part of the quota free. */
+  private static final int QUOTA_MARGIN = 8;
 
   /** A written byte can take this many on disk, because pages may be half empty. */
   private static final int EXPANSION = 2;
@@ -82,7 +92,7 @@ final class HistoryFit {
 
   /** See {@link DiskLimiter#measure}. */
   HistorySpace.Offer measure(
-      StateSpace space, long durableIndex, boolean hasRefused, long nowNanos) {
+      StateSpace space, long durableIndex, boolean hasRefused, boolean isOverQuota, long nowNanos) {
     roomyNanos = ceilingBytes == Long.MAX_VALUE ? nowNanos : roomyNanos;
     HistorySize size = store.historySize();
     long historyBytes = size.storedBytes() + GarbageSize.bytes(store.read());
@@ -94,11 +104,17 @@ final class HistoryFit {
     DiskLimit limit = DiskLimit.read(store.read());
     long limitBytes = limit.spanBytes();
     long roomyBytes = space.targetBytes() - space.dumpBytes(liveBytes);
-    status = sweeper.retention().status(historyBytes, Math.max(0, roomyBytes - liveBytes));
+    long quotaBytes = sweeper.retention().quotaBytes();
+    quotaBytes = liveBytes < quotaBytes ? quotaBytes : Long.MAX_VALUE;
+    long quotaMarginBytes = quotaBytes / QUOTA_MARGIN;
+    long quotaCeilingBytes = quotaBytes - quotaMarginBytes;
+    long capacityBytes = Math.max(0, roomyBytes - liveBytes);
+    status =
+        sweeper.retention().status(historyBytes, capacityBytes, quotaCeilingBytes < roomyBytes);
     share = new DiskLimiter.Share(historyBytes, status.reclaimableBytes());
     if (usedBytes > space.maxBytes() - space.marginBytes() / 2) {
       // History has not given way to another program, or on a learner, so it must hide no warning.
-      status = new HistorySpace(status.limitedBy(), status.capacityBytes(), 0, status.heldBy());
+      status = status.withNothingReclaimable();
     }
 
     long sunkBytes = ceilingBytes - Math.max(0, writtenBytes - seenWrittenBytes) / 2;
@@ -106,25 +122,29 @@ final class HistoryFit {
     seenWrittenBytes = writtenBytes;
     ceilingBytes = Math.max(roomyBytes, Math.min(ceilingBytes, expectedBytes));
     boolean canMakeSpace = space.hasReserve() && liveBytes < space.maxBytes();
-    boolean isUrgent = maybeMakeSpace(space, canMakeSpace, hasRefused, nowNanos);
+    boolean isUrgent =
+        maybeMakeSpace(space, canMakeSpace, hasRefused, nowNanos)
+            || (isOverQuota && quotaBytes < Long.MAX_VALUE);
     followLimit(limitBytes);
 
     long missingBytes = space.missingBytes();
     boolean isForCopy = missingBytes != StateSpace.NO_COPY && missingBytes <= share.freeableBytes();
-    long allowedBytes = ceilingBytes;
+    long allowedBytes = Math.min(ceilingBytes, quotaCeilingBytes);
     if (isForCopy) { // A quarter of what would fit is for the writes until the copy begins.
       allowedBytes =
           Math.min(allowedBytes, usedBytes - missingBytes - (historyBytes - missingBytes) / 4);
       isUrgent = true;
     }
     long excessBytes = usedBytes - allowedBytes;
-    long leastBytes = space.marginBytes() / LEAST_SPAN;
+    long leastBytes = Math.min(space.marginBytes(), quotaMarginBytes) / LEAST_SPAN;
     boolean mayCut = historyBytes > 0 && !limit.isForbidden() && !wasPinned;
     boolean hasSpare = expectedBytes < allowedBytes;
     peakSpanBytes = Math.min(limitBytes, hasSpare ? spanBytes : Math.max(peakSpanBytes, spanBytes));
     long offered = peakSpanBytes;
     long marginBytes =
         ceilingBytes > space.targetBytes() ? restoredMargin(space) : space.marginBytes();
+    // With the tolerated excess, the data stays below the alert at 90 % of the quota.
+    marginBytes = Math.min(marginBytes, quotaMarginBytes / 2);
     if (excessBytes <= marginBytes / TOLERANCE && !(isForCopy && missingBytes > 0)) {
       boost = 1;
       wantsCut = false;

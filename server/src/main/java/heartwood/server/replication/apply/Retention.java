@@ -4,6 +4,7 @@ import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.HistorySpace;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
@@ -52,8 +53,12 @@ final class Retention {
     return past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon());
   }
 
-  /** What limits a history that takes this much of its capacity on this node's disk. */
-  HistorySpace status(long storedBytes, long capacityBytes) {
+  /**
+   * What limits a history that takes this much of its capacity on this node's disk.
+   *
+   * @param isQuotaTighter whether max-data-bytes leaves history less space than that
+   */
+  HistorySpace status(long storedBytes, long capacityBytes, boolean isQuotaTighter) {
     HistorySettings settings = settings();
     long stampMillis = store.applied().stamp();
     long spanBytes = spanBytes(settings);
@@ -65,7 +70,8 @@ final class Retention {
         && store.past().horizon()
             > store.past().revisionAt(stampMillis - settings.retentionMillis())
         && keptBytes() >= spanBytes - spanBytes / 4 - 1) {
-      limitedBy = spanBytes == diskSpanBytes() ? HistorySpace.DISK : HistorySpace.MAX_BYTES;
+      String space = isQuotaTighter ? HistorySpace.QUOTA : HistorySpace.DISK;
+      limitedBy = spanBytes == diskSpanBytes() ? space : HistorySpace.MAX_BYTES;
     }
     boolean isForbidden = DiskLimit.read(store.read()).isForbidden();
     long pinnedBytes = (long) (storedBytes * pinnedShare(stampMillis));
@@ -79,8 +85,44 @@ final class Retention {
       heldBy = HistorySpace.MAX_BYTES;
     }
     boolean givesWay = Feature.DISK_LIMIT.isIn(store.rules()) && !isForbidden;
+    String keptBy = keptInQuotaBy();
     return new HistorySpace(
-        limitedBy, capacityBytes, givesWay ? storedBytes - pinnedBytes : 0, heldBy);
+        limitedBy,
+        capacityBytes,
+        givesWay ? storedBytes - pinnedBytes : 0,
+        heldBy,
+        storedBytes,
+        keptBy.isEmpty() && pinnedBytes > storedBytes / 2 ? HistorySpace.PIN : keptBy);
+  }
+
+  /** The value of max-data-bytes if history gives way to it, or else Long.MAX_VALUE. */
+  long quotaBytes() {
+    long bytes = SharedLimit.MAX_DATA_BYTES.read(store.read());
+    return bytes > 0 && keptInQuotaBy().isEmpty() ? bytes : Long.MAX_VALUE;
+  }
+
+  /** An operator who has chosen how much history to keep prefers refused writes to less of it. */
+  private String keptInQuotaBy() {
+    if (settings().retentionMillis() != HistorySettings.DEFAULT.retentionMillis()) {
+      return HistorySpace.RETENTION;
+    } else if (DiskLimit.read(store.read()).isForbidden()) {
+      return HistorySpace.MAX_BYTES;
+    } else if (!Feature.QUOTA_LIMIT.isIn(store.rules())) {
+      return HistorySpace.VERSION;
+    }
+    return isUsersPinNearHorizon() ? HistorySpace.PIN : "";
+  }
+
+  /**
+   * The {@link DiskLimit} passes the pin of a user that is no administrator. Only a full disk may
+   * do that. So the quota stops limiting history once such a pin is in its older half.
+   */
+  private boolean isUsersPinNearHorizon() {
+    Past past = store.past();
+    long middleBytes = past.writtenBytes(past.horizon()) + keptBytes() / 2;
+    return Pins.all(store.read(), store.applied().stamp()).stream()
+        .filter(pin -> !pin.isOfAdmin() && pin.revision() >= past.horizon())
+        .anyMatch(pin -> past.writtenBytes(pin.revision()) < middleBytes);
   }
 
   /** Whether a job or the pin of an administrator is at the horizon. Other pins give way. */

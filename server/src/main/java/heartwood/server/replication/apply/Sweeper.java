@@ -11,6 +11,7 @@ import heartwood.server.keyspace.Orphan;
 import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.search.index.Backfill;
 import heartwood.server.version.Feature;
@@ -68,6 +69,9 @@ public final class Sweeper {
   /** The {@link DiskLimit} at the last sweep. It only sizes this node's runs. */
   private long diskSpanBytes;
 
+  /** The value of max-data-bytes at the last sweep, or 0. It too only sizes the runs. */
+  private long quotaBytes;
+
   /** A horizon at which all authors were in use, or -1. They stay so until it moves. */
   private long horizonOfAuthors = -1;
 
@@ -83,6 +87,7 @@ public final class Sweeper {
   void onLoaded() {
     retention = new Retention(state.store());
     diskSpanBytes = retention.diskSpanBytes();
+    quotaBytes = SharedLimit.MAX_DATA_BYTES.read(state.store().read());
     follow(retention.settings());
     isSweepUnfinished = false;
     horizonOfAuthors = -1;
@@ -90,8 +95,12 @@ public final class Sweeper {
 
   private void follow(HistorySettings settings) {
     historySettings = settings;
-    // Runs are dropped whole, and a merge copies them. Both must fit into the disk's margin.
+    // Runs are dropped whole, and a merge copies them. Both must fit into the disk's margin,
+    // and into the quota's.
     long diskBytes = Math.max(MIN_EXPECTED_BYTES, diskSpanBytes / 4);
+    if (quotaBytes > 0) {
+      diskBytes = Math.min(diskBytes, quotaBytes / 4);
+    }
     state.store().expectHistory(settings.isOff() ? 0 : Math.min(settings.maxBytes(), diskBytes));
   }
 
@@ -124,6 +133,7 @@ public final class Sweeper {
     WriteTxn txn = state.store().write(state.nextRevision());
     if (isSweep) {
       diskSpanBytes = DiskLimit.read(txn).spanBytes();
+      quotaBytes = SharedLimit.MAX_DATA_BYTES.read(txn);
       Jobs.sweep(txn, timestampMillis);
       OnceTokens.sweep(txn, timestampMillis);
       state.keyspace().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);

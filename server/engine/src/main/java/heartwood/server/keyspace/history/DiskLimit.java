@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 
 /**
  * How many written bytes history may span, so that it fits on the disk of every voter. The leader
- * logs it, since cluster version 8. Immutable.
+ * logs it, since cluster version 8. Since version 10, history must also fit into max-data-bytes.
+ * Immutable.
  *
  * <pre>
  *   42 │ 34   →   value 8
