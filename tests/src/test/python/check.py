@@ -138,6 +138,8 @@ CHECKS = {
                        "--seconds 88 --samples 22 --keys 2000 --history 4mb --log 4mb --ttl 5s"),
         "history-size": Case("history_size", "history lasts as long as history-max-bytes allows, stays near it, and reports its size",
                              "--cases setbit dense large --limit 16 --seconds 45 --times 5 --rate 2"),
+        "rewrites": Case("rewrites", "rewritten values keep their differences: bytes, CPU time, the reach of an undo, the file, and erase",
+                         "--parts erase cost --loads 2.1KB setbit --rounds 3 --checkpoints 1"),
         "backup": Case("backup", "backup and restore under load", "disaster --keys 10000 --rate 1000 --seconds 4"),
     },
     "cost": {

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  *   a compressed block (from state format 6), big endian:
  *     01 │ groups of 16 versions │ the offset of each group 2 … │ number of groups 1
+ *   one that begins with a large value (from state format 13):
+ *     02 │ groups of 32 versions │ the same
  * </pre>
  *
  * <p>A plain block begins with 00, because its first key shares nothing. The versions of a
@@ -33,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  *       version itself has an empty base, and a base that is too long counts as empty.
  * </ul>
  *
+ * <p>A block takes one page, or as many as its only version needs. That suits large values badly:
+ * one of 2.1 KB would fill a page, and one of 4 KB would leave no room for its deltas. So in {@link
+ * BlockLayout#WIDE} they let a block grow to four pages. A read copies the whole block, and LMDB
+ * needs adjacent free pages for it, so a block grows only where that saves space.
+ *
  * <p>Confined to one thread.
  */
 final class Block {
@@ -42,19 +49,32 @@ final class Block {
    */
   static final int TARGET_BYTES = 4076;
 
+  private static final int PAGE_BYTES = 4096;
+  static final int MAX_WIDE_BYTES = TARGET_BYTES + 3 * PAGE_BYTES;
+
+  /** A longer value is large. */
+  private static final int MAX_SMALL_BYTES = 1024;
+
+  /** A block that leaves at most this fraction of its pages unused is full enough. */
+  private static final int UNUSED_DIVISOR = 16;
+
   static final byte COMPRESSED = 1;
-  static final int GROUP_VERSIONS = 16;
+  static final byte LONG_GROUPS = 2;
+  private static final int GROUP_VERSIONS = 16;
+  static final int LONG_GROUP_VERSIONS = 32;
 
   /** The maximum length of the numbers before one version. */
   private static final int MAX_HEADER_BYTES = 5 + 5 + 10 + 10 + 5;
 
-  /** A version has at least five bytes, so no block has this many groups. */
-  private static final int MAX_GROUPS = 64;
+  /** Only a block of several pages can have this many. */
+  private static final int MAX_GROUPS = Byte.MAX_VALUE;
+
+  private final BlockLayout layout;
 
   /** Null if the blocks are plain. */
   private final @Nullable DeltaEncoder encoder;
 
-  private byte[] bytes = new byte[2 * TARGET_BYTES];
+  private byte[] bytes = new byte[MAX_WIDE_BYTES];
   private int length;
   private int versionCount;
 
@@ -70,8 +90,14 @@ final class Block {
   private byte[] lastValue = Delta.NO_BASE;
   private byte[] firstValueOfGroup = Delta.NO_BASE;
 
-  Block(boolean isCompressed) {
-    this.encoder = isCompressed ? new DeltaEncoder() : null;
+  Block(BlockLayout layout) {
+    this.layout = layout;
+    this.encoder = layout == BlockLayout.PLAIN ? null : new DeltaEncoder();
+  }
+
+  /** The number of versions in a group, by the first byte of a compressed block. */
+  static int groupVersions(byte first) {
+    return first == LONG_GROUPS ? LONG_GROUP_VERSIONS : GROUP_VERSIONS;
   }
 
   boolean isEmpty() {
@@ -79,14 +105,14 @@ final class Block {
   }
 
   /**
-   * Adds a version after the last one, unless the block would outgrow its page. An empty block
+   * Adds a version after the last one, unless the block would outgrow its pages. An empty block
    * takes any version. The caller must not change the key afterwards.
    */
   boolean tryAdd(byte[] key, long born, long died, ByteBuffer value) {
     if (encoder != null) {
       return tryAddCompressed(encoder, key, born, died, value);
     }
-    if (!tryReserve(key, died, value.remaining())) {
+    if (!tryReserve(key, died, value.remaining(), TARGET_BYTES)) {
       return false;
     }
     putKey(key, isEmpty() ? 0 : sharedBytes(key));
@@ -96,7 +122,10 @@ final class Block {
 
   private boolean tryAddCompressed(
       DeltaEncoder deltas, byte[] key, long born, long died, ByteBuffer value) {
-    boolean beginsGroup = versionCount % GROUP_VERSIONS == 0;
+    boolean beginsGroup = versionCount % groupVersions(bytes[0]) == 0;
+    if (beginsGroup && groupCount == MAX_GROUPS) {
+      return false;
+    }
     boolean hasSameKey = !beginsGroup && Arrays.equals(key, lastKey);
     byte[] copy = Delta.NO_BASE;
     if (value.remaining() <= Delta.MAX_VALUE_BYTES) {
@@ -108,11 +137,13 @@ final class Block {
     boolean isDelta = deltaBytes != DeltaEncoder.NO_GAIN;
     ByteBuffer stored = isDelta ? ByteBuffer.wrap(deltas.bytes(), 0, deltaBytes) : value;
     int frameBytes = 2 + Short.BYTES * (groupCount + 1);
-    if (!tryReserve(key, died, stored.remaining() + frameBytes)) {
+    boolean isLarge = layout == BlockLayout.WIDE && value.remaining() > MAX_SMALL_BYTES;
+    int savedBytes = hasSameKey ? value.remaining() - stored.remaining() : 0;
+    if (!tryReserve(key, died, stored.remaining() + frameBytes, limitBytes(isLarge, savedBytes))) {
       return false;
     }
     if (isEmpty()) {
-      bytes[length++] = COMPRESSED;
+      bytes[length++] = isLarge ? LONG_GROUPS : COMPRESSED;
     }
     if (beginsGroup) {
       groupOffsets[groupCount++] = (short) length;
@@ -126,10 +157,26 @@ final class Block {
     return true;
   }
 
-  private boolean tryReserve(byte[] key, long died, int otherBytes) {
+  /**
+   * The most that the block may hold with its next version.
+   *
+   * @param savedBytes what that version saves as a delta, which a new block would lose
+   */
+  private int limitBytes(boolean isLarge, int savedBytes) {
+    if (layout != BlockLayout.WIDE) {
+      return TARGET_BYTES;
+    }
+    int usedBytes = length + 1 + Short.BYTES * groupCount;
+    int unusedBytes = Math.floorMod(TARGET_BYTES - usedBytes, PAGE_BYTES);
+    int roomBytes = usedBytes + unusedBytes;
+    boolean grows = isLarge && unusedBytes + savedBytes > roomBytes / UNUSED_DIVISOR;
+    return grows ? MAX_WIDE_BYTES : Math.min(roomBytes, MAX_WIDE_BYTES);
+  }
+
+  private boolean tryReserve(byte[] key, long died, int otherBytes, int limitBytes) {
     int atMost = MAX_HEADER_BYTES + key.length + otherBytes;
     if (!isEmpty()) {
-      return length + atMost <= TARGET_BYTES;
+      return length + atMost <= limitBytes;
     }
     if (bytes.length < atMost) {
       bytes = new byte[atMost];
@@ -186,7 +233,7 @@ final class Block {
     versionCount = 0;
     groupCount = 0;
     if (bytes.length > 64 * TARGET_BYTES) {
-      bytes = new byte[2 * TARGET_BYTES];
+      bytes = new byte[MAX_WIDE_BYTES];
     }
   }
 }

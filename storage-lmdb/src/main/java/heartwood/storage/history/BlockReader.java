@@ -26,6 +26,9 @@ final class BlockReader {
   /** 0 in a plain block. */
   private int groupCount;
 
+  /** The number of versions in a full group; a power of two. */
+  private int groupVersions;
+
   /** How many versions of the block come before this one; -1 before the first. */
   private int ordinal;
 
@@ -37,12 +40,12 @@ final class BlockReader {
 
   // The values of the current group so far, by their place in it. A plain block uses only slot 0.
   private int slot;
-  private final int[] valueOffsets = new int[Block.GROUP_VERSIONS];
-  private final int[] valueLengths = new int[Block.GROUP_VERSIONS];
-  private final int[] baseSlots = new int[Block.GROUP_VERSIONS];
+  private final int[] valueOffsets = new int[Block.LONG_GROUP_VERSIONS];
+  private final int[] valueLengths = new int[Block.LONG_GROUP_VERSIONS];
+  private final int[] baseSlots = new int[Block.LONG_GROUP_VERSIONS];
 
   /** The values of {@link #decodedGroup} that were needed. A backward walk needs them again. */
-  private final byte[] @Nullable [] decoded = new byte[Block.GROUP_VERSIONS][];
+  private final byte[] @Nullable [] decoded = new byte[Block.LONG_GROUP_VERSIONS][];
 
   private int decodedGroup;
 
@@ -55,7 +58,8 @@ final class BlockReader {
     block.get(block.position(), bytes, 0, length);
     groupCount = 0;
     decodedGroup = -1;
-    if (length > 0 && bytes[0] == Block.COMPRESSED) {
+    groupVersions = Block.groupVersions(bytes[0]);
+    if (length > 0 && (bytes[0] == Block.COMPRESSED || bytes[0] == Block.LONG_GROUPS)) {
       position = length - 1;
       groupCount = bytes[position];
       length -= 1 + Short.BYTES * groupCount;
@@ -67,7 +71,7 @@ final class BlockReader {
   private void moveBefore(int group) {
     position = groupCount == 0 ? 0 : groupOffset(group);
     requireRoom(groupCount == 0 || position < length);
-    ordinal = group * Block.GROUP_VERSIONS - 1;
+    ordinal = group * groupVersions - 1;
     keyLength = 0;
   }
 
@@ -83,9 +87,9 @@ final class BlockReader {
     }
     int begin = position;
     ordinal++;
-    slot = groupCount == 0 ? 0 : ordinal % Block.GROUP_VERSIONS;
+    slot = groupCount == 0 ? 0 : ordinal & (groupVersions - 1);
     if (groupCount > 0 && slot == 0) {
-      int group = ordinal / Block.GROUP_VERSIONS;
+      int group = ordinal / groupVersions;
       requireRoom(group < groupCount && position == groupOffset(group));
       keyLength = 0;
     }
@@ -159,7 +163,7 @@ final class BlockReader {
     if (wanted < 0) {
       return false;
     }
-    moveBefore(groupCount == 0 ? 0 : wanted / Block.GROUP_VERSIONS);
+    moveBefore(groupCount == 0 ? 0 : wanted / groupVersions);
     while (ordinal < wanted) {
       requireRoom(next());
     }
@@ -232,8 +236,8 @@ final class BlockReader {
           .slice(valueOffsets[slot], valueLengths[slot])
           .asReadOnlyBuffer();
     }
-    if (decodedGroup != ordinal / Block.GROUP_VERSIONS) {
-      decodedGroup = ordinal / Block.GROUP_VERSIONS;
+    if (decodedGroup != ordinal / groupVersions) {
+      decodedGroup = ordinal / groupVersions;
       Arrays.fill(decoded, null);
     }
     return ByteBuffer.wrap(decode(slot)).asReadOnlyBuffer();

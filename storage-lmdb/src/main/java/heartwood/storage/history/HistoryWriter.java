@@ -34,7 +34,7 @@ public final class HistoryWriter {
   private final RunTables runTables;
   private final long mergeStepBytes;
   private RunList list;
-  private boolean isCompressing;
+  private BlockLayout layout = BlockLayout.PLAIN;
 
   // The checkpoint being written.
   private @Nullable RunWriter run;
@@ -94,11 +94,11 @@ public final class HistoryWriter {
   }
 
   /**
-   * Compresses the runs that begin from now on. Release 0.1.0 cannot read them, so the tables must
-   * already be durable in a format that it refuses.
+   * Sets the layout of the runs that begin from now on. The tables must already be durable in the
+   * layout's state format, so that a release that cannot read those runs refuses them.
    */
-  public void startCompressing() {
-    isCompressing = true;
+  public void setLayout(BlockLayout newLayout) {
+    layout = newLayout;
   }
 
   /**
@@ -110,7 +110,7 @@ public final class HistoryWriter {
     if (open == null) {
       runSlot = freeSlot();
       clear(writer, runSlot); // A crash may have left rows there.
-      open = new RunWriter(runTables.slot(runSlot), writer, isCompressing, 0);
+      open = new RunWriter(runTables.slot(runSlot), writer, layout, 0);
       run = open;
     }
     open.continueIn(writer);
@@ -378,8 +378,7 @@ public final class HistoryWriter {
         present =
             new RunMerge(
                 mergeSources.stream().map(source -> runTables.slot(source.slot())).toList(),
-                new RunWriter(
-                    runTables.slot(mergeSlot), writer, isCompressing, maxMergedKeys(writer)),
+                new RunWriter(runTables.slot(mergeSlot), writer, layout, maxMergedKeys(writer)),
                 horizon,
                 allFloors);
         merge = present;

@@ -22,9 +22,9 @@ final class RunWriter {
   /**
    * @param maxKeys see {@link KeyFilterBuilder}
    */
-  RunWriter(Table table, TablesWriter writer, boolean isCompressed, long maxKeys) {
+  RunWriter(Table table, TablesWriter writer, BlockLayout layout, long maxKeys) {
     this.keys = new KeyFilterBuilder(maxKeys);
-    this.block = new Block(isCompressed);
+    this.block = new Block(layout);
     this.table = table;
     this.writer = writer;
   }

@@ -4,8 +4,8 @@
  *
  * <p>A version was visible at the revisions {@code born <= r < died}. Each checkpoint writes the
  * versions that died in it as one {@link heartwood.storage.history.Run}, sorted by raw key, then by
- * death, and packed into blocks of a page. Adjacent runs are merged in the background. A run whose
- * last death is at or below the horizon is deleted as a whole.
+ * death, and packed into blocks of a few pages. Adjacent runs are merged in the background. A run
+ * whose last death is at or below the horizon is deleted as a whole.
  *
  * <pre>
  *   revisions    0 ............... 4711 ............ 9000 ....... 9900 .. 9950    now
@@ -14,7 +14,7 @@
  *                 merged             merged           as written by the checkpoints
  *
  *   a run        block │ block │ block │ … │ filter pieces           one row of the table each
- *   a block      (key, died, born, value) (key, died, born, value) …     about 4 KiB, compressed
+ *   a block      (key, died, born, value) (key, died, born, value) …     4 to 16 KiB, compressed
  * </pre>
  *
  * <p>The value of a row at revision r is in the first version of its key with {@code died > r}. A

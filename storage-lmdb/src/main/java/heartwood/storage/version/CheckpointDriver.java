@@ -7,6 +7,7 @@ import heartwood.storage.Table;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.checked.CheckedTables;
+import heartwood.storage.history.BlockLayout;
 import heartwood.storage.history.ChangeList;
 import heartwood.storage.history.HistoryStats;
 import heartwood.storage.history.HistoryWriter;
@@ -44,6 +45,9 @@ final class CheckpointDriver {
 
   /** The first rules under which the tables have sums. */
   private static final int SUMS_RULES = 5;
+
+  /** The first rules under which history has {@link BlockLayout#WIDE} blocks. */
+  private static final int WIDE_BLOCKS_RULES = 10;
 
   private static final long MERGE_STEP_BYTES = 1 << 20;
 
@@ -129,7 +133,7 @@ final class CheckpointDriver {
    */
   private void onDurableRules(int rules) {
     if (rules >= COMPRESSED_HISTORY_RULES) {
-      history.startCompressing();
+      history.setLayout(rules >= WIDE_BLOCKS_RULES ? BlockLayout.WIDE : BlockLayout.COMPRESSED);
     }
     shortensKeys = rules >= SHORT_KEYS_RULES;
   }

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Both layouts of a block, and the deltas in the compressed one. */
+/** The layouts of a block, and the deltas in the compressed ones. */
 class BlockTest {
   private static final HexFormat HEX = HexFormat.of();
 
@@ -37,7 +39,7 @@ class BlockTest {
             + ("0200ae020214" + hex("name=alice,city=rome"))
             + ("010162050313" + hex("name=bob,city=paris"));
 
-    assertThat(HEX.formatHex(blockOf(SAMPLE, false))).isEqualTo(expected);
+    assertThat(HEX.formatHex(blockOf(SAMPLE, BlockLayout.PLAIN))).isEqualTo(expected);
   }
 
   /** The encoder may change. What it once wrote must stay readable. */
@@ -60,13 +62,16 @@ class BlockTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void everyVersionIsFoundFromBothEndsAndBySearch(boolean isCompressed) {
-    Block block = new Block(isCompressed);
+  @EnumSource
+  void everyVersionIsFoundFromBothEndsAndBySearch(BlockLayout layout) {
+    Block block = new Block(layout);
     for (int round = 0; round < 60; round++) {
-      List<Version> versions = fill(block, round % 3 == 0 ? 24 : 400);
+      List<Version> versions = fill(block, new int[] {24, 400, 400, 4200}[round % 4]);
       if (versions.size() > 1) {
-        assertThat(block.bytes().remaining()).isLessThanOrEqualTo(Block.TARGET_BYTES);
+        boolean hasLarge = versions.stream().anyMatch(each -> each.value.length > 1024);
+        assertThat(block.bytes().remaining())
+            .isLessThanOrEqualTo(
+                layout == BlockLayout.WIDE && hasLarge ? Block.MAX_WIDE_BYTES : Block.TARGET_BYTES);
       }
       reader.open(block.bytes());
 
@@ -88,6 +93,59 @@ class BlockTest {
       }
       block.clear();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"900, 4, 1", "1500, 8, 3", "2100, 7, 4", "4033, 1, 1", "20000, 1, 5"})
+  void aWideBlockOfRandomValuesGrowsOnlyToFillItsPages(int valueBytes, int versions, int pages) {
+    Block block = new Block(BlockLayout.WIDE);
+    byte[] value = new byte[valueBytes];
+
+    int count = -1;
+    do {
+      random.nextBytes(value);
+      count++;
+    } while (block.tryAdd(latin1("key"), count, count + 1, ByteBuffer.wrap(value)));
+
+    assertThat(count).isEqualTo(versions);
+    assertThat(1 + (block.bytes().remaining() - Block.TARGET_BYTES + 4095) / 4096).isEqualTo(pages);
+  }
+
+  @Test
+  void aWideBlockHasTheDeltasOfAValueThatFillsAPage() {
+    Block block = new Block(BlockLayout.WIDE);
+    List<Version> versions = new ArrayList<>();
+    byte[] value = new byte[4033];
+    random.nextBytes(value);
+
+    for (int i = 0; block.tryAdd(latin1("key"), i, i + 1, ByteBuffer.wrap(value)); i++) {
+      versions.add(new Version(latin1("key"), i, i + 1, value.clone()));
+      value[random.nextInt(value.length)]++;
+    }
+
+    assertThat(versions).hasSize(3 * Block.LONG_GROUP_VERSIONS);
+    reader.open(block.bytes());
+    for (Version each : versions) {
+      assertThat(reader.seek(each.key, each.died)).isTrue();
+      assertIsOn(each);
+    }
+  }
+
+  @Test
+  void aWideBlockEndsBeforeItHasTooManyGroupsForOneByte() {
+    Block block = new Block(BlockLayout.WIDE);
+    int count = 0;
+
+    // Each large value compresses well, and lets the block grow.
+    while (block.tryAdd(latin1("k"), count, count + 1, ByteBuffer.allocate(0))
+        || block.tryAdd(latin1("k"), count, count + 1, ByteBuffer.allocate(2000))) {
+      count++;
+    }
+
+    assertThat(count).isEqualTo(127 * 16);
+    reader.open(block.bytes());
+    reader.last();
+    assertThat(reader.died()).isEqualTo(count);
   }
 
   @Test
@@ -151,10 +209,10 @@ class BlockTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aDamagedBlockIsReadOrRefusedButDoesNoHarm(boolean isCompressed) {
-    List<Version> versions = fill(new Block(isCompressed), 40).subList(0, 40);
-    byte[] whole = blockOf(versions, isCompressed);
+  @EnumSource
+  void aDamagedBlockIsReadOrRefusedButDoesNoHarm(BlockLayout layout) {
+    List<Version> versions = fill(new Block(layout), 40).subList(0, 40);
+    byte[] whole = blockOf(versions, layout);
     int refused = 0;
     for (int i = 0; i < 10_000; i++) {
       byte[] broken =
@@ -226,8 +284,8 @@ class BlockTest {
         .array();
   }
 
-  private static byte[] blockOf(List<Version> versions, boolean isCompressed) {
-    Block block = new Block(isCompressed);
+  private static byte[] blockOf(List<Version> versions, BlockLayout layout) {
+    Block block = new Block(layout);
     for (Version each : versions) {
       assertThat(block.tryAdd(each.key, each.born, each.died, ByteBuffer.wrap(each.value)))
           .isTrue();

@@ -59,7 +59,8 @@ class RunsTest {
                 tables, runTables, this::walk, STEP_BYTES); // A merge in progress is lost.
       }
       if (checkpoint >= 12) {
-        writer.startCompressing(); // Plain runs remain, and are merged with compressed ones.
+        writer.setLayout(
+            BlockLayout.WIDE); // Plain runs remain, and are merged with compressed ones.
       }
       while (random.nextInt(5) > 0 && writer.mergeStep(horizon)) {
         merges++;
@@ -119,7 +120,7 @@ class RunsTest {
   @ValueSource(booleans = {false, true})
   void aForcedMergeIsSpreadOverSeveralCheckpoints(boolean isCompressed) {
     if (isCompressed) {
-      writer.startCompressing();
+      writer.setLayout(BlockLayout.WIDE);
     }
     long mostBytes = 0;
     for (int i = 0; i < RunTables.SLOTS + RunPolicy.FAN_IN; i++) {
@@ -152,7 +153,7 @@ class RunsTest {
   @ValueSource(booleans = {false, true})
   void floorsRemoveExactlyTheVersionsThatTheyCover(boolean isCompressed) {
     if (isCompressed) {
-      writer.startCompressing();
+      writer.setLayout(BlockLayout.WIDE);
     }
     for (int i = 0; i < 5; i++) {
       checkpoint(400);

@@ -23,6 +23,7 @@ class CompressedHistoryTest {
   private static final int ROUND = 4 * KEYS;
   private static final byte PLAIN = 0;
   private static final byte COMPRESSED = 1;
+  private static final byte LONG_GROUPS = 2;
 
   private MemoryTables tables = new MemoryTables();
   @AutoClose private VersionedStore store = open();
@@ -51,6 +52,21 @@ class CompressedHistoryTest {
 
     assertThat(layouts()).containsOnly(PLAIN, COMPRESSED);
     assertAllVersionsAreRead();
+  }
+
+  /** Release 0.9.0 cannot read them, and may have to roll back the checkpoint of the upgrade. */
+  @Test
+  void longGroupsBeginOnlyWhenFormat13IsDurable() {
+    store.takeRules(9);
+    writeLargeRun();
+    writeLargeRun();
+    store.takeRules(10);
+
+    writeLargeRun();
+    assertThat(layouts()).containsOnly(PLAIN, COMPRESSED);
+    writeLargeRun();
+
+    assertThat(layouts()).containsOnly(PLAIN, COMPRESSED, LONG_GROUPS);
   }
 
   @Test
@@ -173,6 +189,13 @@ class CompressedHistoryTest {
       write(ROUND);
       checkpoint();
     }
+  }
+
+  private void writeLargeRun() {
+    for (int i = 0; i < 3; i++) {
+      RowText.put(store, ++revision, "k", "x".repeat(2000) + i);
+    }
+    checkpoint();
   }
 
   private void write(int count) {

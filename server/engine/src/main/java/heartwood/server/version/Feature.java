@@ -330,7 +330,7 @@ public enum Feature {
   /** The cluster can have a cache, whose keys have no history and may be evicted. */
   CACHE(10),
 
-  /** A string that is replaced keeps its object, so history stores only the difference. */
+  /** A replaced string or JSON document keeps its object, so history stores only the difference. */
   STRING_DIFFERENCES(10),
 
   /** A sweep frees the flushed rows of keys without history, before the horizon reaches them. */

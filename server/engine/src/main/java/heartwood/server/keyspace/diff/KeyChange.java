@@ -63,6 +63,7 @@ public final class KeyChange {
   private final KeyEntry absent;
   private final KeyEntry was;
   private final KeyEntry is;
+  private final boolean isEdit;
   private final @Nullable List<byte[]> marks;
 
   /**
@@ -87,8 +88,12 @@ public final class KeyChange {
     isNewKnown = newHidden == null;
     was = unknown == null ? before.open(key) : absent;
     is = isNewKnown ? after.open(key) : absent;
-    boolean isEdit = hasSameObject() && is.hasElementRows() && is.version() == revision;
-    marks = isEdit ? Footprints.read(after.view.present(), requireNonNull(after.row())) : null;
+    isEdit =
+        is.hasObject()
+            && is.objectId() == was.objectId()
+            && !(is.type() instanceof DiffType type && type.isRewrittenIn(is, revision));
+    boolean hasMarks = isEdit && is.hasElementRows() && is.version() == revision;
+    marks = hasMarks ? Footprints.read(after.view.present(), requireNonNull(after.row())) : null;
   }
 
   /** The page bounds the work in this view. */
@@ -141,17 +146,13 @@ public final class KeyChange {
     if (unknown != null) {
       return true;
     }
-    if (was.type() == is.type() && (hasSameObject() || !hadExpired())) {
+    if (was.type() == is.type() && (isEdit || !hadExpired())) {
       return diff(was, is, page);
     }
     return page.inOrder(
         () -> diff(was, absent, page) && page.add("type", null, typeOf(was), null),
         () -> page.add("type", null, null, typeOf(is)),
         () -> diff(absent, is, page));
-  }
-
-  private boolean hasSameObject() {
-    return is.hasObject() && is.objectId() == was.objectId();
   }
 
   /** A reader may have dropped such a value, so the changes must not build on it. */
@@ -165,7 +166,7 @@ public final class KeyChange {
     if (type == null) {
       return true;
     }
-    return type.diff(new ValuePair(before.view, older, after.view, newer, marks), page)
+    return type.diff(new ValuePair(before.view, older, after.view, newer, isEdit, marks), page)
         && page.add("expiry", null, Change.expiry(older.expiry()), Change.expiry(newer.expiry()));
   }
 

@@ -138,6 +138,11 @@ public enum JsonType implements DataType, TreeType, DocumentType {
   }
 
   @Override
+  public boolean isRewrittenIn(KeyEntry entry, long revision) {
+    return JsonDocument.isRewrittenIn(entry, revision);
+  }
+
+  @Override
   public void requireIdentifier(Keyspace keyspace, byte[] identifier) {
     JsonContent.path(identifier, new StepLimit(keyspace));
   }

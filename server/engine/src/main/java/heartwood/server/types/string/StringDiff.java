@@ -18,8 +18,7 @@ final class StringDiff {
   static boolean diff(ValuePair values, DiffPage page) {
     StringValue was = StringValue.open(values.before(), values.was());
     StringValue is = StringValue.open(values.after(), values.is());
-    boolean isEdit = values.is().hasObject() && values.is().objectId() == values.was().objectId();
-    if (!isEdit && Math.max(was.length(), is.length()) <= MAX_WHOLE_BYTES) {
+    if (!values.isEdit() && Math.max(was.length(), is.length()) <= MAX_WHOLE_BYTES) {
       return page.add(
           "value", null, was.exists() ? was.bytes() : null, is.exists() ? is.bytes() : null);
     }
@@ -28,7 +27,7 @@ final class StringDiff {
             RowRange.of(values.before(), values.was(), StringValue.CHUNK_KIND),
             RowRange.of(values.after(), values.is(), StringValue.CHUNK_KIND),
             values.sortedMarks());
-    if (!isEdit) {
+    if (!values.isEdit()) {
       chunks.include(new byte[Integer.BYTES]); // One of them may be in its metadata row.
     }
     return chunks.forEach(page, id -> diffChunk(was, is, ByteBuffer.wrap(id).getInt(), page))

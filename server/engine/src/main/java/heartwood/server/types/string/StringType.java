@@ -89,6 +89,11 @@ public enum StringType implements DataType, BytesType {
   }
 
   @Override
+  public boolean isRewrittenIn(KeyEntry entry, long revision) {
+    return StringValue.isRewrittenIn(entry, revision);
+  }
+
+  @Override
   public ValueType rdbType() {
     return ValueType.STRING;
   }

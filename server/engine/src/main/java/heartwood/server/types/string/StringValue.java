@@ -4,7 +4,9 @@ import heartwood.resp.ReplySink;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Rewrites;
 import heartwood.server.keyspace.Value;
+import heartwood.server.keyspace.Varint;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -27,6 +29,9 @@ import java.util.function.ObjLongConsumer;
  * chunk, are zero bytes up to the size in the metadata row. So a SETRANGE far past the end writes
  * only one chunk. 4032 leaves 63 bytes of a 4096-byte page to the store. Once a string is stored in
  * chunks, it stays in chunks until SET replaces it.
+ *
+ * <p>The payload of a string in chunks is empty, or has the revision of the last of its {@link
+ * Rewrites}, as a varint.
  */
 public final class StringValue implements Value {
   /** The greatest length of a string, as Redis' proto-max-bulk-len. */
@@ -84,6 +89,10 @@ public final class StringValue implements Value {
     new StringValue(keyspace, entry)
         .forEachStored(0, entry.size(), (part, at) -> storedBytes[0] += part.remaining());
     return storedBytes[0] != entry.size();
+  }
+
+  static boolean isRewrittenIn(KeyEntry chunked, long revision) {
+    return chunked.payloadLength() > 0 && Varint.get(chunked.payload()) == revision;
   }
 
   public boolean exists() {
@@ -346,12 +355,39 @@ public final class StringValue implements Value {
   public void set(byte[] array, int offset, int length) {
     if (length <= MAX_INLINE_BYTES) {
       entry.setInline(StringType.STRING, array, offset, length);
+    } else if (Rewrites.canKeepObject(keyspace, entry, StringType.STRING, length)) {
+      rewrite(array, offset, length);
     } else {
       entry.setObject(StringType.STRING, keyspace.writer().newObjectId());
       writeChunks(0, array, offset, length);
       entry.setSize(length);
     }
     keyspace.writer().save(entry);
+  }
+
+  /** Writes only the chunks that differ, and deletes those beyond the new end. */
+  private void rewrite(byte[] array, int offset, int length) {
+    long oldLength = entry.size();
+    entry.setObject(StringType.STRING, entry.objectId());
+    for (int from = 0; from < Math.max(length, oldLength); from += CHUNK_BYTES) {
+      int number = from / CHUNK_BYTES;
+      int count = Math.min(CHUNK_BYTES, length - from);
+      if (count <= 0) {
+        keyspace.writer().deleteElement(entry, chunkKey(number));
+        continue;
+      }
+      byte[] row = new byte[1 + count];
+      row[0] = FORMAT;
+      System.arraycopy(array, offset + from, row, 1, count);
+      if (!chunk(number).equals(ByteBuffer.wrap(row))) {
+        keyspace.writer().putElement(entry, chunkKey(number), row);
+      }
+    }
+    long revision = keyspace.context().revision();
+    ByteBuffer payload = ByteBuffer.allocate(Varint.length(revision));
+    Varint.put(payload, revision);
+    entry.setPayload(payload.array(), 0, payload.capacity());
+    entry.setSize(length);
   }
 
   /** Appends bytes; the caller has checked the length. */

@@ -7,6 +7,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Rewrites;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.Varint;
 import heartwood.server.keyspace.limit.LargeChangeException;
@@ -64,6 +65,13 @@ public final class JsonDocument implements Value {
     long pageBytes = entry.size() - payload.remaining();
     pages = new Pages(keyspace, meter, entry.objectId(), pageCount, pageBytes);
     root = entry.exists() ? JsonValue.stored(pages, KeyLayout.bytes(payload)) : null;
+  }
+
+  /** Whether a revision has set a paged document whole, as one of the {@link Rewrites}. */
+  public static boolean isRewrittenIn(KeyEntry paged, long revision) {
+    ByteBuffer payload = paged.payload();
+    Varint.get(payload); // The number of pages.
+    return LastEdit.decode(payload).isRewriteIn(revision);
   }
 
   public KeyEntry entry() {
@@ -132,7 +140,7 @@ public final class JsonDocument implements Value {
     return entry.payloadLength() + pages.readBytes();
   }
 
-  /** Creates the document or replaces it, in time that does not depend on the old one. */
+  /** Creates the document or replaces it. A large old one takes no more time than a small one. */
   public void set(JsonValue value) {
     JsonValue literal = literalOf(value, 0);
     entry.onEdit(null);
@@ -357,10 +365,14 @@ public final class JsonDocument implements Value {
       throw LargeChangeException.overValueLimit(maxBytes);
     }
     keyspace.writer().touch(entry);
-    if (!hasObject) {
+    if (!hasObject && Rewrites.canKeepObject(keyspace, entry, type, size)) {
+      entry.setObject(type, entry.objectId());
+      lastEdit = LastEdit.ofRewrite(keyspace.context().revision());
+      pages.replaceRowsOf(entry);
+    } else if (!hasObject) {
       entry.setObject(type, keyspace.writer().newObjectId());
-      hasObject = true;
     }
+    hasObject = true;
     Bytes payload = new Bytes(meter, 32).addVarint(pages.count());
     lastEdit.with(pages.edited()).encode(payload);
     entry.setPayload(payload.add(value).finish(), 0, payload.length);

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *   counts = number of positions + 256 (number of pages + 1), or + 0 if the pages are unknown
  * </pre>
  *
- * @param previous the revision of the edit before it, or 0
+ * @param previous the revision of the edit before it, or 0. A rewrite has its own revision here, so
+ *     it builds on no older version
  * @param positions lead from the root to a value that contains all changes
  * @param pages the older pages of {@link PageTree}s with a change in or below them, in ascending
  *     order; null if they are unknown
@@ -28,6 +29,15 @@ record LastEdit(long revision, long previous, int[] positions, long @Nullable []
   private static final int MAX_PAGES = 256;
 
   private static final int POSITION_COUNTS = 256;
+
+  /** For a document that is set whole, and keeps its object. */
+  static LastEdit ofRewrite(long revision) {
+    return new LastEdit(revision, revision, new int[0], null);
+  }
+
+  boolean isRewriteIn(long otherRevision) {
+    return revision == otherRevision && previous == otherRevision;
+  }
 
   /**
    * Adds a change of a value.

@@ -3,10 +3,14 @@ package heartwood.server.types.json.value;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.Cursor;
 import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -130,6 +134,27 @@ final class Pages {
 
   Set<Long> edited() {
     return edited;
+  }
+
+  /**
+   * Prepares to save a new document under the object of an old one. It deletes the old pages that
+   * the new document lacks. Pages that stay the same no longer count as changed.
+   */
+  void replaceRowsOf(KeyEntry entry) {
+    List<byte[]> surplus = new ArrayList<>();
+    byte[] first = KeyLayout.elementPosition(entry.objectId(), KIND);
+    try (Cursor rows = keyspace.reads().scan(first, KeyLayout.after(first))) {
+      while (rows.next()) {
+        long page = rows.key().getLong(rows.key().position() + KeyLayout.ELEMENT_HEAD);
+        byte[] content = known.getOrDefault(page, DELETED);
+        if (content.length == 0) {
+          surplus.add(KeyLayout.bytes(rows.key()));
+        } else if (rows.value().equals(ByteBuffer.wrap(content))) {
+          changed.remove(page);
+        }
+      }
+    }
+    surplus.forEach(rawKey -> keyspace.writer().deleteExistingElement(entry, rawKey));
   }
 
   /** Writes the changed pages under the object of a key. */
