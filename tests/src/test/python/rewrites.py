@@ -1,7 +1,7 @@
 """A rewritten value must leave only its difference in history, and an erasure must remove every version of it.
 
 Bytes are the pages that LMDB uses, so they include the old metadata rows and the list of changes.
-CPU time includes the checkpoints and the merges of history.
+CPU time is that of a version's whole life: the write, the checkpoint, merges, and dropping it at the horizon.
 """
 import argparse
 import collections
@@ -21,7 +21,7 @@ from rig.servers import Node, force_checkpoint, start_server
 MB = 1 << 20
 MAX_BYTES, MAX_CPU_RATIO, MIN_REACH_GAIN, MAX_FILE_GROWTH = 400, 1.1, 5, 1.1
 PAGE_NOISE = 1.01  # Two nodes with the same rows differ by some pages.
-BATCH_BYTES, CHECKPOINT_BYTES = MB // 4, 24 * MB
+BATCH_BYTES, CHECKPOINT_BYTES = MB // 4, 8 * MB
 WRITES_A_KEY = 30
 FIELD_BYTES, CHUNK_BYTES = 50, 4032
 
@@ -35,7 +35,19 @@ class Load(NamedTuple):
     is_small: bool = False  # Whether MAX_BYTES holds.
 
 
-def sessions(value_bytes: int, is_json: bool = False) -> Callable[[int], Command]:
+class Reading(NamedTuple):
+    used_bytes: int
+    micros: float
+
+
+class Cost(NamedTuple):
+    """Of one write on one node."""
+    stored_bytes: float
+    early_micros: float  # Before its history is dropped.
+    micros: float
+
+
+def sessions(prefix: str, value_bytes: int, is_json: bool = False) -> Callable[[int], Command]:
     """Each write changes one field of a JSON object with random tokens. The field's length changes too."""
     draw = random.Random(value_bytes)
 
@@ -48,8 +60,8 @@ def sessions(value_bytes: int, is_json: bool = False) -> Callable[[int], Command
         fields = fields_of(key)
         number = draw.randrange(len(fields))
         fields[number] = field(number)
-        name, value = f"session:{value_bytes}:{key}", b"{%s}" % b",".join(fields)
-        return ["JSON.SET", "json:" + name, "$", value] if is_json else ["SET", name, value, "EX", 86400]
+        name, value = f"{prefix}:{value_bytes}:{key}", b"{%s}" % b",".join(fields)
+        return ["JSON.SET", name, "$", value] if is_json else ["SET", name, value, "EX", 86400]
 
     return write
 
@@ -59,29 +71,31 @@ def noise(value_bytes: int) -> Callable[[int], Command]:
 
 
 def bits() -> Callable[[int], Command]:
-    """The bitmaps are random, so only their differences compress."""
-    created = set()
+    """Each write flips a bit. The bitmaps are random, so only their differences compress."""
+    bitmaps: dict[int, bytearray] = {}
 
     def write(key: int) -> Command:
-        if key in created:
-            return ["SETBIT", f"bits:{key}", random.randrange(8 * CHUNK_BYTES), random.randrange(2)]
-        created.add(key)
-        return ["SET", f"bits:{key}", random.randbytes(CHUNK_BYTES)]
+        if key not in bitmaps:
+            bitmaps[key] = bytearray(random.randbytes(CHUNK_BYTES))
+            return ["SET", f"bits:{key}", bytes(bitmaps[key])]
+        position, bit = random.randrange(CHUNK_BYTES), random.randrange(8)
+        bitmaps[key][position] ^= 0x80 >> bit
+        return ["SETBIT", f"bits:{key}", 8 * position + bit, bitmaps[key][position] >> 7 - bit & 1]
 
     return write
 
 
 LOADS: dict[str, Callable[[], Load]] = {
-    "2.1KB": lambda: Load(2100, sessions(2100), is_small=True),
-    "10KB": lambda: Load(10_000, sessions(10_000)),
-    "100KB": lambda: Load(100_000, sessions(100_000)),
-    "2.1KB-once": lambda: Load(2100, sessions(2100), 1),
-    "10KB-once": lambda: Load(10_000, sessions(10_000), 1),
+    "2.1KB": lambda: Load(2100, sessions("session", 2100), is_small=True),
+    "10KB": lambda: Load(10_000, sessions("session", 10_000)),
+    "100KB": lambda: Load(100_000, sessions("session", 100_000)),
+    "2.1KB-once": lambda: Load(2100, sessions("once", 2100), 1),
+    "10KB-once": lambda: Load(10_000, sessions("once", 10_000), 1),
     "1.5KB-random": lambda: Load(1500, noise(1500)),
     "2.1KB-random": lambda: Load(2100, noise(2100)),
     "10KB-random": lambda: Load(10_000, noise(10_000)),
     "setbit": lambda: Load(CHUNK_BYTES, bits(), is_small=True),
-    "3KB-json": lambda: Load(3000, sessions(3000, is_json=True)),
+    "3KB-json": lambda: Load(3000, sessions("json", 3000, is_json=True)),
 }
 
 
@@ -109,41 +123,58 @@ class Writers:
                 assert replies.count(b"\n") == len(batch) and b"-" not in replies, replies
 
 
-def at_rest(nodes: Sequence[Node]) -> list[tuple[int, float]]:
-    """Each node's used bytes and CPU time."""
+def at_rest(nodes: Sequence[Node]) -> list[Reading]:
+    force_checkpoint(*nodes)
     for node in nodes:
         node.settle()
-    time.sleep(1.5)  # A node samples its size once a second.
-    return [(node.info("data_bytes"), node.cpu_micros_without_jit()) for node in nodes]
+    micros = [node.cpu_micros_without_jit() for node in nodes]
+    time.sleep(1.1)  # A node samples its size once a second.
+    return [Reading(node.call("INFO", "history")["data_bytes"], each) for node, each in zip(nodes, micros)]
 
 
-def measure(nodes: Sequence[Node], load: Load, checkpoints: int) -> list[tuple[float, float]]:
-    """Each node's bytes and CPU time for one write."""
+def drop_history(nodes: Sequence[Node]) -> None:
+    for retention in "0", "1d":
+        for node in nodes:
+            node.call("CONFIG", "SET", "history-retention", retention)
+        for node in nodes:
+            node.settle()
+
+
+def measure(nodes: Sequence[Node], load: Load, checkpoints: int) -> list[Cost]:
     writers = Writers(nodes)
-    keys = list(range(CHECKPOINT_BYTES // load.value_bytes // load.writes_a_key)) * load.writes_a_key
-    totals = []
-    for count in 1, checkpoints:  # The first one creates the keys, and warms up.
-        for _ in range(count):
-            writers.write(load, random.sample(keys, len(keys)))
+    keys = list(range(max(1, CHECKPOINT_BYTES // load.value_bytes // load.writes_a_key)))
+    writers.write(load, keys)
+    created = at_rest(nodes)
+    keys *= load.writes_a_key
+    for number in range(checkpoints):
+        if number > 0:
             force_checkpoint(*nodes)
-        totals.append(at_rest(nodes))
-    writes = checkpoints * len(keys)
-    return [((after[0] - before[0]) / writes, (after[1] - before[1]) / writes) for before, after in zip(*totals)]
+        writers.write(load, random.sample(keys, len(keys)))
+    written = at_rest(nodes)
+    drop_history(nodes)
+    dropped = at_rest(nodes)
+    count = checkpoints * len(keys)
+    return [Cost((full.used_bytes - first.used_bytes) / count, (full.micros - first.micros) / count, (last.micros - first.micros) / count)
+            for first, full, last in zip(created, written, dropped)]
 
 
 def cost(rig: Rig, costs: Costs) -> None:
-    sizes = collections.defaultdict(list)
-    for nodes in costs.rounds("--checkpoint-idle-seconds", 0, "--replay-max-seconds", 0):
+    results = collections.defaultdict(list)
+    for nodes in costs.rounds("--checkpoint-idle-seconds", 0, "--replay-max-seconds", 0, "--busy-poll-us", 0):
+        for load in LOADS["10KB"](), LOADS["3KB-json"](), LOADS["2.1KB"]():  # For the JIT compiler.
+            Writers(nodes).write(load, [*range(-10, 0)] * (CHECKPOINT_BYTES // load.value_bytes // 10))
+        force_checkpoint(*nodes)
+        drop_history(nodes)
         for name in costs.options.loads:
-            stored, micros = zip(*measure(nodes, LOADS[name](), costs.options.checkpoints))
-            sizes[name].append(stored)
-            costs.add(name, micros)
-    print("\n| bytes of history for a write | this build | the other |\n|---|---|---|")
-    for name, rounds in sizes.items():
-        new, old, _ = map(statistics.median, zip(*rounds))
-        print(f"| {name} | {new:,.0f} | {old:,.0f} |")
-        limit = MAX_BYTES if LOADS[name]().is_small else PAGE_NOISE * old
-        rig.verdict.expect(new <= limit, f"{name}: a write takes {new:.0f} bytes (expected: at most {limit:.0f})")
+            results[name].append(measure(nodes, LOADS[name](), costs.options.checkpoints))
+            costs.add(name, [each.micros for each in results[name][-1]])
+    print("\n| for a write | bytes of this build | of the other | ratio of CPU time while history only grows |\n|---|---|---|---|")
+    for name, rounds in results.items():
+        new, old, twin = (Cost(*map(statistics.median, zip(*of_node))) for of_node in zip(*rounds))
+        print(f"| {name} | {new.stored_bytes:,.0f} | {old.stored_bytes:,.0f}"
+              f" | {2 * new.early_micros / (old.early_micros + twin.early_micros):.2f} |")
+        limit = MAX_BYTES if LOADS[name]().is_small else PAGE_NOISE * old.stored_bytes
+        rig.verdict.expect(new.stored_bytes <= limit, f"{name}: a write takes {new.stored_bytes:.0f} bytes (expected: at most {limit:.0f})")
     costs.report(MAX_CPU_RATIO)
 
 

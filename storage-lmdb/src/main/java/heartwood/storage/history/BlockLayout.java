@@ -1,7 +1,7 @@
 package heartwood.storage.history;
 
 /** How a run writes its {@link Block}s. A release reads the layouts of all earlier ones. */
-public enum BlockLayout {
+enum BlockLayout {
   PLAIN,
 
   /** From state format 6. */

@@ -94,11 +94,16 @@ public final class HistoryWriter {
   }
 
   /**
-   * Sets the layout of the runs that begin from now on. The tables must already be durable in the
-   * layout's state format, so that a release that cannot read those runs refuses them.
+   * Compresses the runs that begin from now on. Release 0.1.0 cannot read them, so the tables must
+   * already be durable in a format that it refuses.
    */
-  public void setLayout(BlockLayout newLayout) {
-    layout = newLayout;
+  public void startCompressing() {
+    layout = BlockLayout.COMPRESSED;
+  }
+
+  /** The same, with {@link BlockLayout#WIDE wide} blocks, which release 0.9.0 cannot read. */
+  public void startWideBlocks() {
+    layout = BlockLayout.WIDE;
   }
 
   /**

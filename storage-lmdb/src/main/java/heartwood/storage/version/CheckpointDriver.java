@@ -7,7 +7,6 @@ import heartwood.storage.Table;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.checked.CheckedTables;
-import heartwood.storage.history.BlockLayout;
 import heartwood.storage.history.ChangeList;
 import heartwood.storage.history.HistoryStats;
 import heartwood.storage.history.HistoryWriter;
@@ -46,7 +45,7 @@ final class CheckpointDriver {
   /** The first rules under which the tables have sums. */
   private static final int SUMS_RULES = 5;
 
-  /** The first rules under which history has {@link BlockLayout#WIDE} blocks. */
+  /** The first rules under which history has larger blocks for large values. */
   private static final int WIDE_BLOCKS_RULES = 10;
 
   private static final long MERGE_STEP_BYTES = 1 << 20;
@@ -132,8 +131,10 @@ final class CheckpointDriver {
    * it, an older release may have to roll it back.
    */
   private void onDurableRules(int rules) {
-    if (rules >= COMPRESSED_HISTORY_RULES) {
-      history.setLayout(rules >= WIDE_BLOCKS_RULES ? BlockLayout.WIDE : BlockLayout.COMPRESSED);
+    if (rules >= WIDE_BLOCKS_RULES) {
+      history.startWideBlocks();
+    } else if (rules >= COMPRESSED_HISTORY_RULES) {
+      history.startCompressing();
     }
     shortensKeys = rules >= SHORT_KEYS_RULES;
   }

@@ -120,7 +120,7 @@ class RunsTest {
   @ValueSource(booleans = {false, true})
   void aForcedMergeIsSpreadOverSeveralCheckpoints(boolean isCompressed) {
     if (isCompressed) {
-      writer.setLayout(BlockLayout.WIDE);
+      writer.startWideBlocks();
     }
     long mostBytes = 0;
     for (int i = 0; i < RunTables.SLOTS + RunPolicy.FAN_IN; i++) {
@@ -153,7 +153,7 @@ class RunsTest {
   @ValueSource(booleans = {false, true})
   void floorsRemoveExactlyTheVersionsThatTheyCover(boolean isCompressed) {
     if (isCompressed) {
-      writer.setLayout(BlockLayout.WIDE);
+      writer.startCompressing();
     }
     for (int i = 0; i < 5; i++) {
       checkpoint(400);
