@@ -170,7 +170,7 @@ def cost(rig: Rig, costs: Costs) -> None:
             costs.add(name, [each.micros for each in results[name][-1]])
     print("\n| for a write | bytes of this build | of the other | ratio of CPU time while history only grows |\n|---|---|---|---|")
     for name, rounds in results.items():
-        new, old, twin = (Cost(*map(statistics.median, zip(*of_node))) for of_node in zip(*rounds))
+        new, old, twin = (Cost._make(statistics.median(column) for column in zip(*of_node)) for of_node in zip(*rounds))
         print(f"| {name} | {new.stored_bytes:,.0f} | {old.stored_bytes:,.0f}"
               f" | {2 * new.early_micros / (old.early_micros + twin.early_micros):.2f} |")
         limit = MAX_BYTES if LOADS[name]().is_small else PAGE_NOISE * old.stored_bytes
@@ -226,7 +226,8 @@ def level(rig: Rig, options: argparse.Namespace) -> None:
         sizes.append(info["state_bytes"])
         print(f"after {tenth * options.megabytes // 10:,} MB: the file has {sizes[-1] // MB} MB, of which {info['data_bytes'] // MB}"
               f" are used, and {info['history_bytes'] // MB} are history", flush=True)
-    rig.verdict.expect(sizes[-1] <= MAX_FILE_GROWTH * sizes[4], f"the file grew from {sizes[4] // MB} to {sizes[-1] // MB} MB in the second half")
+    rig.verdict.expect(sizes[-1] <= MAX_FILE_GROWTH * sizes[4],
+                       f"the file grew from {sizes[4] // MB} to {sizes[-1] // MB} MB in the second half")
     node.process.kill()
 
 

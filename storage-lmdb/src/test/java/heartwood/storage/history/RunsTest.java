@@ -59,8 +59,7 @@ class RunsTest {
                 tables, runTables, this::walk, STEP_BYTES); // A merge in progress is lost.
       }
       if (checkpoint >= 12) {
-        writer.setLayout(
-            BlockLayout.WIDE); // Plain runs remain, and are merged with compressed ones.
+        writer.startWideBlocks(); // Plain runs remain, and are merged with compressed ones.
       }
       while (random.nextInt(5) > 0 && writer.mergeStep(horizon)) {
         merges++;
