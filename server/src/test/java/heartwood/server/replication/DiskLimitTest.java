@@ -15,6 +15,7 @@ import heartwood.server.report.HistorySpace.Offer;
 import heartwood.server.version.ClusterVersion;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -266,12 +267,14 @@ class DiskLimitTest {
 
   private void overwrite(int count) {
     for (int i = 0; i < count; i++) {
-      write("SET k " + VALUE);
+      write("DEL k", "SET k " + VALUE); // A rewrite would leave almost nothing in history.
     }
   }
 
-  private String write(String command) {
-    List<CommandBatch> batches = List.of(replica.batch("a " + command));
+  /** Applies commands as one entry, and returns the last reply. */
+  private String write(String... commands) {
+    List<CommandBatch> batches =
+        Stream.of(commands).map(command -> replica.batch("a " + command)).toList();
     lead(new EntryProposal(batches, 0, version, ++nowMillis, 42, fate -> {}));
     sweep();
     return replica.answers.get(replica.answers.size() - 1);

@@ -400,6 +400,7 @@ public final class StringValue implements Value {
     int oldSize = (int) entry.size();
     long newSize = Math.max(oldSize, position + length);
     if (entry.hasObject()) {
+      entry.detach();
       writeChunks(position, array, offset, length);
     } else {
       byte[] inline = new byte[oldSize];
