@@ -130,11 +130,11 @@ def fill(node: Node, options: argparse.Namespace, live_bytes: int) -> None:
 
 
 def intrude(node: Node, small: Node, options: argparse.Namespace) -> None:
-    """Another program leaves 150 MB, where a shorter history could end a refusal, and then 50 MB."""
+    """Another program leaves at most 150 MB, where a shorter history could end a refusal, and then 50 MB."""
     before, other = node.call("INFO", "history"), small.directory / "other"
     with other.open("wb") as file:
         for left in 150 * MB, 50 * MB:
-            os.posix_fallocate(file.fileno(), other.stat().st_size, shutil.disk_usage(other).free - left)
+            os.posix_fallocate(file.fileno(), other.stat().st_size, max(1, shutil.disk_usage(other).free - left))
             for _ in range(5 * options.seconds):
                 node.accepts("SET", "trickle", os.urandom(1000))
                 time.sleep(0.1)
