@@ -34,7 +34,7 @@ public final class HistoryWriter {
   private final RunTables runTables;
   private final long mergeStepBytes;
   private RunList list;
-  private boolean isCompressing;
+  private BlockLayout layout = BlockLayout.PLAIN;
 
   // The checkpoint being written.
   private @Nullable RunWriter run;
@@ -98,7 +98,12 @@ public final class HistoryWriter {
    * already be durable in a format that it refuses.
    */
   public void startCompressing() {
-    isCompressing = true;
+    layout = BlockLayout.COMPRESSED;
+  }
+
+  /** The same, with {@link BlockLayout#WIDE wide} blocks, which release 0.9.0 cannot read. */
+  public void startWideBlocks() {
+    layout = BlockLayout.WIDE;
   }
 
   /**
@@ -110,7 +115,7 @@ public final class HistoryWriter {
     if (open == null) {
       runSlot = freeSlot();
       clear(writer, runSlot); // A crash may have left rows there.
-      open = new RunWriter(runTables.slot(runSlot), writer, isCompressing, 0);
+      open = new RunWriter(runTables.slot(runSlot), writer, layout, 0);
       run = open;
     }
     open.continueIn(writer);
@@ -378,8 +383,7 @@ public final class HistoryWriter {
         present =
             new RunMerge(
                 mergeSources.stream().map(source -> runTables.slot(source.slot())).toList(),
-                new RunWriter(
-                    runTables.slot(mergeSlot), writer, isCompressing, maxMergedKeys(writer)),
+                new RunWriter(runTables.slot(mergeSlot), writer, layout, maxMergedKeys(writer)),
                 horizon,
                 allFloors);
         merge = present;

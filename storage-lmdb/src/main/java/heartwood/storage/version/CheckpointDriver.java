@@ -45,6 +45,9 @@ final class CheckpointDriver {
   /** The first rules under which the tables have sums. */
   private static final int SUMS_RULES = 5;
 
+  /** The first rules under which history has larger blocks for large values. */
+  private static final int WIDE_BLOCKS_RULES = 10;
+
   private static final long MERGE_STEP_BYTES = 1 << 20;
 
   /** For the simulation: small steps give it more places to crash in between. */
@@ -128,7 +131,9 @@ final class CheckpointDriver {
    * it, an older release may have to roll it back.
    */
   private void onDurableRules(int rules) {
-    if (rules >= COMPRESSED_HISTORY_RULES) {
+    if (rules >= WIDE_BLOCKS_RULES) {
+      history.startWideBlocks();
+    } else if (rules >= COMPRESSED_HISTORY_RULES) {
       history.startCompressing();
     }
     shortensKeys = rules >= SHORT_KEYS_RULES;

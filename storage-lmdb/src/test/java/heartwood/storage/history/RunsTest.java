@@ -59,7 +59,7 @@ class RunsTest {
                 tables, runTables, this::walk, STEP_BYTES); // A merge in progress is lost.
       }
       if (checkpoint >= 12) {
-        writer.startCompressing(); // Plain runs remain, and are merged with compressed ones.
+        writer.startWideBlocks(); // Plain runs remain, and are merged with compressed ones.
       }
       while (random.nextInt(5) > 0 && writer.mergeStep(horizon)) {
         merges++;
@@ -119,7 +119,7 @@ class RunsTest {
   @ValueSource(booleans = {false, true})
   void aForcedMergeIsSpreadOverSeveralCheckpoints(boolean isCompressed) {
     if (isCompressed) {
-      writer.startCompressing();
+      writer.startWideBlocks();
     }
     long mostBytes = 0;
     for (int i = 0; i < RunTables.SLOTS + RunPolicy.FAN_IN; i++) {

@@ -1,0 +1,292 @@
+"""A rewritten value must leave only its difference in history, and an erasure must remove every version of it.
+
+Bytes are the pages that LMDB uses, so they include the old metadata rows and the list of changes.
+CPU time is that of a version's whole life: the write, the checkpoint, merges, and dropping it at the horizon.
+"""
+import argparse
+import collections
+import functools
+import json
+import random
+import statistics
+import time
+from collections.abc import Callable, Sequence
+from typing import NamedTuple, Union
+
+from rig import HOST, Rig, run
+from rig.builds import launcher_of
+from rig.costs import Costs
+from rig.servers import Node, force_checkpoint, start_server
+
+MB = 1 << 20
+MAX_BYTES, MAX_CPU_RATIO, MIN_REACH_GAIN, MAX_FILE_GROWTH = 400, 1.1, 5, 1.1
+PAGE_NOISE = 1.01  # Two nodes with the same rows differ by some pages.
+BATCH_BYTES, CHECKPOINT_BYTES = MB // 4, 8 * MB
+WRITES_A_KEY = 30
+FIELD_BYTES, CHUNK_BYTES = 50, 4032
+
+Command = Sequence[Union[bytes, str, int]]
+
+
+class Load(NamedTuple):
+    value_bytes: int
+    write: Callable[[int], Command]  # Of a key, by its number. The first write creates the key.
+    writes_a_key: int = WRITES_A_KEY  # In each checkpoint.
+    is_small: bool = False  # Whether MAX_BYTES holds.
+
+
+class Reading(NamedTuple):
+    used_bytes: int
+    micros: float
+
+
+class Cost(NamedTuple):
+    """Of one write on one node."""
+    stored_bytes: float
+    early_micros: float  # Before its history is dropped.
+    micros: float
+
+
+def sessions(prefix: str, value_bytes: int, is_json: bool = False) -> Callable[[int], Command]:
+    """Each write changes one field of a JSON object with random tokens. The field's length changes too."""
+    draw = random.Random(value_bytes)
+
+    def field(number: int) -> bytes:
+        return b'"field%04d":"%s"' % (number, draw.randbytes(draw.randrange(15, 21)).hex().encode())
+
+    fields_of = functools.cache(lambda _: [field(number) for number in range(value_bytes // FIELD_BYTES)])
+
+    def write(key: int) -> Command:
+        fields = fields_of(key)
+        number = draw.randrange(len(fields))
+        fields[number] = field(number)
+        name, value = f"{prefix}:{value_bytes}:{key}", b"{%s}" % b",".join(fields)
+        return ["JSON.SET", name, "$", value] if is_json else ["SET", name, value, "EX", 86400]
+
+    return write
+
+
+def noise(value_bytes: int) -> Callable[[int], Command]:
+    return lambda key: ["SET", f"noise:{value_bytes}:{key}", random.randbytes(value_bytes), "EX", 86400]
+
+
+def bits() -> Callable[[int], Command]:
+    """Each write flips a bit. The bitmaps are random, so only their differences compress."""
+    bitmaps: dict[int, bytearray] = {}
+
+    def write(key: int) -> Command:
+        if key not in bitmaps:
+            bitmaps[key] = bytearray(random.randbytes(CHUNK_BYTES))
+            return ["SET", f"bits:{key}", bytes(bitmaps[key])]
+        position, bit = random.randrange(CHUNK_BYTES), random.randrange(8)
+        bitmaps[key][position] ^= 0x80 >> bit
+        return ["SETBIT", f"bits:{key}", 8 * position + bit, bitmaps[key][position] >> 7 - bit & 1]
+
+    return write
+
+
+LOADS: dict[str, Callable[[], Load]] = {
+    "2.1KB": lambda: Load(2100, sessions("session", 2100), is_small=True),
+    "10KB": lambda: Load(10_000, sessions("session", 10_000)),
+    "100KB": lambda: Load(100_000, sessions("session", 100_000)),
+    "2.1KB-once": lambda: Load(2100, sessions("once", 2100), 1),
+    "10KB-once": lambda: Load(10_000, sessions("once", 10_000), 1),
+    "1.5KB-random": lambda: Load(1500, noise(1500)),
+    "2.1KB-random": lambda: Load(2100, noise(2100)),
+    "10KB-random": lambda: Load(10_000, noise(10_000)),
+    "setbit": lambda: Load(CHUNK_BYTES, bits(), is_small=True),
+    "3KB-json": lambda: Load(3000, sessions("json", 3000, is_json=True)),
+}
+
+
+def encode(command: Command) -> bytes:
+    words = [word if isinstance(word, bytes) else str(word).encode() for word in command]
+    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
+
+
+class Writers:
+    """Sends each batch to all nodes in turn, so that they share the machine's noise."""
+
+    def __init__(self, nodes: Sequence[Node]) -> None:
+        self.clients = [node.sockets(1)[0] for node in nodes]
+
+    def write(self, load: Load, keys: Sequence[int]) -> None:
+        count = max(1, BATCH_BYTES // load.value_bytes)
+        for first in range(0, len(keys), count):
+            batch = [encode(load.write(key)) for key in keys[first:first + count]]
+            request = b"".join(batch)
+            for client in random.sample(self.clients, len(self.clients)):
+                client.sendall(request)
+                replies = b""
+                while replies.count(b"\n") < len(batch) and (part := client.recv(1 << 16)):
+                    replies += part
+                assert replies.count(b"\n") == len(batch) and b"-" not in replies, replies
+
+
+def at_rest(nodes: Sequence[Node]) -> list[Reading]:
+    force_checkpoint(*nodes)
+    for node in nodes:
+        node.settle()
+    micros = [node.cpu_micros_without_jit() for node in nodes]
+    time.sleep(1.1)  # A node samples its size once a second.
+    return [Reading(node.call("INFO", "history")["data_bytes"], each) for node, each in zip(nodes, micros)]
+
+
+def drop_history(nodes: Sequence[Node]) -> None:
+    for retention in "0", "1d":
+        for node in nodes:
+            node.call("CONFIG", "SET", "history-retention", retention)
+        for node in nodes:
+            node.settle()
+
+
+def measure(nodes: Sequence[Node], load: Load, checkpoints: int) -> list[Cost]:
+    writers = Writers(nodes)
+    keys = list(range(max(1, CHECKPOINT_BYTES // load.value_bytes // load.writes_a_key)))
+    writers.write(load, keys)
+    created = at_rest(nodes)
+    keys *= load.writes_a_key
+    for number in range(checkpoints):
+        if number > 0:
+            force_checkpoint(*nodes)
+        writers.write(load, random.sample(keys, len(keys)))
+    written = at_rest(nodes)
+    drop_history(nodes)
+    dropped = at_rest(nodes)
+    count = checkpoints * len(keys)
+    return [Cost((full.used_bytes - first.used_bytes) / count, (full.micros - first.micros) / count, (last.micros - first.micros) / count)
+            for first, full, last in zip(created, written, dropped)]
+
+
+def cost(rig: Rig, costs: Costs) -> None:
+    results = collections.defaultdict(list)
+    for nodes in costs.rounds("--checkpoint-idle-seconds", 0, "--replay-max-seconds", 0, "--busy-poll-us", 0):
+        for load in LOADS["10KB"](), LOADS["3KB-json"](), LOADS["2.1KB"]():  # For the JIT compiler.
+            Writers(nodes).write(load, [*range(-10, 0)] * (CHECKPOINT_BYTES // load.value_bytes // 10))
+        force_checkpoint(*nodes)
+        drop_history(nodes)
+        for name in costs.options.loads:
+            results[name].append(measure(nodes, LOADS[name](), costs.options.checkpoints))
+            costs.add(name, [each.micros for each in results[name][-1]])
+    print("\n| for a write | bytes of this build | of the other | ratio of CPU time while history only grows |\n|---|---|---|---|")
+    for name, rounds in results.items():
+        new, old, twin = (Cost._make(statistics.median(column) for column in zip(*of_node)) for of_node in zip(*rounds))
+        print(f"| {name} | {new.stored_bytes:,.0f} | {old.stored_bytes:,.0f}"
+              f" | {2 * new.early_micros / (old.early_micros + twin.early_micros):.2f} |")
+        limit = MAX_BYTES if LOADS[name]().is_small else PAGE_NOISE * old.stored_bytes
+        rig.verdict.expect(new.stored_bytes <= limit, f"{name}: a write takes {new.stored_bytes:.0f} bytes (expected: at most {limit:.0f})")
+    costs.report(MAX_CPU_RATIO)
+
+
+def start_limited(rig: Rig, name: str, limit_mb: int, program: Sequence[str] = ()) -> Node:
+    node = start_server(rig, name, program=program)
+    node.await_version()
+    node.call("CONFIG", "SET", "history-max-bytes", limit_mb * MB)
+    return node
+
+
+def reach(rig: Rig, options: argparse.Namespace) -> None:
+    """Counts the writes since the horizon, and undoes them. At a fixed rate, their number is a time."""
+    old = [*launcher_of(options.against), "server"]
+    nodes = [start_limited(rig, "reach-new", options.limit), start_limited(rig, "reach-old", options.limit, old)]
+    load, writers = LOADS["2.1KB"](), Writers(nodes)
+    keys = list(range(200))
+    moments = []
+    for _ in range(3 * MIN_REACH_GAIN * options.limit * MB // load.value_bytes // len(keys)):
+        writers.write(load, keys)
+        moments.append([(node.call("TIMELINE", "NOW")[0], node.call("GET", "session:2100:0")) for node in nodes])
+        time.sleep(0.05)  # The leader raises the factor in small steps.
+    reached = []
+    for node, own in zip(nodes, zip(*moments)):
+        at_rest([node])
+        info = node.call("INFO", "history")
+        kept = [moment for moment in own if moment[0] >= info["history_horizon_revision"]]
+        revision, value = kept[0]
+        node.call("REWIND", "session:2100:0", "TO", f"@{revision}")
+        assert node.call("GET", "session:2100:0") == value
+        reached.append(len(kept) * len(keys))
+        print(f"{node.name}: an undo reaches back {reached[-1]:,} of {len(own) * len(keys):,} writes;"
+              f" history takes {info['history_bytes'] / MB:.1f} MB")
+        node.process.kill()
+    rig.verdict.expect(reached[0] >= MIN_REACH_GAIN * reached[1], f"an undo reaches only {reached[0] / reached[1]:.1f} times as far")
+
+
+def level(rig: Rig, options: argparse.Namespace) -> None:
+    """Blocks of several pages need adjacent free ones. A file that has only scattered ones would keep growing."""
+    node = start_limited(rig, "level", options.level_limit)
+    writers = Writers([node])
+    loads = [make() for make in LOADS.values()] + [Load(300, noise(300))]
+    sizes = []
+    for tenth in range(1, 11):
+        for _ in range(options.megabytes * MB // 10 // BATCH_BYTES):
+            load, = random.choices(loads, [min(load.value_bytes, 2000) for load in loads])
+            key_count = 4 * MB // load.value_bytes // min(load.writes_a_key, 8)
+            writers.write(load, random.choices(range(key_count), k=BATCH_BYTES // load.value_bytes))
+        info = node.call("INFO", "history")
+        sizes.append(info["state_bytes"])
+        print(f"after {tenth * options.megabytes // 10:,} MB: the file has {sizes[-1] // MB} MB, of which {info['data_bytes'] // MB}"
+              f" are used, and {info['history_bytes'] // MB} are history", flush=True)
+    rig.verdict.expect(sizes[-1] <= MAX_FILE_GROWTH * sizes[4],
+                       f"the file grew from {sizes[4] // MB} to {sizes[-1] // MB} MB in the second half")
+    node.process.kill()
+
+
+def erase(rig: Rig) -> None:
+    """Each version has a secret of its own. It is random, so a delta cannot refer to other bytes for much of it."""
+    node = start_server(rig, "erase")
+    node.await_version()
+    secrets = []
+
+    def rewrite(key: str, value_bytes: int, is_secret: bool = True) -> str:
+        token = random.randbytes(16).hex()
+        value = json.dumps({"padding": "." * value_bytes, "token": token})
+        node.call(*["JSON.SET", key, "$"] if key.startswith("json") else ["SET", key], value)
+        if is_secret:
+            secrets.append(token)
+        return token
+
+    def on_disk(tokens: Sequence[str]) -> list[str]:
+        files = [file.read_bytes() for file in node.directory.rglob("*") if file.is_file()]
+        return [token for token in tokens if any(token[8:24].encode() in file for file in files)]
+
+    kinds = "string", "json"
+    for value_bytes in 2100, 2100, 10_000, 3000:
+        for kind in kinds:
+            for name in "kept", "deleted", "former":
+                rewrite(f"{kind}:{name}", value_bytes)
+        force_checkpoint(node)
+    others = [rewrite("other", 2100, False) for _ in range(3)]
+    for kind in kinds:
+        node.call("RENAME", f"{kind}:former", f"{kind}:renamed")
+        rewrite(f"{kind}:renamed", 2100)
+        node.call("DEL", f"{kind}:deleted")
+        others += [rewrite(f"{kind}:{name}", 2100, False) for name in ("kept", "renamed")]
+    force_checkpoint(node)
+    assert on_disk(secrets) == secrets
+    run(*rig.heartwood, "erase", "-h", HOST, "-p", node.port, "--yes",
+        *(f"{kind}:{name}" for kind in kinds for name in ("kept", "deleted", "renamed")))
+    node.process.kill()
+    left = on_disk(secrets)
+    print(f"erase has left {len(left)} of {len(secrets)} old versions on disk")
+    rig.verdict.expect(not left, f"erase has left {len(left)} old versions")
+    rig.verdict.expect(on_disk(others) == others, "erase has removed a current value, or the history of another key")
+
+
+def rewrites(rig: Rig) -> None:
+    parts = ["cost", "reach", "level", "erase"]
+    rig.option("--parts", parts, "what to check", choices=parts)
+    rig.option("--loads", list(LOADS), "of cost", choices=list(LOADS))
+    rig.option("--checkpoints", 8, "of each load of cost; eight cause a merge")
+    rig.option("--limit", 16, "history-max-bytes of reach, in MB")
+    rig.option("--megabytes", 5120, "that level writes")
+    rig.option("--level-limit", 256, "history-max-bytes of level, in MB")
+    costs = Costs(rig)
+    options = costs.options
+    if "erase" in options.parts:
+        erase(rig)
+    if "cost" in options.parts:
+        cost(rig, costs)
+    if "reach" in options.parts:
+        reach(rig, options)
+    if "level" in options.parts:
+        level(rig, options)
