@@ -1,5 +1,6 @@
 package heartwood.tests.migration;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
@@ -59,7 +60,7 @@ class ExpiredAdviceTest extends MigrationRig {
         .doesNotContain("later writes");
     assertThat(advice()).containsOnlyKeys("delete", "renew");
 
-    run(advice().get("renew"));
+    run(requireNonNull(advice().get("renew")));
 
     assertThat(output).contains("Changed 1 key");
     assertThat(node.call("good", "GET price")).isEqualTo("good");

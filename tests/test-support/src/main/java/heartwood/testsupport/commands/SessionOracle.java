@@ -123,7 +123,7 @@ public final class SessionOracle {
     private boolean isRewritten;
 
     Session(int number) {
-      kind = Kind.values()[random.nextInt(Kind.values().length)];
+      kind = List.of(Kind.values()).get(random.nextInt(Kind.values().length));
       key = "session:" + number;
       if (kind == Kind.FIELD) {
         write("good", "HSET " + key + " other stays");
