@@ -176,6 +176,7 @@ abstract class DataBrowserUndo extends DataBrowserJob {
     page.click("#restore-changes");
     browser.awaitText("#writer-rows", "shop-v2");
     browser.enter("#restore-client", "shop-v2");
+    browser.awaitText("#restore-interval", "of the chosen writer");
     browser.awaitText("#restore-status", "No key can be changed.");
     browser.awaitText(
         "#restore-expired", "The damage stays in 1,000 keys with an expired old value");
@@ -221,7 +222,8 @@ abstract class DataBrowserUndo extends DataBrowserJob {
       page.click("#restore-run");
 
       browser.awaitText("#restore-status", "max-data-bytes");
-      assertThat(quotaRefusals()).isEqualTo(refusals + 1);
+      // The dialog probes a few options first. Retries would add hundreds.
+      assertThat(quotaRefusals()).isLessThan(refusals + 10);
     } finally {
       run("CONFIG SET max-data-bytes 0");
       Await.until("writes are taken", BOUND, () -> !isOverQuota());
