@@ -204,7 +204,9 @@ public final class SessionOracle {
           long slidTtl = slidExpirySeconds - nowSeconds;
           require(ttl > 0, "no TTL");
           require(slidTtl <= 0 || Math.abs(ttl - slidTtl) < STEP_SECONDS / 2, "TTL is " + ttl);
-          isDamaged = false;
+          // An undo that finds the right value and TTL leaves no trace, so a later one may delete.
+          isDamaged = value.equals(before);
+          isRewritten = isDamaged;
           return isOver ? "renewed" : "restored";
         } else if (onExpired.equals("delete") && isOver && !isSlid) {
           require(value.equals(NIL), "not deleted");
