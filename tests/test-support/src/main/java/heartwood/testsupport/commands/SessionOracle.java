@@ -123,7 +123,7 @@ public final class SessionOracle {
     private boolean isRewritten;
 
     Session(int number) {
-      kind = Kind.values()[random.nextInt(Kind.values().length)];
+      kind = List.of(Kind.values()).get(random.nextInt(Kind.values().length));
       key = "session:" + number;
       if (kind == Kind.FIELD) {
         write("good", "HSET " + key + " other stays");
@@ -204,7 +204,9 @@ public final class SessionOracle {
           long slidTtl = slidExpirySeconds - nowSeconds;
           require(ttl > 0, "no TTL");
           require(slidTtl <= 0 || Math.abs(ttl - slidTtl) < STEP_SECONDS / 2, "TTL is " + ttl);
-          isDamaged = false;
+          // An undo that finds the right value and TTL leaves no trace, so a later one may delete.
+          isDamaged = value.equals(before);
+          isRewritten = isDamaged;
           return isOver ? "renewed" : "restored";
         } else if (onExpired.equals("delete") && isOver && !isSlid) {
           require(value.equals(NIL), "not deleted");
