@@ -136,7 +136,7 @@ final class UseTable {
   }
 
   private int bucketOf(long hash) {
-    return (int) ((hash >>> Integer.SIZE) * (slots.length / BUCKET_SLOTS) >>> Integer.SIZE)
+    return (int) (((hash >>> Integer.SIZE) * (slots.length / BUCKET_SLOTS)) >>> Integer.SIZE)
         * BUCKET_SLOTS;
   }
 
