@@ -62,14 +62,14 @@ class CacheReportsTest {
       cluster.awaitInfo(1, "clients", "total_blocking_keys", 2);
 
       cluster.call(1, "CONFIG", "SET", "cache-keys", "c:*");
-      awaitText(cluster, "/metrics", "heartwood_cache_has_queue 1");
+      awaitText(cluster, "/metrics", "\nheartwood_cache_has_queue 1\n");
       assertThat(status(cluster, 1)).contains("probably a queue", "c:jobs in database 0");
       assertThat(Replied.text(stranger.call("INFO")) + get(cluster, 1, "/v1/status"))
           .contains("warning_CacheHasQueue", "cache_enabled:1")
           .doesNotContain("c:jobs");
 
       cluster.call(1, "CONFIG", "SET", "cache-keys", "page:*");
-      awaitText(cluster, "/metrics", "heartwood_cache_has_queue 0");
+      awaitText(cluster, "/metrics", "\nheartwood_cache_has_queue 0\n");
 
       cluster.call(1, "RPUSH", "page:backlog", "job");
       cluster.call(1, "BLPOP", "page:backlog", "0");
@@ -92,7 +92,7 @@ class CacheReportsTest {
       cluster.awaitInfo(1, "cache", "cache_max_bytes", 20_480);
 
       cluster.call(1, "SET", "lasting", "v".repeat(30_000));
-      awaitText(cluster, "/metrics", "heartwood_cache_over_limit 1");
+      awaitText(cluster, "/metrics", "\nheartwood_cache_over_limit 1\n");
 
       cluster.call(1, "CONFIG", "SET", "max-data-bytes", "20mb");
       cluster.call(1, "CONFIG", "SET", "cache-max-bytes", "21mb");
