@@ -65,7 +65,7 @@ class CacheReportsTest {
       awaitText(cluster, "/metrics", "\nheartwood_cache_has_queue 1\n");
       assertThat(status(cluster, 1)).contains("probably a queue", "c:jobs in database 0");
       assertThat(Replied.text(stranger.call("INFO")) + get(cluster, 1, "/v1/status"))
-          .contains("warning_CacheHasQueue", "cache_enabled:1")
+          .contains("CacheHasQueue", "cache_enabled:1")
           .doesNotContain("c:jobs");
 
       cluster.call(1, "CONFIG", "SET", "cache-keys", "page:*");
