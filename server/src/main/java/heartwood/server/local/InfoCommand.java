@@ -65,6 +65,7 @@ final class InfoCommand {
             new NamedSection("Cluster", true, ofCluster::cluster),
             new NamedSection("Raft", true, ofCluster::raft),
             new NamedSection("History", true, statistics::history),
+            new NamedSection("Cache", true, statistics::cache),
             new NamedSection("TLS", true, statistics::tls),
             new NamedSection("Keyspace", true, statistics::keyspace));
   }

@@ -1,5 +1,6 @@
 package heartwood.server.local;
 
+import heartwood.server.cache.CacheStatus;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Connection;
 import heartwood.server.command.RedisText;
@@ -12,6 +13,7 @@ import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ErrorCounts;
 import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.NodeStatistics.CacheCounts;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.NodeStatistics.Cpu;
 import heartwood.server.report.NodeStatistics.DatabaseStatistics;
@@ -40,8 +42,7 @@ import java.util.function.Predicate;
  */
 final class StatisticsSections {
   /**
-   * Memory fields that are always 0, because this server does not evict, defragment, fork or free
-   * memory later.
+   * Memory fields that are always 0, because the data is on disk, and this server does not fork.
    */
   private static final List<String> NO_MEMORY =
       List.of(
@@ -231,7 +232,7 @@ final class StatisticsSections {
     lines.put("sync_partial_err", 0);
     lines.put("expired_keys", traffic.expiredKeys());
     lines.put("expired_subkeys", traffic.expiredFields());
-    lines.put("evicted_keys", 0);
+    lines.put("evicted_keys", statistics.cacheCounts().evictedKeys());
     lines.put("evicted_clients", statistics.limitCounts().evictedClients());
     lines.put("evicted_scripts", traffic.evictedScripts());
     lines.put("keyspace_hits", traffic.keyspaceHits());
@@ -388,6 +389,21 @@ final class StatisticsSections {
               + ",written_bytes="
               + key.writtenBytes());
     }
+  }
+
+  /** The cache section, which Redis does not have. The size is this node's estimate. */
+  void cache(Connection connection, InfoLines lines) {
+    CacheStatus cache = statistics.cache();
+    CacheCounts counts = statistics.cacheCounts();
+    lines.put("cache_enabled", cache.settings().namesKeys());
+    lines.put("cache_used_bytes", cache.bytes());
+    lines.put("cache_used_keys", cache.keys());
+    lines.put("cache_evictable_keys", cache.evictableKeys());
+    lines.put("cache_max_bytes", cache.settings().maxBytes());
+    lines.put("cache_counted", cache.isCounted());
+    lines.put("cache_hits", counts.hits());
+    lines.put("cache_misses", counts.misses());
+    lines.put("cache_evicted_keys", counts.evictedKeys());
   }
 
   void keyspace(Connection connection, InfoLines lines) {

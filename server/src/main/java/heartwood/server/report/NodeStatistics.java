@@ -42,6 +42,8 @@ public interface NodeStatistics {
 
   CacheStatus cache();
 
+  CacheCounts cacheCounts();
+
   LimitCounts limitCounts();
 
   PushCounts pushCounts();
@@ -235,6 +237,14 @@ public interface NodeStatistics {
       long delayedPublishers,
       long missedMessages,
       long unsentMessages) {}
+
+  /**
+   * What has happened to cache keys since the start or the last reset.
+   *
+   * @param hits lookups that found a cache key, in the reads that this node has answered
+   * @param evictedKeys each node counts the evictions that it applies
+   */
+  record CacheCounts(long hits, long misses, long evictedKeys) {}
 
   /** The entries and snapshots that this node has sent to peers, before and after compression. */
   record ReplicationBytes(long plain, long sent) {}

@@ -329,6 +329,12 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public CacheCounts cacheCounts() {
+    return new CacheCounts(
+        keyspace.cacheHits.sum(), keyspace.cacheMisses.sum(), keyspace.evictedKeys.sum());
+  }
+
+  @Override
   public ReplicationBytes replicationBytes() {
     return new ReplicationBytes(
         network.compressor().plainBytes(), network.compressor().sentBytes());

@@ -84,6 +84,7 @@ public final class FakeNode
   final List<CommandStatistics> commandStatistics = new ArrayList<>();
   final List<DatabaseStatistics> databases = new ArrayList<>();
   Topology topology = topology(FIRST, FIRST);
+  CacheStatus cache = CacheStatus.NONE;
   boolean isCutOff;
   String raftRole = "leader";
   int master = 1;
@@ -400,7 +401,12 @@ public final class FakeNode
 
   @Override
   public CacheStatus cache() {
-    return CacheStatus.NONE;
+    return cache;
+  }
+
+  @Override
+  public CacheCounts cacheCounts() {
+    return new CacheCounts(30, 10, 7);
   }
 
   @Override

@@ -4,12 +4,14 @@ import static heartwood.server.local.ConnectionCommandsTest.lines;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.cache.CacheStatus;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
+import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.NodeStatistics.DatabaseStatistics;
 import heartwood.server.report.Topology;
@@ -154,6 +156,7 @@ class ServerCommandsTest {
             "# Cluster",
             "# Raft",
             "# History",
+            "# Cache",
             "# TLS",
             "# Keyspace");
     assertThat(info).contains("\r\n\r\n# Clients\r\n").doesNotContain("\r\n\r\n\r\n");
@@ -171,6 +174,26 @@ class ServerCommandsTest {
         .contains("\r\n# CPU\r\nused_cpu_sys:0.250000\r\nused_cpu_user:1.500000\r\n")
         .endsWith("\r\n\r\n# Cluster\r\ncluster_enabled:1\r\n\r\n");
     assertThat(node.send(proxy, "INFO cluster")).contains("cluster_enabled:0");
+  }
+
+  @Test
+  void infoShowsTheCacheButNoEvictionPolicy() {
+    CacheSettings settings = CacheSettings.NONE.withDatabases(List.of(1)).withMaxBytes(5000);
+    node.cache = new CacheStatus(settings, 4000, 12, 9, false);
+
+    assertThat(node.send(client, "INFO cache").lines())
+        .containsSequence(
+            "cache_enabled:1",
+            "cache_used_bytes:4000",
+            "cache_used_keys:12",
+            "cache_evictable_keys:9",
+            "cache_max_bytes:5000",
+            "cache_counted:0",
+            "cache_hits:30",
+            "cache_misses:10",
+            "cache_evicted_keys:7");
+    assertThat(node.send(client, "INFO stats memory").lines())
+        .contains("evicted_keys:7", "maxmemory:0", "maxmemory_policy:noeviction");
   }
 
   @Test
