@@ -18,6 +18,7 @@ from typing import Any
 from rig import Process, Rig, peer, run
 from rig.builds import RELEASE_0_6, launcher_of
 from rig.cgroup import Cgroup
+from rig.disks import mount_ext4
 from rig.image import PASSWORD, Form, Host, new_volume, run_parts
 from rig.keys import value_of, write_keys
 from rig.servers import Node, attempt
@@ -312,10 +313,8 @@ def check_limits(rig: Rig, host: Host) -> None:
     write_in_pod(Service(rig, host, "limits", ""), SMALL_WRITES)
     print("ok: at 256 MB and 250m, the node starts, takes the writes, saves and restarts")
 
-    service, disk = Service(rig, host, "small-volume", ""), rig.directory / "disk"
-    run("mkfs.ext4", "-q", "-m", 0, "-b", 4096, disk, "128M")  # A tmpfs would count as the container's memory.
-    run("mount", "-o", "loop", disk, service.path)
-    rig.callback(run, "umount", service.path)
+    service = Service(rig, host, "small-volume", "")
+    mount_ext4(rig, service.path, 128)
     write_in_pod(service, 100_000)
     print(f"ok: the same on a volume of 128 MB, of which {shutil.disk_usage(service.path).used >> 20} MB are used")
 

@@ -26,9 +26,9 @@ MIN_ROUNDS = 3  # Fewer say too little about the noise.
 class Costs:
     """Adds its options to those of the case, and parses them."""
 
-    def __init__(self, rig: Rig) -> None:
+    def __init__(self, rig: Rig, rounds: int = 5) -> None:
         rig.option("--against", LAST_RELEASE, BUILD_HELP)
-        rig.option("--rounds", 5, f"of each load; fewer than {MIN_ROUNDS} judge nothing")
+        rig.option("--rounds", rounds, f"of each load; fewer than {MIN_ROUNDS} judge nothing")
         self.rig, self.options = rig, rig.parse()
         require_linux()
         self.rows: dict[str, list[Sequence[float]]] = collections.defaultdict(list)
