@@ -179,7 +179,8 @@ def cache_upgrade(rig: Rig) -> None:
     def kept(node: Node, kind: str) -> int:
         return int(node.call("EXISTS", *(f"{kind}:{n}" for n in range(2 * count))))
 
-    for name, lines in ("plain", []), ("with-cache", ["--cache-keys", "page:*", "--cache-max-bytes", "5mb"]):
+    starts: dict[str, list[str]] = {"plain": [], "with-cache": ["--cache-keys", "page:*", "--cache-max-bytes", "5mb"]}
+    for name, lines in starts.items():
         node = start_server(rig, name, "--maxmemory", "10mb", "--maxmemory-policy", "allkeys-lru", program=old)
         node.await_version()
         write(node, 0)

@@ -85,14 +85,15 @@ def hits(rig: Rig, options: argparse.Namespace) -> None:
             keys = [f"key:{number:012}" for number, in struct.iter_unpack(">I", file.read(4 * options.trace_requests))]
         name, node = trace.name.partition(".")[0], start_cache(rig, trace.stem)
         set_limit(node, TRACE_KEYS * key_bytes(node))
+        policies: list[tuple[str, list[str]]] = [("lru", FAST_CLOCK), ("lfu", FAST_CLOCK), ("lfu", [])]
         # Without the tenacity, the fast clock would end an eviction early.
         peers = [start_server(rig, f"{name}-{number}", "--save", "", "--hz", 2, "--maxmemory-policy", f"allkeys-{policy}",
                               "--maxmemory-eviction-tenacity", 100, program=[*clock, peer("redis", "redis-server")])
-                 for number, (policy, clock) in enumerate([("lru", FAST_CLOCK), ("lfu", FAST_CLOCK), ("lfu", [])])]
+                 for number, (policy, clock) in enumerate(policies)]
         ratios, means = replay(keys, [node, *peers])
         print(f"| {name} |", *(f"{ratio:.2%} |" for ratio in ratios), ", ".join(f"{mean:.0f}" for mean in means), "|")
-        rig.verdict.expect_judged(node.info("cache_evicted_keys") > TRACE_KEYS and means[0] <= min(means[1:]) and max(means) < 1.02 * means[0],
-                                  f"{name}: too few evictions, or unequal numbers of keys")
+        is_fair = all(means[0] <= mean < 1.02 * means[0] for mean in means)
+        rig.verdict.expect_judged(is_fair and node.info("cache_evicted_keys") > TRACE_KEYS, f"{name}: few evictions, or unequal sizes")
         rig.verdict.expect(ratios[0] > max(ratios[1:]), f"{name}: a hit ratio of {ratios[0]:.2%}, and {max(ratios[1:]):.2%} in Redis")
         node.process.kill()
         for each in peers:  # After a kill, faketime would leave its shared memory behind.
@@ -195,7 +196,8 @@ def evicting(rig: Rig, options: argparse.Namespace) -> None:
         roomy.call("FLUSHALL")
         roomy.settle()
         turns.append([micros(node, count, f"-t set {NEW_KEYS}", is_logged=node is not redis) for node in (full, roomy, redis)])
-    assert min(full.info("cache_evicted_keys"), redis.info("evicted_keys")) > count * options.rounds and not roomy.info("cache_evicted_keys")
+    assert min(full.info("cache_evicted_keys"), redis.info("evicted_keys")) > count * options.rounds
+    assert not roomy.info("cache_evicted_keys")
     evicts, plain, in_redis = (statistics.median(column) for column in zip(*turns[2:]))
     print(f"\nµs of CPU time for the SET of a new key: {evicts:.1f} if it evicts, and {plain:.1f} if not ({evicts / plain:.2f} times);",
           f"{in_redis:.1f} in a Redis that evicts and syncs ({evicts / in_redis:.2f} times)")
@@ -212,8 +214,9 @@ def sparse(rig: Rig, options: argparse.Namespace) -> None:
     set_limit(node, limit)
     load = functools.partial(micros, node, options.requests // 2, f"-t set {NEW_KEYS}", is_logged=True)
     peak, settled = hold_limit(node, "among other keys", load)  # This also warms up. Sampling would add to the CPU time.
+    median = statistics.median(load() for _ in range(options.rounds))
     print(f"\n{SPARSE_KEYS:,} cache keys among {options.others:,} others: a SET that evicts takes",
-          f"{statistics.median(load() for _ in range(options.rounds)):.1f} µs of CPU time; peak {peak:.3f} × the limit, then {settled:.3f}")
+          f"{median:.1f} µs of CPU time; peak {peak:.3f} × the limit, then {settled:.3f}")
     assert node.call("DBSIZE") - node.info("cache_used_keys") == options.others, "another key has vanished"
 
 
@@ -258,8 +261,8 @@ def large(rig: Rig, options: argparse.Namespace) -> None:
 
     peak, settled = hold_limit(node, "a large cache", load)
     medians, most = [statistics.median(each) for each in heaps.values()], node.info("used_memory_heap_max") / MB
-    print(f"\n{node.info('cache_used_keys'):,} keys of {limit // MB} MB in a node of {options.memory} MB, after {time.monotonic() - began:.0f} s:",
-          f"peak {peak:.3f} × the limit, then {settled:.3f}; median heap in each third:", *(f"{each:.0f}" for each in medians),
-          f"of {most:.0f} MB; {limits.anonymous_megabytes()} MB of anonymous memory")
+    print(f"\n{node.info('cache_used_keys'):,} keys of {limit // MB} MB in a node of {options.memory} MB,",
+          f"after {time.monotonic() - began:.0f} s: peak {peak:.3f} × the limit, then {settled:.3f}; median heap in each third:",
+          *(f"{each:.0f}" for each in medians), f"of {most:.0f} MB; {limits.anonymous_megabytes()} MB of anonymous memory")
     rig.verdict.expect(medians[-1] <= max(medians[:-1]) + most / 10, "the heap still grows")
     assert node.info("cache_evicted_keys") and all(len(value or b"") == value_bytes for value in client.mget(client.scan(count=1000)[1]))
