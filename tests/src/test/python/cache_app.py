@@ -7,6 +7,7 @@ import importlib.util
 import os
 import random
 import shutil
+import statistics
 import sys
 import time
 from collections.abc import Sequence
@@ -27,7 +28,7 @@ CLEAR_MEGABYTES = 3 * CACHE_MEGABYTES
 PAGE_SIZES = 300, 1000, 3000, 10_000, 30_000, 100_000
 PAGES_A_REQUEST = 24
 REQUESTS_AN_ORDER = 8
-MAX_FILE_GROWTH = 1.15  # From the peak of the first half to that of the second.
+MAX_FILE_GROWTH = 1.15  # Of the median in the last quarter, over those before.
 
 
 def cache_app(rig: Rig) -> None:
@@ -102,8 +103,9 @@ class Shop:
         self.worker: Process | None = None
         self.rig.until("the cache's settings", lambda: self.home.info("cache_max_bytes"))
         self.place_order()
-        self.before_delete = self.home.info("history_revision")
+        self.before_delete = self.revision()
         assert self.client.delete("order:0")
+        self.after_delete = self.revision()
         self.visitors = Writer(self.rig, self.serve, failures=())
 
     def __enter__(self) -> Shop:
@@ -114,6 +116,10 @@ class Shop:
         if not failure:
             self.judge_files()
             self.judge_orders()
+
+    def revision(self) -> int:
+        self.client.dbsize()  # A follower replies once it has applied all earlier writes.
+        return int(self.home.info("history_revision"))
 
     def serve(self, request: int) -> None:
         if self.passed_bytes // (CLEAR_MEGABYTES * MB) > self.clears:
@@ -148,12 +154,13 @@ class Shop:
                 self.worker = Process(self.rig, "worker", sys.executable, "-c", "import rq.cli; rq.cli.main()", "worker", "--url", self.url)
 
     def judge_files(self) -> None:
-        count = len(self.used_bytes)
-        peaks = [max(self.used_bytes[count * eighth // 8:count * (eighth + 1) // 8]) // MB for eighth in range(8)]
+        count = len(self.used_bytes) // 4
+        medians = [statistics.median_low(self.used_bytes[count * quarter:count * (quarter + 1)]) // MB for quarter in range(4)]
         print(f"{self.passed_bytes // MB} MB in {time.monotonic() - self.visitors.began:.0f} s, {self.clears} clears, {self.hits:,} hits;",
-              f"longest pause {self.visitors.longest_gap_seconds():.1f} s; peak MB on disk in each eighth:", *peaks)
+              f"longest pause {self.visitors.longest_gap_seconds():.1f} s; MB on disk: {medians} by quarters,",
+              f"{max(self.used_bytes) // MB} at most")
         assert self.hits, "the cache had no hit"
-        self.rig.verdict.expect(max(peaks[4:]) <= MAX_FILE_GROWTH * max(peaks[:4]), f"the files still grow: {peaks} MB")
+        self.rig.verdict.expect(medians[-1] <= MAX_FILE_GROWTH * max(medians[:-1]), f"the files still grow: {medians} MB")
 
     def judge_orders(self) -> None:
         finished, failed = self.queue.finished_job_registry, self.queue.failed_job_registry
@@ -161,10 +168,10 @@ class Shop:
         assert not failed.count and set(os.listdir(self.invoices)) == set(map(str, range(self.orders))), "a job was lost or repeated"
         assert not self.client.exists("order:0")
         run(*self.rig.heartwood, "rewind", "-h", HOST, "-p", self.home.port, "--all", "--yes",
-            "--to", f"@{self.before_delete}", "--until", f"@{self.before_delete + 1}")
+            "--to", f"@{self.before_delete}", "--until", f"@{self.after_delete}")
         orders = [self.client.hget(f"order:{number}", "number") for number in range(self.orders)]
         assert orders == [b"%d" % number for number in range(self.orders)], "an order is missing"
-        print(f"ok: no write was refused, {self.orders} jobs ran once, and the order that was deleted at the start is back")
+        print(f"ok: {self.orders} jobs ran once, and the order that was deleted at the start is back")
 
 
 def cache_upgrade(rig: Rig) -> None:
