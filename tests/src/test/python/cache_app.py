@@ -103,9 +103,8 @@ class Shop:
         self.worker: Process | None = None
         self.rig.until("the cache's settings", lambda: self.home.info("cache_max_bytes"))
         self.place_order()
-        self.before_delete = self.revision()
         assert self.client.delete("order:0")
-        self.after_delete = self.revision()
+        self.deleted_revision = int(self.home.call("HISTORY", "order:0", "NOVALUES")[0][0])
         self.visitors = Writer(self.rig, self.serve, failures=())
 
     def __enter__(self) -> Shop:
@@ -116,10 +115,6 @@ class Shop:
         if not failure:
             self.judge_files()
             self.judge_orders()
-
-    def revision(self) -> int:
-        self.client.dbsize()  # A follower replies once it has applied all earlier writes.
-        return int(self.home.info("history_revision"))
 
     def serve(self, request: int) -> None:
         if self.passed_bytes // (CLEAR_MEGABYTES * MB) > self.clears:
@@ -167,10 +162,10 @@ class Shop:
         self.rig.until("the end of all jobs", lambda: finished.count + failed.count >= self.orders, 0.2)
         assert not failed.count and set(os.listdir(self.invoices)) == set(map(str, range(self.orders))), "a job was lost or repeated"
         assert not self.client.exists("order:0")
-        run(*self.rig.heartwood, "rewind", "-h", HOST, "-p", self.home.port, "--all", "--yes",
-            "--to", f"@{self.before_delete}", "--until", f"@{self.after_delete}")
-        orders = [self.client.hget(f"order:{number}", "number") for number in range(self.orders)]
-        assert orders == [b"%d" % number for number in range(self.orders)], "an order is missing"
+        undo = run(*self.rig.heartwood, "rewind", "-h", HOST, "-p", self.home.port, "--all", "--yes",
+                   "--to", f"@{self.deleted_revision - 1}", "--until", f"@{self.deleted_revision}")
+        missing = [number for number in range(self.orders) if self.client.hget(f"order:{number}", "number") != b"%d" % number]
+        assert not missing, f"the orders {missing} are missing after the undo:\n{undo}"
         print(f"ok: {self.orders} jobs ran once, and the order that was deleted at the start is back")
 
 

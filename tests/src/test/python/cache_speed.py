@@ -38,7 +38,7 @@ def cache_speed(rig: Rig) -> None:
     rig.option("--traces", None, "for hits: a folder with files *.trace.xz of big-endian 32-bit keys", type=Path)
     rig.option("--trace-requests", 400_000, "for hits: the most of each trace")
     rig.option("--megabytes", 50, "for size: the limit", least=20)
-    rig.option("--requests", 200_000, "of each turn that measures CPU time", least=2 * SPARSE_KEYS)
+    rig.option("--requests", 200_000, "of each turn that measures CPU time", least=4 * SPARSE_KEYS)
     rig.option("--others", 1_000_000, "for sparse: the keys that are no cache keys")
     rig.option("--memory", 256, "for large: the node's megabytes")
     rig.option("--times", 5, "for large: the limit, as a multiple of that memory")
@@ -141,21 +141,22 @@ def size(rig: Rig, options: argparse.Namespace) -> None:
         "2,000 growing hashes": lambda: node.benchmark(f"{PIPELINES} -r 2000 -n {3 * limit // 300}",
                                                        "HSET", "key:__rand_int__", "__rand_int__", "v" * 250),
         "100 growing hashes": large_hashes}
-    print("\n| values | peak × the limit | afterwards | by heartwood usage | evicted keys |\n" + "|---" * 5 + "|")
+    print("\n| values | peak × the limit | afterwards | by heartwood usage |\n" + "|---" * 4 + "|")
     for name, load in loads.items():  # Each load displaces the keys of the one before.
-        before = node.info("cache_evicted_keys")
         peak, settled = hold_limit(node, name, load)
-        measured, evicted = usage_bytes(node) / limit, node.info("cache_evicted_keys") - before
-        print(f"| {name} | {peak:.3f} | {settled:.3f} | {measured:.3f} | {evicted:,} |")
+        measured = usage_bytes(node) / limit
+        print(f"| {name} | {peak:.3f} | {settled:.3f} | {measured:.3f} |")
         rig.verdict.expect(MIN_SETTLED <= measured <= MAX_SETTLED, f"{name}: heartwood usage finds {measured:.2f} times the limit")
 
 
 def hold_limit(node: Node, name: str, load: Callable[[], object]) -> tuple[float, float]:
     """Returns the peak size during the load and the size after it, as shares of the limit."""
     limit, client, sizes = node.info("cache_max_bytes"), node.client(), []
+    before = node.info("cache_evicted_keys")
     with Writer(node.rig, lambda _: sizes.append(client.info("cache")["cache_used_bytes"]), 0.005, failures=()):
         load()
     node.settle()
+    assert node.info("cache_evicted_keys") > before, f"{name}: nothing was evicted"
     peak, settled = max(sizes) / limit, node.info("cache_used_bytes") / limit
     node.rig.verdict.expect(peak <= MAX_PEAK, f"{name}: the cache has reached {peak:.2f} times its limit")
     node.rig.verdict.expect(MIN_SETTLED <= settled <= MAX_SETTLED, f"{name}: the cache has settled at {settled:.2f} times its limit")
@@ -265,4 +266,4 @@ def large(rig: Rig, options: argparse.Namespace) -> None:
           f"after {time.monotonic() - began:.0f} s: peak {peak:.3f} × the limit, then {settled:.3f}; median heap in each third:",
           *(f"{each:.0f}" for each in medians), f"of {most:.0f} MB; {limits.anonymous_megabytes()} MB of anonymous memory")
     rig.verdict.expect(medians[-1] <= max(medians[:-1]) + most / 10, "the heap still grows")
-    assert node.info("cache_evicted_keys") and all(len(value or b"") == value_bytes for value in client.mget(client.scan(count=1000)[1]))
+    assert {len(value or b"") for value in client.mget(client.scan(count=1000)[1])} == {value_bytes}, "a value is wrong"
