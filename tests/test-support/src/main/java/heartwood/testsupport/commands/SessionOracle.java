@@ -117,6 +117,9 @@ public final class SessionOracle {
     /** The end of the TTL, if a good write has set it since the last damage; otherwise 0. */
     private long slidExpirySeconds;
 
+    /** The end of the TTL by the newest good write, also one after the damage. */
+    private long goodExpirySeconds;
+
     private boolean isDamaged;
     private boolean wasAbsent;
     private boolean isSlid;
@@ -136,6 +139,7 @@ public final class SessionOracle {
       set("good", goodValue);
       expire("good", ttl);
       oldExpirySeconds = nowSeconds + ttl;
+      goodExpirySeconds = oldExpirySeconds;
       isDamaged = false;
     }
 
@@ -173,6 +177,7 @@ public final class SessionOracle {
         expire("good", ttl);
         isSlid |= isDamaged;
         slidExpirySeconds = nowSeconds + ttl;
+        goodExpirySeconds = slidExpirySeconds;
         oldExpirySeconds = isDamaged ? oldExpirySeconds : slidExpirySeconds;
       }
     }
@@ -197,7 +202,11 @@ public final class SessionOracle {
           !before.equals(NIL) || value.equals(NIL) || !isOver || isSlid || isRewritten,
           "an absent session is back");
       require(isDamaged || before.equals(NIL) || value.equals(before), "a good value is lost");
-      if (isDamaged && !isRewritten && !wasAbsent) {
+      boolean isCutShort = goodExpirySeconds < Math.min(oldExpirySeconds, nowSeconds);
+      require(
+          !isCutShort || !isOver || !value.equals(goodValue) || value.equals(before),
+          "a session that was cut short is back");
+      if (isDamaged && !isRewritten && !wasAbsent && !isCutShort) {
         if (onExpired.equals("renew") && (merges || !isField || !isSlid)) {
           require(value.equals(goodValue) && !named.contains(key), "not renewed");
           long ttl = Long.parseLong(call(isField ? "HTTL %s FIELDS 1 f" : "TTL %s"));

@@ -64,6 +64,8 @@ final class FieldRenewal {
       } else if (!older.content().equals(newer.content())
           || past.recorded.markOf(written).replacesUnits()) {
         return null;
+      } else if (goodExpiry == null && past.hasEndedEarly(old.expiry(), newer.expiry())) {
+        return null;
       }
       goodExpiry = goodExpiry != null ? goodExpiry : past.renewed(newer.expiry(), stampMillis);
     }

@@ -203,6 +203,12 @@ final class RenewalTrace {
     return hasOtherWrite;
   }
 
+  /** Whether the newest good write of the expiry has cut it short, and that time has passed. */
+  boolean hasEnded(UndoneKey.Version before) {
+    return expiryRevision != NONE
+        && past.hasEndedEarly(before.entry().expiry(), past.at(expiryRevision, 0).entry().expiry());
+  }
+
   /** The expiry of the renewed key. RESTORE drops a conflict's expiry with its value. */
   long expiry(UndoneKey.Version before) {
     long old = before.entry().expiry();

@@ -210,6 +210,11 @@ final class UndoneKey {
         : expiry;
   }
 
+  /** Whether a good write has replaced an old expiry with an earlier one, which has passed. */
+  boolean hasEndedEarly(long old, long good) {
+    return keyspace.clock().isDue(good) && (old == KeyEntry.NO_EXPIRY || good < old);
+  }
+
   /** The type that has a code, if its values are merged, or renewed, unit by unit. */
   @Nullable KeyType mergedType(long code) {
     for (KeyType each : keyspace.types()) {

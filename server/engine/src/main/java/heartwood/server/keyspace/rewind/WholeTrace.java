@@ -247,7 +247,8 @@ final class WholeTrace {
     return renewal != null
         && renewal.isRenewable()
         && !past.keepsMoves
-        && past.keyspace.find(past.key).exists();
+        && past.keyspace.find(past.key).exists()
+        && !renewal.hasEnded(past.before(key));
   }
 
   /** Whether the key is renewed, and no good write has changed more than its expiry. */

@@ -78,6 +78,26 @@ class ExpiredUndoTest {
     assertThat(undo("CLIENT bad ONEXPIRED DELETE")).isEqualTo("deleted 0 0 none");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SET k good PX 100 | SET k BAD | PEXPIRE k 10 | GET k
+          HSET k f good o v; HPEXPIRE k 100 FIELDS 1 f | HSET k f BAD | HPEXPIRE k 10 FIELDS 1 f | HGET k f
+          """)
+  void sessionThatAGoodWriteCutShortIsNotRenewed(String good, String bad, String cut, String read) {
+    damage(good, bad);
+    server.write("good", cut);
+    server.write("bad", bad);
+    interval = interval.replaceAll("UNTIL @\\d+", "UNTIL @" + server.data.revision);
+    pass(1000);
+
+    undo("CLIENT bad ONCONFLICT MERGE ONEXPIRED RENEW");
+
+    assertThat(text(read)).isNotEqualTo("good");
+  }
+
   @Test
   void renewalCanBeRepeatedAndTakenBack() {
     damage("SET k good PX 100", "SET k BAD");
