@@ -34,9 +34,9 @@ record CacheWarnings(
     }
     NodeStatistics.History history = statistics.history();
     long quotaBytes = statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES);
+    long yieldingBytes = history.space().keptInQuotaBy().isEmpty() ? history.bytes() : 0;
     // The size of the data is measured less often than that of the cache.
-    long usedBytes =
-        Math.max(cache.bytes(), statistics.limitCounts().dataBytes() - history.bytes());
+    long usedBytes = Math.max(cache.bytes(), statistics.limitCounts().dataBytes() - yieldingBytes);
     return new CacheWarnings(
             cache,
             statistics.isCacheExhausted(),

@@ -311,6 +311,21 @@ class DiskLimitTest {
     assertThat(limiter.status().keptInQuotaBy()).isEqualTo(keptBy);
   }
 
+  @Test
+  void aNewQuotaDoesNotCutThroughATenantsPin() {
+    maxBytes = 100 * DISK;
+    overwrite(100);
+    pinAsATenant();
+    long pinned = replica.store.applied().revision() - 1;
+    overwrite(40);
+
+    setQuota(DISK / 5);
+    pass(30);
+
+    assertThat(replica.store.horizon()).isBetween(1L, pinned);
+    assertThat(limiter.status().keptInQuotaBy()).isEqualTo("pin");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aFlushNearTheQuotaLosesItsUndoOnlyIfWritesAreRefused(boolean isRefusing) {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Undos and exports beside a cache, and the manual's way back after a wrong pattern. */
 @Tag("slow")
@@ -75,6 +77,39 @@ class CacheUndoTest extends MigrationRig {
 
     assertThat(undo(moment)).contains("because they were cache keys", "\"order\"", "incomplete");
     assertThat(export(moment).expect(1)).contains("--allow-missing");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # setting               | keys | later  | options       | output
+          cache-keys              | 1    | page:* | --all         | 1 key of database 0 not restored
+          cache-keys              | 500  | page:* | --all         | over 1 key of database 0 not restored
+          cache-keys              | 500  | s:*    | --all         | Cache keys are left as they are
+          history-exclude-pattern | 500  | s:*    | --match s:49? | "s:* (more keys)"
+          history-exclude-pattern | 500  | s:*    | --match o*    | Changed 1 key.
+          history-exclude-pattern | 500  | s:*    | --all --exclude s:* | Changed 1 key.
+          """)
+  void undoReportsKeysThatAFlushHasFreed(
+      String setting, int count, String later, String options, String output) throws IOException {
+    heartwood.run("SET order 1", "CONFIG SET " + setting + " s:*");
+    writeOrders("s:", count, "new");
+    String moment = now();
+    heartwood.run("FLUSHDB", "CONFIG SET " + setting + " " + later);
+    Await.until("the sweep", () -> storedNames() == 1 || storedNames() < count);
+
+    String line = "rewind -p %d --to %s --yes %s".formatted(heartwood.port, moment, options);
+    String report = new ToolRun((Object[]) line.split(" ", -1)).expect(0);
+
+    assertThat(report).contains(output);
+    assertThat(report.contains("incomplete")).isEqualTo(!output.startsWith("C"));
+  }
+
+  private int storedNames() {
+    Reply page = heartwood.call("TIMELINE", "KEYS", "s:*", "COUNT", "1000");
+    return Replied.elements(Replied.elements(page).get(1)).size();
   }
 
   @Test

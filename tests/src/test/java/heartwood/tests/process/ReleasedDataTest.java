@@ -84,7 +84,8 @@ class ReleasedDataTest {
     "format-9, 1800000300000",
     "format-10, 1800000300000",
     "format-11, 1800000300000",
-    "format-12, 1800000300000"
+    "format-12, 1800000300000",
+    "format-13, 1800000300000"
   })
   void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
@@ -98,7 +99,8 @@ class ReleasedDataTest {
     "format-9, 1800000300000",
     "format-10, 1800000300000",
     "format-11, 1800000300000",
-    "format-12, 1800000300000"
+    "format-12, 1800000300000",
+    "format-13, 1800000300000"
   })
   void everyBackupOpensWhole(String format, long startMillis) throws Exception {
     run("restore", backupOf(format), "--dir", directory.toString());
@@ -111,7 +113,8 @@ class ReleasedDataTest {
     "format-6, 1800000300000",
     "format-10, 1800000300000",
     "format-11, 1800000300000",
-    "format-12, 1800000300000"
+    "format-12, 1800000300000",
+    "format-13, 1800000300000"
   })
   void releasedFormatIsRebuiltAndSalvaged(String format, long startMillis) throws Exception {
     unpack(format);

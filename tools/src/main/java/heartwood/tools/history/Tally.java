@@ -1,8 +1,10 @@
 package heartwood.tools.history;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
 import heartwood.rdb.KeyText;
+import heartwood.server.keyspace.history.MissingKeys;
 import heartwood.server.keyspace.rewind.OnExpired;
 import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
 import heartwood.storage.Hash64;
@@ -46,6 +48,9 @@ final class Tally {
   private static final class Row {
     private final List<String> examples = new ArrayList<>();
     private long count;
+
+    /** Whether a pattern stands for more keys, whose names are gone. */
+    private boolean hasMore;
   }
 
   Tally(OnConflict onConflict, OnExpired onExpired) {
@@ -80,7 +85,11 @@ final class Tally {
     Row row =
         rows.computeIfAbsent(key.database(), each -> new EnumMap<>(Outcome.class))
             .computeIfAbsent(key.outcome(), each -> new Row());
-    if (row.count++ < NAMED) {
+    if (MISSING.contains(key.outcome())
+        && new String(key.name(), ISO_8859_1).endsWith(MissingKeys.Key.REST_SUFFIX)) {
+      row.hasMore = true;
+      row.examples.add(0, KeyText.quote(key.name()));
+    } else if (row.count++ < NAMED) {
       row.examples.add(KeyText.quote(key.name()));
     }
     return true;
@@ -127,7 +136,7 @@ final class Tally {
                 (outcome, row) ->
                     table.row(
                         database.toString(),
-                        String.format(Locale.ROOT, "%,d", row.count),
+                        String.format(Locale.ROOT, row.hasMore ? "over %,d" : "%,d", row.count),
                         describe(outcome, isPreview),
                         row.examples.stream().limit(EXAMPLES).collect(joining(" ")))));
     return rows.isEmpty() ? "" : table.toString();
@@ -154,7 +163,7 @@ final class Tally {
                   String.format(
                       Locale.ROOT,
                       "WARNING: %s of database %d %s: %s%s",
-                      keys(row.count),
+                      (row.hasMore ? "over " : "") + keys(row.count),
                       database,
                       describe(outcome, false),
                       String.join(" ", row.examples),

@@ -80,11 +80,11 @@ final class FlushSweep {
 
   private void visit(Cursor row, byte[] name) {
     Exclusion oldest = null;
-    boolean isCache = false;
+    Exclusion ofCache = null;
     for (Exclusion each : exclusions) {
       if (each.scope().mayInclude(freed.database, name)) {
         oldest = oldest == null ? each : oldest;
-        isCache |= each.scope().isCache();
+        ofCache = each.scope().isCache() ? each : ofCache;
       }
     }
     if (oldest == null) {
@@ -99,7 +99,8 @@ final class FlushSweep {
             || oldest.hidesObject(objectId, MetadataRow.isMoved(value)))) {
       byte[] rawKey = KeyLayout.bytes(row.key());
       found.add(new Key(rawKey, objectId, indexRows(rawKey, value, oldest)));
-      freed.add(rawKey, isCache);
+      freed.add(
+          rawKey, (ofCache != null ? ofCache : oldest).scope().glob().bytes(), ofCache != null);
     }
   }
 

@@ -5,7 +5,9 @@ import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   42 │ 35 │ namespace 4  →  format 1 (1 byte) │ revision 8 │ database 1 │ has history 1 │
- *                             cache keys 8 │ unnamed keys 8 │ length 2 │ next raw key,
- *                             then for each named key: length 2 │ raw key
+ *                             next raw key │ number of named keys 2 │ their raw keys,
+ *                             then for each rest: raw key │ pattern │ has more 1
+ *
+ *   Each key and pattern has its length before it, in 4 bytes.
  * </pre>
  */
 public final class FreedKeys {
   private static final byte FORMAT = 1;
-  private static final int HEAD_BYTES = 27;
+  private static final int HEAD_BYTES = 17;
 
   /** Routine flushes must not pile up names. This is enough for about a hundred keys. */
   private static final int MAX_NAMED_BYTES = 4096;
@@ -40,10 +44,17 @@ public final class FreedKeys {
   /** Whether the sweep has met a key that no exclusion covers, so that an undo restores it. */
   boolean hasHistory;
 
-  private long cacheKeyCount;
-  private long unnamedKeyCount;
   private final List<byte[]> named = new ArrayList<>();
+  private final List<Rest> rests = new ArrayList<>();
   private int namedBytes;
+
+  /**
+   * The keys of one exclusion that are not named, because they are cache keys or too many.
+   *
+   * @param rawKey of the first one
+   * @param hasMore whether there is a second one
+   */
+  public record Rest(byte[] rawKey, byte[] pattern, boolean hasMore) {}
 
   FreedKeys(int namespace, long revision, int database) {
     this.namespace = namespace;
@@ -65,26 +76,35 @@ public final class FreedKeys {
     }
     FreedKeys freed = new FreedKeys(namespace, value.getLong(), value.get());
     freed.hasHistory = value.get() != 0;
-    freed.cacheKeyCount = value.getLong();
-    freed.unnamedKeyCount = value.getLong();
-    freed.next = readKey(value);
+    freed.next = readBytes(value);
+    for (int count = value.getShort(); count > 0; count--) {
+      freed.name(readBytes(value));
+    }
     while (value.hasRemaining()) {
-      freed.name(readKey(value));
+      freed.rests.add(new Rest(readBytes(value), readBytes(value), value.get() != 0));
     }
     return freed;
   }
 
-  private static byte[] readKey(ByteBuffer value) {
-    byte[] key = new byte[value.getShort()];
-    value.get(key);
-    return key;
+  private static byte[] readBytes(ByteBuffer value) {
+    byte[] bytes = new byte[value.getInt()];
+    value.get(bytes);
+    return bytes;
   }
 
   void write(WriteTxn txn) {
-    ByteBuffer value = ByteBuffer.allocate(HEAD_BYTES + Short.BYTES + next.length + namedBytes);
+    int restBytes = 0;
+    for (Rest each : rests) {
+      restBytes += 2 * Integer.BYTES + each.rawKey.length + each.pattern.length + 1;
+    }
+    ByteBuffer value = ByteBuffer.allocate(HEAD_BYTES + next.length + namedBytes + restBytes);
     value.put(FORMAT).putLong(revision).put((byte) database).put((byte) (hasHistory ? 1 : 0));
-    value.putLong(cacheKeyCount).putLong(unnamedKeyCount).putShort((short) next.length).put(next);
-    named.forEach(key -> value.putShort((short) key.length).put(key));
+    value.putInt(next.length).put(next).putShort((short) named.size());
+    named.forEach(key -> value.putInt(key.length).put(key));
+    for (Rest each : rests) {
+      value.putInt(each.rawKey.length).put(each.rawKey);
+      value.putInt(each.pattern.length).put(each.pattern).put((byte) (each.hasMore ? 1 : 0));
+    }
     txn.put(rawKey(namespace), value.array());
   }
 
@@ -93,37 +113,38 @@ public final class FreedKeys {
     return ByteBuffer.allocate(head.length + Integer.BYTES).put(head).putInt(namespace).array();
   }
 
-  void add(byte[] metadataKey, boolean isCache) {
-    if (isCache) {
-      cacheKeyCount++;
-    } else if (namedBytes + Short.BYTES + metadataKey.length <= MAX_NAMED_BYTES) {
+  /**
+   * @param pattern that of an exclusion which covers the key
+   */
+  void add(byte[] metadataKey, byte[] pattern, boolean isCache) {
+    if (!isCache && namedBytes + Integer.BYTES + metadataKey.length <= MAX_NAMED_BYTES) {
       name(metadataKey);
-    } else {
-      unnamedKeyCount++;
+      return;
     }
+    for (int i = 0; i < rests.size(); i++) {
+      if (Arrays.equals(rests.get(i).pattern, pattern)) {
+        rests.set(i, new Rest(rests.get(i).rawKey, pattern, true));
+        return;
+      }
+    }
+    rests.add(new Rest(metadataKey, pattern, false));
   }
 
   private void name(byte[] metadataKey) {
     named.add(metadataKey);
-    namedBytes += Short.BYTES + metadataKey.length;
+    namedBytes += Integer.BYTES + metadataKey.length;
   }
 
   boolean isComplete() {
     return next.length == 0;
   }
 
-  /** How many freed keys belonged to the cache. None of them is named. */
-  public long cacheKeyCount() {
-    return cacheKeyCount;
+  /** The metadata keys that it knows: the named ones, and the first of each rest. */
+  public List<byte[]> knownKeys() {
+    return Stream.concat(named.stream(), rests.stream().map(Rest::rawKey)).toList();
   }
 
-  /** The metadata keys of the first freed keys that only history-exclude-pattern covers. */
-  public List<byte[]> named() {
-    return List.copyOf(named);
-  }
-
-  /** How many more such keys were freed. */
-  public long unnamedKeyCount() {
-    return unnamedKeyCount;
+  public List<Rest> rests() {
+    return List.copyOf(rests);
   }
 }

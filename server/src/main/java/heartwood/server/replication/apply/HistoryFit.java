@@ -153,6 +153,10 @@ final class HistoryFit {
       wantsCut = true;
       offered = (long) (spanBytes * (1 - (double) boost * excessBytes / historyBytes));
     }
+    if (quotaCeilingBytes < roomyBytes && usedBytes <= ceilingBytes && !isForCopy) {
+      // A cut for the quota alone ends well before a pin, which is then in the older half.
+      offered = Math.max(offered, sweeper.retention().bytesSinceUsersPin() / 2 * 3);
+    }
     return new HistorySpace.Offer(Math.max(offered, isUrgent ? 1 : leastBytes), writtenBytes);
   }
 

@@ -118,11 +118,18 @@ final class Retention {
    * do that. So the quota stops limiting history once such a pin is in its older half.
    */
   private boolean isUsersPinNearHorizon() {
+    return bytesSinceUsersPin() > keptBytes() - keptBytes() / 2;
+  }
+
+  /** The written bytes since the oldest pin of a user that is no administrator; 0 if none. */
+  long bytesSinceUsersPin() {
     Past past = store.past();
-    long middleBytes = past.writtenBytes(past.horizon()) + keptBytes() / 2;
+    long lastBytes = past.writtenBytes(store.applied().revision());
     return Pins.all(store.read(), store.applied().stamp()).stream()
         .filter(pin -> !pin.isOfAdmin() && pin.revision() >= past.horizon())
-        .anyMatch(pin -> past.writtenBytes(pin.revision()) < middleBytes);
+        .mapToLong(pin -> lastBytes - past.writtenBytes(pin.revision()))
+        .max()
+        .orElse(0);
   }
 
   /** Whether a job or the pin of an administrator is at the horizon. Other pins give way. */

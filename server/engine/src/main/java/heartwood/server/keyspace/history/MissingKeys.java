@@ -1,5 +1,7 @@
 package heartwood.server.keyspace.history;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import heartwood.server.keyspace.Databases;
 import heartwood.server.keyspace.FloorReason;
 import heartwood.server.keyspace.FreedKeys;
@@ -8,6 +10,7 @@ import heartwood.server.keyspace.KeyScan;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
 import heartwood.server.keyspace.MomentGuard;
+import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.keyspace.name.Slots;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
@@ -15,6 +18,7 @@ import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The old rows of these keys exist on some nodes only. So the result depends only on what all
  * nodes share: the list of changes, the floors, the exclusions, and the latest rows. Those include
  * the rows of a flushed namespace. Of those that a sweep has freed, {@link FreedKeys} has a few
- * names and counts the rest.
+ * names, and the patterns of the rest.
  */
 public final class MissingKeys {
 
@@ -37,8 +41,22 @@ public final class MissingKeys {
    *
    * @param name only the first 400 bytes, if a longer key no longer exists
    * @param isWhole whether the name is complete
+   * @param rest null for a key. Otherwise this stands for flushed keys that match this pattern, and
+   *     whose names are gone
    */
-  public record Key(byte[] name, boolean isWhole, FloorReason reason) {}
+  public record Key(byte[] name, boolean isWhole, FloorReason reason, @Nullable GlobPattern rest) {
+    /** Follows the pattern in the name that stands for its keys. */
+    public static final String REST_SUFFIX = " (more keys)";
+
+    public Key(byte[] name, boolean isWhole, FloorReason reason) {
+      this(name, isWhole, reason, null);
+    }
+
+    private static Key ofRest(byte[] pattern, FloorReason reason) {
+      byte[] name = (new String(pattern, ISO_8859_1) + REST_SUFFIX).getBytes(ISO_8859_1);
+      return new Key(name, false, reason, new GlobPattern(pattern));
+    }
+  }
 
   /** Receives the keys, some more than once. Returning false ends the page as soon as possible. */
   @FunctionalInterface
@@ -93,12 +111,22 @@ public final class MissingKeys {
         present.has(Feature.EARLY_FLUSH_SWEEPS)
             ? FreedKeys.read(present.latest(), namespace)
             : null;
-    for (byte[] rawKey : freed == null ? List.<byte[]>of() : freed.named()) {
-      long position = KeyScan.cursorValue(ByteBuffer.wrap(rawKey));
-      Key key = position < from ? null : find(rawKey);
-      if (key != null) {
-        scanned.add(new Scanned(position, key));
+    if (freed == null) {
+      return;
+    }
+    freed.knownKeys().forEach(rawKey -> addFreed(rawKey, from, key -> key));
+    for (FreedKeys.Rest rest : freed.rests()) {
+      if (rest.hasMore()) {
+        addFreed(rest.rawKey(), from, first -> Key.ofRest(rest.pattern(), first.reason()));
       }
+    }
+  }
+
+  private void addFreed(byte[] rawKey, long from, UnaryOperator<Key> listedAs) {
+    long position = KeyScan.cursorValue(ByteBuffer.wrap(rawKey));
+    Key key = position < from ? null : find(rawKey);
+    if (key != null) {
+      scanned.add(new Scanned(position, listedAs.apply(key)));
     }
   }
 

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace.history;
 
+import heartwood.server.keyspace.FreedKeys;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
@@ -9,14 +10,15 @@ import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
  * Lists the names of all keys that a database has or had since the horizon. That includes flushed
- * keys, expired ones, and those without history. Confined to the thread of its keyspace, for one
- * page.
+ * keys, expired ones, and those without history, unless their names are gone. Confined to the
+ * thread of its keyspace, for one page.
  *
  * <p>A cursor is the position of a metadata row. It is empty at both ends.
  */
@@ -41,14 +43,14 @@ public final class StoredNames {
       byte[] begin = KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace);
       byte[] end = KeyLayout.after(begin);
       if (Arrays.compareUnsigned(cursor, end) < 0) {
-        return page(
-            Arrays.compareUnsigned(cursor, begin) < 0 ? begin : cursor, end, count, visitor);
+        byte[] from = Arrays.compareUnsigned(cursor, begin) < 0 ? begin : cursor;
+        return page(namespace, from, end, count, visitor);
       }
     }
     return new byte[0];
   }
 
-  private byte[] page(byte[] from, byte[] end, int count, Consumer<byte[]> visitor) {
+  private byte[] page(int namespace, byte[] from, byte[] end, int count, Consumer<byte[]> visitor) {
     NavigableSet<byte[]> rawKeys = new TreeSet<>(Arrays::compareUnsigned);
     rawKeys.addAll(past.keys(from, end, past.horizon(), keyspace.lastRevision(), count + 1));
     try (Cursor rows = keyspace.reads().scan(from, end)) {
@@ -56,6 +58,11 @@ public final class StoredNames {
         rawKeys.add(KeyLayout.bytes(rows.key()));
       }
     }
+    FreedKeys freed = FreedKeys.read(keyspace.latest(), namespace);
+    List<byte[]> freedKeys = freed == null ? List.of() : freed.knownKeys();
+    freedKeys.stream()
+        .filter(each -> Arrays.compareUnsigned(each, from) >= 0)
+        .forEach(rawKeys::add);
     int visited = 0;
 
     for (byte[] rawKey : rawKeys) {
@@ -80,6 +87,8 @@ public final class StoredNames {
     try (Past.Versions versions = past.versions(rawKey, past.horizon(), keyspace.lastRevision())) {
       if (versions.next()) {
         visitor.accept(MetadataRow.keyOf(ByteBuffer.wrap(rawKey), versions.value()));
+      } else if (!KeyLayout.isHashed(rawKey.length, KeyLayout.DIRECTORY_HEAD)) {
+        visitor.accept(KeyLayout.tail(ByteBuffer.wrap(rawKey), KeyLayout.DIRECTORY_HEAD));
       }
     }
   }

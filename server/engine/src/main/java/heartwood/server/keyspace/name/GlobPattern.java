@@ -175,6 +175,15 @@ public final class GlobPattern {
     return new GlobPattern(beginning);
   }
 
+  /** A prefix of every text that it matches. */
+  public byte[] literalPrefix() {
+    int length = 0;
+    while (length < pattern.length && "*?[\\".indexOf(pattern[length]) < 0) {
+      length++;
+    }
+    return Arrays.copyOf(pattern, length);
+  }
+
   /** Whether it matches every text with a prefix: it matches the prefix, and ends with a star. */
   public boolean matchesAllWith(byte[] prefix) {
     boolean endsWithStar = false;

@@ -477,6 +477,7 @@ public final class RewindCommand {
       boolean isOfCache = key.reason() == FloorReason.CACHE;
       if (!(isOfCache && hasCacheKey)
           && (!key.isWhole() || options.page.matches(key.name(), keyspace))
+          && (key.rest() == null || options.page.mayMatchSomeOf(key.rest()))
           && (!options.isOnlyRewound || isRewind(revision))
           && missing.putIfAbsent(ByteBuffer.wrap(key.name()), key) == null) {
         hasCacheKey |= isOfCache;

@@ -17,6 +17,7 @@ import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.keyspace.settings.HistorySettings;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,16 @@ public final class TimelineCommands {
     boolean matches(byte[] key, Keyspace keyspace) {
       return pattern.matches(key, keyspace.budget())
           && excluded.stream().noneMatch(each -> each.matches(key, keyspace.budget()));
+    }
+
+    /** False only if it surely matches no key of another pattern. */
+    boolean mayMatchSomeOf(GlobPattern other) {
+      byte[] prefix = other.literalPrefix();
+      return pattern.mayMatchWith(prefix)
+          && excluded.stream()
+              .noneMatch(
+                  each ->
+                      each.matchesAllWith(prefix) || Arrays.equals(each.bytes(), other.bytes()));
     }
 
     /**

@@ -36,6 +36,7 @@ class FlushSweepTest extends SteppedServer {
     assertThat(rowsOf(KeyLayout.EXPIRY)).isEqualTo(version == 9 ? 3 : 1);
     assertThat(rowsOf(KeyLayout.FIELDS)).isEqualTo(version == 9 ? 1 : 0);
     assertThat(at(flush - 1, "GET order")).contains("kept");
+    assertThat(call("TIMELINE KEYS c:*")).as("what an erasure finds").contains("c:small", "c:hash");
   }
 
   @Test
@@ -72,7 +73,7 @@ class FlushSweepTest extends SteppedServer {
   }
 
   @Test
-  void cacheDatabaseIsFreedAndCountedAndNoOtherOne() {
+  void cacheDatabaseIsFreedAndNoOtherOne() {
     server.keyspace.begin(store.write(++server.revision), server.context());
     server.keyspace.history().change(CACHE_IN_1, server.keyspace);
     server.keyspace.commit();
@@ -82,12 +83,12 @@ class FlushSweepTest extends SteppedServer {
 
     assertThat(isOnDisk("gone")).isFalse();
     assertThat(at(flush - 1, "GET k")).contains("kept");
-    assertThat(freed(1).cacheKeyCount()).isEqualTo(2);
-    assertThat(freed(1).named()).isEmpty();
+    assertThat(freed(1).knownKeys()).hasSize(1);
+    assertThat(freed(1).rests()).singleElement().matches(FreedKeys.Rest::hasMore);
   }
 
   @Test
-  void countSurvivesARestartInTheMiddleAndEndsAtTheHorizon() {
+  void reportSurvivesARestartInTheMiddleAndEndsAtTheHorizon() {
     server.sweepRows = 10;
     run(EXCLUDE, "EVAL \"for i=1,500 do redis.call('MSET','c:'..i,1,'k'..i,1) end\" 0", "FLUSHDB");
     server.endEntry();
@@ -96,8 +97,8 @@ class FlushSweepTest extends SteppedServer {
     quiet();
 
     assertThat(rowsOf(KeyLayout.DIRECTORY)).isEqualTo(500);
-    assertThat(freed(0).named()).hasSizeBetween(100, 200);
-    assertThat(freed(0).unnamedKeyCount()).isEqualTo(500 - freed(0).named().size());
+    assertThat(freed(0).knownKeys()).hasSizeBetween(100, 200);
+    assertThat(freed(0).rests()).singleElement().matches(FreedKeys.Rest::hasMore);
 
     store.raiseHorizon(server.revision);
     quiet();
