@@ -9,7 +9,7 @@
   <version>0.10.0</version>
   <packaging>pom</packaging>
   <name>Heartwood</name>
-  <description>A Redis-protocol server that agrees on every write through Raft and forgets no version of a value.</description>
+  <description>A Redis-protocol server that agrees on every write through Raft, and keeps a history to undo bad writes.</description>
   <licenses>
     <license>
       <name>MIT</name>
