@@ -79,7 +79,7 @@ class Rollout:
         self.old_version = self.nodes[0].info('raft_cluster_version')
 
     def stop(self, node: Member) -> None:
-        """Kills a node of the old release that hangs at its stop, as docs/upgrading.md says."""
+        """Kills a node of the old release that hangs at its stop."""
         is_old = node not in self.upgraded
         node.process.terminate()
         try:

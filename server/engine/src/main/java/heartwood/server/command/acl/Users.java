@@ -127,12 +127,14 @@ public final class Users {
     Denial denial =
         check(user, command, request, run != null && run.isRead() ? scope : Scope.PRESENT, version);
     // The cache can delete any key, and +@slow already allows CONFIG SET.
-    boolean setsCache =
-        run != null
-            && run != command
-            && Feature.CACHE.isIn(version)
-            && SharedSetting.setsCache(run, request);
-    return denial == null && setsCache ? check(user, run, request, Scope.PRESENT, version) : denial;
+    if (denial == null
+        && run != null
+        && run != command
+        && Feature.CACHE.isIn(version)
+        && SharedSetting.setsCache(run, request)) {
+      return check(user, run, request, Scope.PRESENT, version);
+    }
+    return denial;
   }
 
   private static boolean namesThePast(Request request) {
