@@ -299,6 +299,7 @@ async function intervalText(plan) {
 
 /**
  * @param {Tally} tally
+ * @param {boolean} hasRun
  * @param {Plan} plan
  */
 function linesOf(tally, hasRun, { onExpired }) {

@@ -81,7 +81,7 @@ class AdminPortTest {
               "EVAL return{err='marker'} 1 marker",
               "SCRIPT LOAD return'marker'",
               "ACL SETUSER ada on >marker ~marker",
-              "CONFIG SET history-exclude-pattern marker*",
+              "CONFIG SET history-exclude-pattern marker:*",
               "CONFIG SET requirepass marker",
               "CONFIG SET requirepass ",
               "FLUSHALL",

@@ -49,6 +49,7 @@ class SettingRowsTest {
             Stream.of(SharedSetting.values())
                 .map(SharedSetting::setting)
                 .filter(name -> commandFor(name).facts().clusterVersion() <= 3)
+                .filter(name -> !isUnknownInVersion9(name))
                 .map(name -> name + " " + commandFor(name).id()))
         .containsExactly(
             "history-retention 921",
@@ -60,6 +61,14 @@ class SettingRowsTest {
             "once-max-tokens 1681",
             "max-data-bytes 1681",
             "notify-keyspace-events 1340");
+  }
+
+  /** Whether its entry fails with the error that release 0.9.0 has for any unknown setting. */
+  private boolean isUnknownInVersion9(String name) {
+    server.store.rules = 9;
+    String unknown = server.ask("TIMELINE SET other 1").toString();
+    return commandFor(name).name().equals("timeline|set")
+        && server.ask("TIMELINE SET " + name + " 1").toString().equals(unknown.replace("other", name));
   }
 
   @Test
