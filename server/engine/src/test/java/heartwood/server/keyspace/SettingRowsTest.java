@@ -68,7 +68,10 @@ class SettingRowsTest {
     server.store.rules = 9;
     String unknown = server.ask("TIMELINE SET other 1").toString();
     return commandFor(name).name().equals("timeline|set")
-        && server.ask("TIMELINE SET " + name + " 1").toString().equals(unknown.replace("other", name));
+        && server
+            .ask("TIMELINE SET " + name + " 1")
+            .toString()
+            .equals(unknown.replace("other", name));
   }
 
   @Test
