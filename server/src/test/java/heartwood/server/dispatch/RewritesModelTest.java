@@ -258,6 +258,7 @@ class RewritesModelTest {
     List<String> replies = rig.proxiedClient().run(commands.split("\\|", -1)).heard;
     String words = UndoExamples.plain(String.join(" ", replies));
     assertThat(words).doesNotContain("syntax error", "ERR unknown", "internal error");
-    return words;
+    // Version 10 also counts the loss of an expired value differently: see ExpiredUndoTest.
+    return words.replaceAll("( expired \\d+ \\S+ \\d+) \\d+", "$1");
   }
 }
