@@ -55,6 +55,9 @@ final class FeedChecker {
       while (each.next()) {
         id = new ChangeId(each.revision(), each.revision() == id.revision() ? id.number() + 1 : 1);
         String rawKey = text(each.key());
+        if (rawKey.length() < HEAD_BYTES) {
+          continue; // A flush, which only databases without a reader get.
+        }
         Row row = past.at(id.revision()).get(rawKey.getBytes(StandardCharsets.ISO_8859_1));
         String key = rawKey.substring(HEAD_BYTES, rawKey.length() - END_BYTES);
         if (!key.startsWith(SharedRequests.PREFIX)) { // Those are in another database.

@@ -199,7 +199,8 @@ abstract class DataBrowserDeletion extends DataBrowserJob {
 
   @Test
   void clusterThatIsOverItsQuotaStillDeletes() {
-    run("SET k:1 v", "CONFIG SET max-data-bytes 1");
+    // With the default retention, the history that other tests read would give way.
+    run("SET k:1 v", "CONFIG SET history-retention 25h", "CONFIG SET max-data-bytes 1");
     try {
       Await.until("a refusal", BOUND, this::isOverQuota);
       load("");
@@ -210,7 +211,7 @@ abstract class DataBrowserDeletion extends DataBrowserJob {
       page.awaitTexts(STATUS, "Deleted 1 key.");
       close();
     } finally {
-      run("CONFIG SET max-data-bytes 0");
+      run("CONFIG SET max-data-bytes 0", "CONFIG SET history-retention 24h");
       Await.until("a write", BOUND, () -> !isOverQuota());
     }
   }

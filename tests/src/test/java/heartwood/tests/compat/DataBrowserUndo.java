@@ -213,7 +213,8 @@ abstract class DataBrowserUndo extends DataBrowserJob {
     run("SET key bad");
     load("to=" + before + "&until=" + now().substring(1) + "&in=0");
     browser.awaitText("#restore-status", "This would change 1 key.");
-    run("CONFIG SET max-data-bytes 1");
+    // With the default retention, history would give way.
+    run("CONFIG SET history-retention 25h", "CONFIG SET max-data-bytes 1");
     try {
       Await.until("writes are refused", BOUND, this::isOverQuota);
 
@@ -225,7 +226,7 @@ abstract class DataBrowserUndo extends DataBrowserJob {
       // The dialog probes a few options first. Retries would add hundreds.
       assertThat(quotaRefusals()).isLessThan(refusals + 10);
     } finally {
-      run("CONFIG SET max-data-bytes 0");
+      run("CONFIG SET max-data-bytes 0", "CONFIG SET history-retention 24h");
       Await.until("writes are taken", BOUND, () -> !isOverQuota());
     }
     page.click("#restore-resume");
