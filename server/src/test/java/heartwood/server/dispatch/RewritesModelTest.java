@@ -70,6 +70,8 @@ class RewritesModelTest {
       if (random.nextInt(10) == 0) {
         older.advance(400);
         newer.advance(400);
+        // Here only an entry with many rows sweeps expired keys, and a rewrite has fewer rows.
+        show("SELECT 9|MSET a 1 b 1 c 1 d 1 e 1 f 1 g 1 h 1 i 1 j 1");
       }
       if (random.nextInt(20) == 0) {
         newer.state.store().checkpoint();
@@ -244,8 +246,11 @@ class RewritesModelTest {
     assertThat(call(newer, commands)).as(shortened(commands)).isEqualTo(expected);
     EXPECTED.stream().filter(expected::contains).forEach(seen::add);
     // The sweeps of replaced objects take revisions.
-    while (older.state.revision() != newer.state.revision()) {
-      call(older.state.revision() < newer.state.revision() ? older : newer, "SELECT 9|SET pad 1");
+    for (int turn = 0; older.state.revision() != newer.state.revision(); turn++) {
+      assertThat(turn).as("turns of padding").isLessThan(1000);
+      // With equal steps, the two could pass each other forever.
+      String pads = "|SET pad 1".repeat(1 + turn / 21 % 3);
+      call(older.state.revision() < newer.state.revision() ? older : newer, "SELECT 9" + pads);
     }
     return expected;
   }
