@@ -10,7 +10,7 @@ public enum FloorReason {
   TRIMMED(1),
   /** The key matches history-exclude-pattern. Never stored. */
   EXCLUDED(2),
-  /** The key is a cache key, so nobody expects it back. Never stored. */
+  /** The key is a cache key, so an undo leaves it out and stays complete. Never stored. */
   CACHE(3),
   /** The key was a cache key then, but the settings have changed since. Never stored. */
   FORMER_CACHE(4);
