@@ -120,6 +120,9 @@ public final class SessionOracle {
     /** The end of the TTL by the newest good write, also one after the damage. */
     private long goodExpirySeconds;
 
+    /** The latest end that a good write has set, from the last one before the damage on. */
+    private long promisedSeconds;
+
     private boolean isDamaged;
     private boolean wasAbsent;
     private boolean isSlid;
@@ -140,6 +143,7 @@ public final class SessionOracle {
       expire("good", ttl);
       oldExpirySeconds = nowSeconds + ttl;
       goodExpirySeconds = oldExpirySeconds;
+      promisedSeconds = oldExpirySeconds;
       isDamaged = false;
     }
 
@@ -178,6 +182,7 @@ public final class SessionOracle {
         isSlid |= isDamaged;
         slidExpirySeconds = nowSeconds + ttl;
         goodExpirySeconds = slidExpirySeconds;
+        promisedSeconds = Math.max(isDamaged ? promisedSeconds : 0, slidExpirySeconds);
         oldExpirySeconds = isDamaged ? oldExpirySeconds : slidExpirySeconds;
       }
     }
@@ -202,7 +207,7 @@ public final class SessionOracle {
           !before.equals(NIL) || value.equals(NIL) || !isOver || isSlid || isRewritten,
           "an absent session is back");
       require(isDamaged || before.equals(NIL) || value.equals(before), "a good value is lost");
-      boolean isCutShort = goodExpirySeconds < Math.min(oldExpirySeconds, nowSeconds);
+      boolean isCutShort = goodExpirySeconds < Math.min(promisedSeconds, nowSeconds);
       require(
           !isCutShort || !isOver || !value.equals(goodValue) || value.equals(before),
           "a session that was cut short is back");

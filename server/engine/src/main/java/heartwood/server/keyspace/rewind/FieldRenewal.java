@@ -52,6 +52,8 @@ final class FieldRenewal {
       return null;
     }
     Long goodExpiry = null;
+    long newestExpiry = KeyEntry.NO_EXPIRY;
+    long latestEnd = old.expiry();
     for (long written : writes) {
       slice.takeRows(2, 0);
       long stampMillis = past.keyspace.stampOf(written);
@@ -64,10 +66,14 @@ final class FieldRenewal {
       } else if (!older.content().equals(newer.content())
           || past.recorded.markOf(written).replacesUnits()) {
         return null;
-      } else if (goodExpiry == null && past.hasEndedEarly(old.expiry(), newer.expiry())) {
-        return null;
+      } else if (goodExpiry == null) {
+        newestExpiry = newer.expiry();
+        goodExpiry = past.renewed(newestExpiry, stampMillis);
       }
-      goodExpiry = goodExpiry != null ? goodExpiry : past.renewed(newer.expiry(), stampMillis);
+      latestEnd = Math.max(latestEnd, UndoneKey.endOf(newer.expiry()));
+    }
+    if (goodExpiry != null && past.hasEndedEarly(latestEnd, newestExpiry)) {
+      return null;
     }
     if (goodExpiry == null && run.isWrittenLater()) {
       return null; // A good write has set the value that the field had.

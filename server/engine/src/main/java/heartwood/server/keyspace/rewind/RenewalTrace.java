@@ -49,6 +49,9 @@ final class RenewalTrace {
   /** The newest good write of the expiry. */
   private long expiryRevision = NONE;
 
+  /** The latest {@link UndoneKey#endOf end} that a good write of the expiry has set. */
+  private long latestExpiry;
+
   /**
    * @param key the run of the whole key, which knows the writes up to the top
    */
@@ -77,13 +80,14 @@ final class RenewalTrace {
     hasGap = StateWriter.flagIn(in);
     hasOtherWrite = StateWriter.flagIn(in);
     expiryRevision = in.getLong();
+    latestExpiry = in.getLong();
   }
 
   void encode(StateWriter out) {
     out.number(removedUntil).flag(endsAtOtherWrite);
     out.number(top).number(floor).number(revision).flag(isCatchingUp);
     out.number(stretchTop).number(stretchFloor).flag(isStretchComplete).bytes(position);
-    out.flag(hasGap).flag(hasOtherWrite).number(expiryRevision);
+    out.flag(hasGap).flag(hasOtherWrite).number(expiryRevision).number(latestExpiry);
   }
 
   /** Returns false if the slice is used up before it has read all writes up to now. */
@@ -139,6 +143,9 @@ final class RenewalTrace {
     boolean setsExpiry = newer.expiry() != older.expiry() || mark.setsExpiry();
     if (setsExpiry) {
       expiryRevision = Math.max(expiryRevision, written);
+    }
+    if (setsExpiry && !mark.writesAll()) {
+      latestExpiry = Math.max(latestExpiry, UndoneKey.endOf(newer.expiry()));
     }
     if (past.undos.relationOf(written) == Relation.COMPLETE) {
       return stretchTop == NONE; // An earlier run of this undo has merged the key.
@@ -205,8 +212,9 @@ final class RenewalTrace {
 
   /** Whether the newest good write of the expiry has cut it short, and that time has passed. */
   boolean hasEnded(UndoneKey.Version before) {
+    long latest = Math.max(latestExpiry, UndoneKey.endOf(before.entry().expiry()));
     return expiryRevision != NONE
-        && past.hasEndedEarly(before.entry().expiry(), past.at(expiryRevision, 0).entry().expiry());
+        && past.hasEndedEarly(latest, past.at(expiryRevision, 0).entry().expiry());
   }
 
   /** The expiry of the renewed key. RESTORE drops a conflict's expiry with its value. */

@@ -210,9 +210,18 @@ final class UndoneKey {
         : expiry;
   }
 
-  /** Whether a good write has replaced an old expiry with an earlier one, which has passed. */
-  boolean hasEndedEarly(long old, long good) {
-    return keyspace.clock().isDue(good) && (old == KeyEntry.NO_EXPIRY || good < old);
+  /** An expiry as a time that can be compared: no expiry is the latest one. */
+  static long endOf(long expiry) {
+    return expiry == KeyEntry.NO_EXPIRY ? Long.MAX_VALUE : expiry;
+  }
+
+  /**
+   * Whether the newest good expiry has cut a session short, and has passed.
+   *
+   * @param latestEnd the latest {@link #endOf end} that the old value or a good write had
+   */
+  boolean hasEndedEarly(long latestEnd, long newest) {
+    return keyspace.clock().isDue(newest) && newest < latestEnd;
   }
 
   /** The type that has a code, if its values are merged, or renewed, unit by unit. */

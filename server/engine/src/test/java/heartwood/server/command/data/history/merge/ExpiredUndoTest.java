@@ -85,10 +85,14 @@ class ExpiredUndoTest {
           """
           SET k good PX 100 | SET k BAD | PEXPIRE k 10 | GET k
           HSET k f good o v; HPEXPIRE k 100 FIELDS 1 f | HSET k f BAD | HPEXPIRE k 10 FIELDS 1 f | HGET k f
+          SET k good PX 100 | SET k BAD | PEXPIRE k 9000; PEXPIRE k 500 | GET k
+          HSET k f good o v; HPEXPIRE k 100 FIELDS 1 f | HSET k f BAD | HPEXPIRE k 9000 FIELDS 1 f; HPEXPIRE k 500 FIELDS 1 f | HGET k f
           """)
   void sessionThatAGoodWriteCutShortIsNotRenewed(String good, String bad, String cut, String read) {
     damage(good, bad);
-    server.write("good", cut);
+    for (String each : cut.split("; ", -1)) {
+      server.write("good", each);
+    }
     server.write("bad", bad);
     interval = interval.replaceAll("UNTIL @\\d+", "UNTIL @" + server.data.revision);
     pass(1000);
