@@ -308,8 +308,8 @@ function linesOf(tally, hasRun, { onExpired }) {
   const textOf = outcome => (outcome === 'skipped' && hasDoubts ? 'kept (in conflict)'
     : outcome === 'deleted' && onExpired === 'delete' && !hasRun ? 'to delete (they did not exist, or would have expired)' : OUTCOMES[outcome].at(hasRun ? -1 : 0));
   return tally.lines.toSorted((one, other) => one.database - other.database || rank(one) - rank(other))
-    .map(({ database, outcome, keyCount, examples }) => html('tr', {},
-      html('td', {}, String(database)), html('td', {}, count(keyCount)), html('td', {}, textOf(outcome)),
+    .map(({ database, outcome, keyCount, hasMore, examples }) => html('tr', {},
+      html('td', {}, String(database)), html('td', {}, (hasMore ? 'over ' : '') + count(keyCount)), html('td', {}, textOf(outcome)),
       html('td', {}, html('code', {}, examples.slice(0, EXAMPLES).map(quoted).join(' ')))));
 }
 
@@ -323,8 +323,8 @@ const cacheNoteOf = ({ cacheKey }) => (cacheKey === null ? [] : [`Cache keys are
  */
 function leftOutOf({ tally, writers, plan }) {
   const isListed = outcome => outcome === 'skipped' && tally.conflictCount > 0;
-  const lines = tally.lines.filter(({ outcome }) => LEFT_OUT.includes(outcome) && !isListed(outcome)).map(({ database, outcome, keyCount, examples }) =>
-    `${outcome === 'dropped' ? counted(keyCount, 'index', 'indexes') : counted(keyCount, 'key')} of database ${database} ${OUTCOMES[outcome][0]}: ${examples.map(quoted).join(' ')}`
+  const lines = tally.lines.filter(({ outcome }) => LEFT_OUT.includes(outcome) && !isListed(outcome)).map(({ database, outcome, keyCount, hasMore, examples }) =>
+    `${hasMore ? 'over ' : ''}${outcome === 'dropped' ? counted(keyCount, 'index', 'indexes') : counted(keyCount, 'key')} of database ${database} ${OUTCOMES[outcome][0]}: ${examples.map(quoted).join(' ')}`
     + (keyCount > examples.length ? ' and more' : ''));
   return tally.isVersion4 ? [...lines, ...unattributedOf(writers, plan)]
     : [...lines, 'Keys whose history was trimmed, purged or excluded are not restored. To name them, this needs cluster version 4.'];

@@ -64,7 +64,7 @@ const TIMEOUT_SECONDS = 600;
 
 /** Counts the results by database and outcome, and keeps a few examples. */
 export class Tally {
-  /** @type {{database: number, outcome: string, keyCount: number, examples: string[]}[]} */
+  /** @type {{database: number, outcome: string, keyCount: number, hasMore: boolean, examples: string[]}[]} */
   lines = [];
   /** @type {Conflict[]} */
   conflicts = [];
@@ -105,10 +105,13 @@ export class Tally {
     }
     let line = this.lines.find(each => each.database === database && each.outcome === outcome);
     if (!line) {
-      line = { database, outcome, keyCount: 0, examples: [] };
+      line = { database, outcome, keyCount: 0, hasMore: false, examples: [] };
       this.lines.push(line);
     }
-    if (line.keyCount++ < NAMED) {
+    if (MISSING.includes(outcome) && key.endsWith(' (more keys)')) { // It stands for flushed keys whose names are gone.
+      line.hasMore = true;
+      line.examples = [key, ...line.examples].slice(0, NAMED);
+    } else if (line.keyCount++ < NAMED) {
       line.examples.push(key);
     }
   }

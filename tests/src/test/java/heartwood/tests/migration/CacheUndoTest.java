@@ -107,6 +107,24 @@ class CacheUndoTest extends MigrationRig {
     assertThat(report.contains("incomplete")).isEqualTo(!output.startsWith("C"));
   }
 
+  @Test
+  void laterCacheDoesNotHideTheFreedKeysOfAnEarlierExclusion() throws IOException {
+    heartwood.run("CONFIG SET history-exclude-pattern s:*");
+    writeOrders("s:", 20, "new");
+    String moment = now();
+    heartwood.run("CONFIG SET cache-databases 0");
+    writeOrders("page:", 2000, "new");
+    heartwood.run("FLUSHDB");
+    Await.until("the sweep", () -> storedNames() < 20);
+    heartwood.call("CONFIG", "SET", "cache-databases", "");
+
+    String report =
+        new ToolRun("rewind", "-p", heartwood.port, "--match", "s:*", "--to", moment, "--yes")
+            .expect(0);
+
+    assertThat(report).contains("incomplete");
+  }
+
   private int storedNames() {
     Reply page = heartwood.call("TIMELINE", "KEYS", "s:*", "COUNT", "1000");
     return Replied.elements(Replied.elements(page).get(1)).size();

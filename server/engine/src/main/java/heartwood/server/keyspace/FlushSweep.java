@@ -99,8 +99,8 @@ final class FlushSweep {
             || oldest.hidesObject(objectId, MetadataRow.isMoved(value)))) {
       byte[] rawKey = KeyLayout.bytes(row.key());
       found.add(new Key(rawKey, objectId, indexRows(rawKey, value, oldest)));
-      freed.add(
-          rawKey, (ofCache != null ? ofCache : oldest).scope().glob().bytes(), ofCache != null);
+      byte[] pattern = (ofCache != null ? ofCache : oldest).scope().glob().bytes();
+      freed.add(rawKey, pattern, oldest.fromRevision(), ofCache != null);
     }
   }
 

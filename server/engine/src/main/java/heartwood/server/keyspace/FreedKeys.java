@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   42 │ 35 │ namespace 4  →  format 1 (1 byte) │ revision 8 │ database 1 │ has history 1 │
  *                             next raw key │ number of named keys 2 │ their raw keys,
- *                             then for each rest: raw key │ pattern │ has more 1
+ *                             then for each rest: raw key │ pattern │ since 8 │ has more 1
  *
  *   Each key and pattern has its length before it, in 4 bytes.
  * </pre>
@@ -52,9 +52,11 @@ public final class FreedKeys {
    * The keys of one exclusion that are not named, because they are cache keys or too many.
    *
    * @param rawKey of the first one
+   * @param since the revision from which they have no history. The first key stands for the others,
+   *     so the same moments must hide them all
    * @param hasMore whether there is a second one
    */
-  public record Rest(byte[] rawKey, byte[] pattern, boolean hasMore) {}
+  public record Rest(byte[] rawKey, byte[] pattern, long since, boolean hasMore) {}
 
   FreedKeys(int namespace, long revision, int database) {
     this.namespace = namespace;
@@ -81,7 +83,8 @@ public final class FreedKeys {
       freed.name(readBytes(value));
     }
     while (value.hasRemaining()) {
-      freed.rests.add(new Rest(readBytes(value), readBytes(value), value.get() != 0));
+      freed.rests.add(
+          new Rest(readBytes(value), readBytes(value), value.getLong(), value.get() != 0));
     }
     return freed;
   }
@@ -95,7 +98,7 @@ public final class FreedKeys {
   void write(WriteTxn txn) {
     int restBytes = 0;
     for (Rest each : rests) {
-      restBytes += 2 * Integer.BYTES + each.rawKey.length + each.pattern.length + 1;
+      restBytes += 2 * Integer.BYTES + each.rawKey.length + each.pattern.length + Long.BYTES + 1;
     }
     ByteBuffer value = ByteBuffer.allocate(HEAD_BYTES + next.length + namedBytes + restBytes);
     value.put(FORMAT).putLong(revision).put((byte) database).put((byte) (hasHistory ? 1 : 0));
@@ -103,7 +106,11 @@ public final class FreedKeys {
     named.forEach(key -> value.putInt(key.length).put(key));
     for (Rest each : rests) {
       value.putInt(each.rawKey.length).put(each.rawKey);
-      value.putInt(each.pattern.length).put(each.pattern).put((byte) (each.hasMore ? 1 : 0));
+      value
+          .putInt(each.pattern.length)
+          .put(each.pattern)
+          .putLong(each.since)
+          .put((byte) (each.hasMore ? 1 : 0));
     }
     txn.put(rawKey(namespace), value.array());
   }
@@ -116,18 +123,18 @@ public final class FreedKeys {
   /**
    * @param pattern that of an exclusion which covers the key
    */
-  void add(byte[] metadataKey, byte[] pattern, boolean isCache) {
+  void add(byte[] metadataKey, byte[] pattern, long since, boolean isCache) {
     if (!isCache && namedBytes + Integer.BYTES + metadataKey.length <= MAX_NAMED_BYTES) {
       name(metadataKey);
       return;
     }
     for (int i = 0; i < rests.size(); i++) {
-      if (Arrays.equals(rests.get(i).pattern, pattern)) {
-        rests.set(i, new Rest(rests.get(i).rawKey, pattern, true));
+      if (rests.get(i).since == since && Arrays.equals(rests.get(i).pattern, pattern)) {
+        rests.set(i, new Rest(rests.get(i).rawKey, pattern, since, true));
         return;
       }
     }
-    rests.add(new Rest(metadataKey, pattern, false));
+    rests.add(new Rest(metadataKey, pattern, since, false));
   }
 
   private void name(byte[] metadataKey) {
