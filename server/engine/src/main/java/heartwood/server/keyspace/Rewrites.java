@@ -14,6 +14,11 @@ public final class Rewrites {
   /** Bounds the old rows that a write compares and deletes. Logged commands depend on it. */
   public static final int MAX_BYTES = 63 << 10;
 
+  /**
+   * Deleted rows count towards a command's budget. One costs no more than queuing the old object.
+   */
+  private static final int MAX_SHRINK_BYTES = 4032;
+
   private Rewrites() {}
 
   /** Whether a key's object can take a new value of this type and size. */
@@ -22,6 +27,7 @@ public final class Rewrites {
     return entry.type() == type
         && entry.hasElementRows()
         && Math.max(entry.size(), bytes) <= MAX_BYTES
+        && entry.size() - bytes <= MAX_SHRINK_BYTES
         && !entry.isDraft
         && !entry.isMoved()
         && keyspace.has(Feature.STRING_DIFFERENCES)
