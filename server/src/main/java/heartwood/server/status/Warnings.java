@@ -563,7 +563,7 @@ final class Warnings {
           NOTICE,
           null,
           "The cluster runs version " + facts.clusterVersion() + " of its rules, not the latest.",
-          "Upgrade all nodes, and remove cluster-version-max when you no longer need the way back.");
+          "Upgrade all nodes, and remove cluster-version-max when you no longer need a downgrade.");
     }
   }
 
