@@ -1,55 +1,115 @@
-"""Measures three nodes beside the redis-server and the etcd on the PATH, and prints the table of docs/performance.md."""
+"""Measures the speed table of docs/performance.md, and compares the result with the table on that page.
+
+One node runs beside one Redis that fsyncs each write. Three nodes run beside three such Redis servers, whose clients wait
+for a replica's fsync, and beside three members of etcd. With --write, the tables replace those of the page and of the README.
+"""
+import argparse
 import os
 import re
 import sys
+from decimal import ROUND_HALF_UP, Decimal
 from pathlib import Path
+from typing import NamedTuple
 
-from rig import Rig, require_linux, run, table_rows
+from rig import ROOT, Rig, peer, require_linux, run, table_rows
 
-LOADS = {"SET": "overwrite", "GET": "get", "HSET": "update-large-hash", "LPUSH": "lpush", "ZADD": "update-large-zset"}
-ETCD_LOADS = {"SET": "set", "GET": "get"}
-CLIENTS = ["1", "50", "50x16"]
+PAGE = ROOT / "docs/performance.md"
+MAX_DEVIATION = 0.25
+
+
+class Load(NamedTuple):
+    label: str
+    name: str  # In heartwood bench.
+    clients: str
+    has_etcd: bool
+
+
+# LPUSH and ZADD are the everyday commands that compare worst with Redis.
+LOADS = {
+    "SET": Load("`SET`", "overwrite", "50", True),
+    "GET": Load("`GET`", "get", "50", True),
+    "SET-pipelined": Load("`SET`, pipelined", "overwrite", "50x16", True),
+    "LPUSH": Load("`LPUSH`, pipelined", "lpush", "50x16", False),
+    "ZADD": Load("`ZADD`, pipelined", "update-large-zset", "50x16", False),
+}
+PAGE_HEAD = ["load", "nodes", "replies a second", "p99 in ms", "rate ÷ Redis' rate", "rate ÷ etcd's rate"]
+README_HEAD = ["load", "one node: rate ÷ Redis' rate", "three nodes: rate ÷ Redis' rate", "three nodes: rate ÷ etcd's rate"]
+Table = list[list[str]]
 
 
 def version(*command: str) -> str:
     return str(re.findall(r"\d+\.\d+\.\d+", run(*command, "--version"))[0])
 
 
+def measure(rig: Rig, options: argparse.Namespace, load: Load, nodes: int, path: str) -> list[str]:
+    """Returns a row of the page. Each row gets new servers, so that no load inherits the data of another."""
+    others = ["redis"] if nodes == 1 else ["waitaof", "etcd"] if load.has_etcd else ["waitaof"]
+    table = run(*rig.heartwood, "bench", "--markdown", "--dir", rig.directory, "--nodes", nodes, "--against", ",".join(others),
+                "--loads", load.name, "--clients", load.clients, "--keys", options.keys, "--rounds", options.rounds,
+                "--for", f"{options.seconds}s", "--jit-warm-up", f"{options.warm_up * nodes}s", "--warm-up", "300ms",
+                "--settle", f"{options.seconds}s", env=os.environ | {"PATH": path})
+    print(table, file=sys.stderr)
+    own = table_rows(table)[0]
+    ratios = [f"{own['ratio' if other == others[0] else f'to {other}']} ({own[f'range to {other}'].replace('-', ' to ')})" for other in others]
+    return [load.label, str(nodes), f"{round(int(own['replies/s']), -2):,}", own["p99 ms"], *ratios, *[""] * (2 - len(ratios))]
+
+
+def median_in(cell: str) -> Decimal:
+    return Decimal(cell.split()[0].replace(",", ""))
+
+
+def summary_of(page: Table) -> Table:
+    def rounded(cell: str) -> str:
+        return cell and str(median_in(cell).quantize(Decimal("0.1"), ROUND_HALF_UP))
+
+    return [[one[0], rounded(one[4]), rounded(three[4]), rounded(three[5])] for one, three in zip(page[::2], page[1::2])]
+
+
+def markdown(head: list[str], rows: Table) -> str:
+    return "".join(f"| {' | '.join(cells)} |\n" for cells in [head, ["---"] * len(head), *rows]).replace(" --- ", "---")
+
+
+def table_in(file: Path, head: list[str]) -> str:
+    found = re.search(re.escape(markdown(head, [])) + r"(\|.*\n)*", file.read_text())
+    assert found, f"{file.name} has no table with the columns {head}"
+    return found[0]
+
+
+def compare(rig: Rig, rows: Table) -> None:
+    """The medians of a second run on the same machine should be close to the published ones."""
+    published = {(row["load"], row["nodes"]): row for row in table_rows(table_in(PAGE, PAGE_HEAD))}
+    for row in rows:
+        for column in 2, 4, 5:
+            if before := published.get((row[0], row[1]), {}).get(PAGE_HEAD[column]):
+                deviation = median_in(row[column]) / median_in(before) - 1
+                print(text := f"{row[0]}, nodes {row[1]}, {PAGE_HEAD[column]}: {deviation:+.0%} from the page")
+                rig.verdict.target(abs(deviation) <= MAX_DEVIATION, text)
+
+
 def speed(rig: Rig) -> None:
-    rig.option("--commands", list(LOADS), "each takes about a minute", choices=LOADS)
-    rig.option("--clients", CLIENTS, "50x16 pipelines 16 requests", choices=CLIENTS)
-    rig.option("--without", [], "servers to leave out", choices=["replicas", "etcd"])
-    options = rig.parse("flags for heartwood bench. A quick trial: --rounds 1 --for 50ms --warm-up 0s --keys 100")
+    rig.option("--rows", list(LOADS), "each takes about six minutes", choices=LOADS)
+    rig.option("--rounds", 5, "of each server", least=2)
+    rig.option("--seconds", 10, "of each round")
+    rig.option("--warm-up", 12, "seconds for each node, before the first round")
+    rig.option("--keys", 100_000, "or members of the sorted set")
+    rig.option("--write", False, "put the tables into docs/performance.md and the README; needs the default sizes")
+    options = rig.parse()
+    is_default = all(getattr(options, name) == rig.parser.get_default(name) for name in ("rounds", "seconds", "warm_up", "keys"))
+    if options.write and not (is_default and options.rows == list(LOADS)):
+        rig.parser.error("--write needs all rows and the default sizes, because the pages describe those")
     require_linux()
-    has_etcd = "etcd" not in options.without
-    peers = f"Redis {version('redis-server')}" + (f" and etcd {version('etcd')}" if has_etcd else "")
-
-    def bench(loads: dict[str, str], clients: list[str], flags: str) -> dict[tuple[str, str], dict[str, str]]:
-        """Heartwood's rows by command and clients. The first load only warms up the JIT, so it runs again at the end."""
-        commands = {loads[command]: command for command in options.commands if command in loads}
-        if not commands or not clients:
-            return {}
-        first = next(iter(commands))
-        words = [*flags.split(), "--loads", ",".join([first, *commands, first]), "--clients", ",".join(clients)]
-        defaults = [f"{name}={value}" for name, value in zip(words[::2], words[1::2]) if name not in options.rest]
-        table = run(*rig.heartwood, "bench", "--markdown", *defaults, *options.rest)
-        print(table, file=sys.stderr)
-        return {(commands[row["load"]], row["clients"]): row for row in table_rows(table) if row["server"] == "heartwood"}
-
-    most_first = [each for each in reversed(CLIENTS) if each in options.clients]
-    against = "redis" if "replicas" in options.without else "redis,replicas"
-    redis = bench(LOADS, most_first + most_first[:1], f"--against {against} --keys 100000 --warm-up 300ms --for 800ms")
-    etcd = bench(ETCD_LOADS if has_etcd else {}, [each for each in most_first if "x" not in each],
-                 "--against etcd --keys 5000 --warm-up 1s --for 1s")
+    redis, etcd = peer("redis", "redis-server"), peer("etcd", "etcd")
+    (programs := rig.directory / "bin").mkdir()
+    for program in redis, etcd:
+        (programs / Path(program).name).symlink_to(program)
+    path = f"{programs}{os.pathsep}{os.environ['PATH']}"
+    rows = [measure(rig, options, LOADS[name], nodes, path) for name in options.rows for nodes in (1, 3)]
 
     cpu = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
-    gigabytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
-    print(f"Release {version(*rig.heartwood)} on {len(os.sched_getaffinity(0))} cores of"
-          f" {cpu[1] if cpu else os.uname().machine} with {gigabytes:.0f} GB, beside {peers}:\n")
-    print("| command | clients | replies/s | p99 in ms | rate × Redis | rate × Redis with replicas | rate × etcd |\n" + "|---" * 7 + "|")
-    for command in options.commands:
-        for clients in options.clients:
-            row = redis[command, clients]
-            cells = [command, clients, f"{int(row['replies/s']):,}", row["p99 ms"], row["ratio"], row.get("to redis+2", ""),
-                     etcd.get((command, clients), {}).get("ratio", "")]
-            print("|", " | ".join(cells), "|")
+    print(f"Release {version(*rig.heartwood)} on {len(os.sched_getaffinity(0))} cores of {cpu[1] if cpu else os.uname().machine},"
+          f" beside Redis {version(redis)} and etcd {version(etcd)}:\n\n{markdown(PAGE_HEAD, rows)}")
+    if is_default:
+        compare(rig, rows)
+    if options.write:
+        for file, head, table in (PAGE, PAGE_HEAD, rows), (ROOT / "README.md", README_HEAD, summary_of(rows)):
+            file.write_text(file.read_text().replace(table_in(file, head), markdown(head, table)))

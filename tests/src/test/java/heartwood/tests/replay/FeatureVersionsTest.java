@@ -55,18 +55,13 @@ class FeatureVersionsTest {
           """
           COPY_GAPS FINISHED_UNDOS RISING_SCRIPT_TIME INDEPENDENT_RANDOM SCRIPT_CAPS
           EVEN_SCORE_SPLITS
+          """,
+          """
+          EXPIRED_UNDOS CACHE STRING_DIFFERENCES EARLY_FLUSH_SWEEPS LIGHT_EXCLUDED_WRITES QUOTA_LIMIT
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED =
-      """
-      EXPIRED_UNDOS
-      CACHE
-      STRING_DIFFERENCES
-      EARLY_FLUSH_SWEEPS
-      LIGHT_EXCLUDED_WRITES
-      QUOTA_LIMIT
-      """;
+  private static final String UNRELEASED = "";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

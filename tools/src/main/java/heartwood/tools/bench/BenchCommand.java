@@ -84,8 +84,9 @@ public final class BenchCommand implements Callable<Integer> {
       split = ",",
       description = {
         "Compare with these servers. redis: one redis-server that fsyncs each write (appendfsync"
-            + " always). replicas: the same with replicas. etcd: only for set and get. The last two"
-            + " have as many processes as --nodes. kvrocks: one Kvrocks that fsyncs each write."
+            + " always). replicas: the same with replicas. waitaof: the same, and each batch of"
+            + " writes awaits a majority's fsync (WAITAOF, Redis 7.2). etcd: only for set, overwrite"
+            + " and get. The last three have as many processes as --nodes. kvrocks: one Kvrocks that fsyncs each write."
             + " kvrocks-nosync: one that does not. Or the path to another build's heartwood."
       })
   private List<String> against = List.of();
@@ -156,6 +157,21 @@ public final class BenchCommand implements Callable<Integer> {
       description = "Warm-up time before each measurement. Default: 2s.")
   private Duration warmUp = Duration.ofSeconds(2);
 
+  @Option(
+      names = "--jit-warm-up",
+      paramLabel = "TIME",
+      converter = DurationText.class,
+      description = "Further warm-up of each Heartwood, before a load's first round. Default: 0s.")
+  private Duration jitWarmUp = Duration.ZERO;
+
+  @Option(
+      names = "--settle",
+      paramLabel = "TIME",
+      converter = DurationText.class,
+      description =
+          "Before each round, wait up to this long for all servers to be idle. Default: 0s.")
+  private Duration settle = Duration.ZERO;
+
   @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds. Default: 3.")
   private int rounds = 3;
 
@@ -212,7 +228,7 @@ public final class BenchCommand implements Callable<Integer> {
     try (StartedServers started = new StartedServers(directory)) {
       List<Target> targets = targets(started);
       List<Row> rows = new ArrayList<>();
-      Comparison comparison = new Comparison(targets, to(true)::println);
+      Comparison comparison = new Comparison(targets, jitWarmUp, settle, to(true)::println);
       for (BenchSettings each : settings()) {
         rows.addAll(comparison.run(chosen, shapes, each));
       }
@@ -252,10 +268,11 @@ public final class BenchCommand implements Callable<Integer> {
         throw Failure.usage(
             "--against "
                 + word
-                + " (expected: redis, replicas, etcd, kvrocks, kvrocks-nosync, or the path to a heartwood command)");
+                + " (expected: redis, replicas, waitaof, etcd, kvrocks, kvrocks-nosync, or the path to a heartwood command)");
       }
-      if (kind == ComparedServer.Kind.ETCD && !List.of("set", "get").containsAll(loads)) {
-        throw Failure.usage("--against etcd has only --loads set,get");
+      if (kind == ComparedServer.Kind.ETCD
+          && !List.of("set", "overwrite", "get").containsAll(loads)) {
+        throw Failure.usage("--against etcd has only --loads set,overwrite,get");
       }
       if (kind != null && chosen.stream().anyMatch(Load::isHistorical)) {
         throw Failure.usage("--against " + word + " has no history for get-at and hgetall-at");

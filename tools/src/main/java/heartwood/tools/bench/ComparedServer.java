@@ -38,6 +38,8 @@ final class ComparedServer extends StartedServer {
     REDIS("redis"),
     /** The same, with replicas for which no reply waits. */
     REPLICAS("replicas"),
+    /** The same, and its clients wait until a majority has synced their writes. */
+    WAITAOF("waitaof"),
     ETCD("etcd"),
     KVROCKS("kvrocks"),
     /** Kvrocks as it is shipped: it does not sync its write-ahead log. */
@@ -71,7 +73,16 @@ final class ComparedServer extends StartedServer {
         directory,
         placement);
     this.kind = kind;
-    this.nodes = kind == Kind.REPLICAS || kind == Kind.ETCD ? placement.nodes() : 1;
+    this.nodes =
+        switch (kind) {
+          case REPLICAS, WAITAOF, ETCD -> placement.nodes();
+          case REDIS, KVROCKS, KVROCKS_NOSYNC -> 1;
+        };
+  }
+
+  @Override
+  public int awaitedReplicas() {
+    return kind == Kind.WAITAOF ? nodes / 2 : 0;
   }
 
   @Override
@@ -94,10 +105,17 @@ final class ComparedServer extends StartedServer {
     return ClientOptions.of(
         HOST,
         switch (kind) {
-          case REDIS, REPLICAS -> startRedis();
+          case REDIS, REPLICAS, WAITAOF -> startRedis();
           case ETCD -> startEtcd();
           case KVROCKS, KVROCKS_NOSYNC -> startKvrocks();
         });
+  }
+
+  @Override
+  void configure() {
+    if (awaitedReplicas() > 0) {
+      call("WAITAOF", "1", "0", "0"); // A Redis before 7.2 fails here, and not in each round.
+    }
   }
 
   private int startRedis() throws IOException {

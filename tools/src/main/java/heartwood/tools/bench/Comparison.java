@@ -1,6 +1,9 @@
 package heartwood.tools.bench;
 
+import heartwood.tools.console.Waiting;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -12,7 +15,14 @@ import java.util.stream.IntStream;
  * one thread.
  */
 final class Comparison {
+  private static final int IDLE_PROBE_MILLIS = 200;
+
+  /** Servers are idle if together they use less than this share of one core. */
+  private static final double IDLE_SHARE = 0.2;
+
   private final List<Target> targets;
+  private final Duration jitWarmUp;
+  private final Duration settle;
   private final List<Preloader> preloaders;
   private final Consumer<String> progress;
 
@@ -20,10 +30,14 @@ final class Comparison {
   private final SplittableRandom seeds = new SplittableRandom();
 
   /**
+   * @param jitWarmUp how long each Heartwood runs a load before the first round
+   * @param settle the longest wait for idle servers before a round
    * @param progress is notified of each measurement
    */
-  Comparison(List<Target> targets, Consumer<String> progress) {
+  Comparison(List<Target> targets, Duration jitWarmUp, Duration settle, Consumer<String> progress) {
     this.targets = targets;
+    this.jitWarmUp = jitWarmUp;
+    this.settle = settle;
     this.preloaders = targets.stream().map(target -> new Preloader(target, progress)).toList();
     this.progress = progress;
   }
@@ -43,6 +57,13 @@ final class Comparison {
     /** The median of a server's replies per second. */
     double perSecond(int server) {
       return new Rounds(rounds.get(server)).median(Measurement::perSecond);
+    }
+
+    /** For each round, the first server's replies per second divided by those of another. */
+    DoubleSummaryStatistics ratios(int other) {
+      return IntStream.range(0, rounds.get(0).size())
+          .mapToDouble(i -> rounds.get(0).get(i).perSecond() / rounds.get(other).get(i).perSecond())
+          .summaryStatistics();
     }
   }
 
@@ -64,11 +85,19 @@ final class Comparison {
   }
 
   private Row row(Load load, Concurrency shape, BenchSettings settings, List<Trial> trials) {
+    for (int i = 0; i < targets.size(); i++) {
+      if (!jitWarmUp.isZero() && !(targets.get(i) instanceof ComparedServer)) {
+        progress.accept(
+            "%s, %s clients: warming up %s…".formatted(load.name(), shape, targets.get(i).name()));
+        trials.get(i).warmUp(seeds.nextLong(), jitWarmUp);
+      }
+    }
     trials.forEach(Trial::begin);
     for (int round = 0; round < settings.rounds(); round++) {
       long seed = seeds.nextLong();
       for (int i = 0; i < targets.size(); i++) {
         int turn = (i + round) % targets.size(); // Rotate which server goes first.
+        awaitIdleServers();
         Measurement measured = trials.get(turn).measure(seed);
         progress.accept(
             String.format(
@@ -92,6 +121,18 @@ final class Comparison {
     }
     List<Footprint> footprints = trials.stream().map(Trial::end).toList();
     return new Row(load, shape, settings, trials.stream().map(Trial::rounds).toList(), footprints);
+  }
+
+  /** Otherwise one server's checkpoint or compaction would slow down the next server's round. */
+  private void awaitIdleServers() {
+    List<ProcessHandle> all = targets.stream().flatMap(each -> each.processes().stream()).toList();
+    long deadline = System.nanoTime() + settle.toNanos();
+    boolean isBusy = true;
+    while (isBusy && System.nanoTime() - deadline < 0) {
+      double micros = Usage.of(all).processorMicros();
+      Waiting.pause(IDLE_PROBE_MILLIS);
+      isBusy = Usage.of(all).processorMicros() - micros > IDLE_SHARE * IDLE_PROBE_MILLIS * 1000;
+    }
   }
 
   private static String summary(Target target, Measurement measured) {

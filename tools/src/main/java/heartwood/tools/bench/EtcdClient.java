@@ -25,7 +25,6 @@ import io.netty.handler.codec.http2.Http2StreamFrame;
 final class EtcdClient extends ChannelInboundHandlerAdapter {
   private static final int KEY = 0x0a;
   private static final int VALUE = 0x12;
-  private static final byte[] PREFIX = RandomRequestParts.bytes("key:");
 
   private final boolean isPut;
   private final RandomRequestParts draw;
@@ -103,7 +102,7 @@ final class EtcdClient extends ChannelInboundHandlerAdapter {
     stream.write(new DefaultHttp2HeadersFrame(headers));
     ByteBuf message = stream.alloc().buffer();
     message.writeByte(0).writeInt(0); // Not compressed; the length is filled in later.
-    field(message, KEY, RandomRequestParts.numbered(PREFIX, draw.key()));
+    field(message, KEY, Loads.key(draw));
     if (isPut) {
       field(message, VALUE, draw.value());
     }

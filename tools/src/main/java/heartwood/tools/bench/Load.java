@@ -3,6 +3,7 @@ package heartwood.tools.bench;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ record Load(
     @Nullable LongFunction<Writer> requestsAt,
     List<String> scripts,
     double expiriesPerRequest) {
+  private static final Set<String> READS =
+      Set.of("ping", "get", "hget", "hgetall", "lrange", "zrange", "ycsb-c");
+
   Load(String name, @Nullable Load fill, Writer requests) {
     this(name, fill, requests, null, List.of(), 0);
   }
@@ -32,6 +36,10 @@ record Load(
   interface Writer {
     /** Returns how many requests were written. */
     int write(ByteBuf target, RandomRequestParts draw);
+  }
+
+  boolean writes() {
+    return !isHistorical() && !READS.contains(name);
   }
 
   boolean isHistorical() {

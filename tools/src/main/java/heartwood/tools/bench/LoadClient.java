@@ -10,6 +10,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.SSLException;
 
 /** One connection that sends requests in Redis' protocol. Confined to its event loop. */
@@ -20,15 +22,21 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
   private final RequestPacer pace;
   private final ClientOptions server;
   private final int pipeline;
+  private final int awaitedReplicas;
   private final ReplyDecoder decoder = new ReplyDecoder();
 
   /** Not pooled, so it needs no release however the connection ends. */
   private final ByteBuf arrived = Unpooled.buffer();
 
+  /** The error, or the empty string, of each reply that does not count before that of WAITAOF. */
+  private final List<String> unconfirmed = new ArrayList<>();
+
+  private int batchRequests;
   private boolean isLoggingIn;
 
   /**
    * @param pipeline how many turns of the load are sent together
+   * @param awaitedReplicas if positive, each batch ends with a WAITAOF for that many replicas
    */
   LoadClient(
       Load load,
@@ -36,13 +44,15 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
       LoopMeasurements tally,
       RequestPacer pace,
       ClientOptions server,
-      int pipeline) {
+      int pipeline,
+      int awaitedReplicas) {
     this.load = load;
     this.draw = draw;
     this.tally = tally;
     this.pace = pace;
     this.server = server;
     this.pipeline = pipeline;
+    this.awaitedReplicas = awaitedReplicas;
   }
 
   @Override
@@ -67,6 +77,10 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
     for (int i = 0; i < pipeline; i++) {
       count += load.requests().write(requests, draw);
     }
+    if (awaitedReplicas > 0) {
+      RequestEncoder.encode(requests, "WAITAOF", "1", Integer.toString(awaitedReplicas), "0");
+    }
+    batchRequests = count;
     context.writeAndFlush(requests, context.voidPromise());
     return count;
   }
@@ -79,7 +93,7 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
     for (Reply reply = decoder.decode(arrived); reply != null; reply = decoder.decode(arrived)) {
       String error = reply instanceof Reply.SimpleError refusal ? refusal.message() : "";
       if (!isLoggingIn) {
-        pace.answered(context, () -> send(context), error);
+        answered(context, error);
         continue;
       }
       isLoggingIn = false;
@@ -87,6 +101,19 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
         tally.refused(error);
       }
       pace.next(context, () -> send(context));
+    }
+  }
+
+  private void answered(ChannelHandlerContext context, String error) {
+    if (awaitedReplicas == 0) {
+      pace.answered(context, () -> send(context), error);
+    } else if (unconfirmed.size() < batchRequests) {
+      unconfirmed.add(error);
+    } else {
+      for (String own : unconfirmed) {
+        pace.answered(context, () -> send(context), own.isEmpty() ? error : own);
+      }
+      unconfirmed.clear();
     }
   }
 

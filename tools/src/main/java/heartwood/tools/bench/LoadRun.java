@@ -162,10 +162,10 @@ final class LoadRun {
 
   private ChannelHandler client(RandomRequestParts draw, RequestPacer pace) {
     if (!target.isEtcd()) {
-      return new LoadClient(load, draw, tally, pace, target.client(), shape.pipeline());
+      int replicas = load.writes() ? target.awaitedReplicas() : 0;
+      return new LoadClient(load, draw, tally, pace, target.client(), shape.pipeline(), replicas);
     }
-    boolean isPut = load.name().equals("set");
-    return new EtcdClient(isPut, draw, tally, pace, shape.pipeline()).withProtocol();
+    return new EtcdClient(load.writes(), draw, tally, pace, shape.pipeline()).withProtocol();
   }
 
   private double expiredKeys() {

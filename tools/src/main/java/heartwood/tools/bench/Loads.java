@@ -262,7 +262,7 @@ final class Loads {
     return loads;
   }
 
-  private static byte[] key(RandomRequestParts draw) {
+  static byte[] key(RandomRequestParts draw) {
     return numbered(KEY, draw.key());
   }
 

@@ -3,6 +3,7 @@ package heartwood.tools.bench;
 import heartwood.tools.bench.Comparison.Row;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -75,7 +76,17 @@ record ResultTable(List<Target> targets, List<Row> rows) {
     cells.put("history", number("%.0f", footprint.historyBytes()));
     cells.put("restart s", number("%.1f", footprint.restartSeconds()));
     cells.put("errors", rounds.errors() == 0 ? "" : Long.toString(rounds.errors()));
+    for (int other = 1; other < targets.size(); other++) {
+      cells.put(
+          "range to " + targets.get(other).name(), server == 0 ? range(row.ratios(other)) : "");
+    }
     return cells;
+  }
+
+  private static String range(DoubleSummaryStatistics ratios) {
+    return ratios.getCount() > 1 && Double.isFinite(ratios.getMax())
+        ? number("%.2f", ratios.getMin()) + "-" + number("%.2f", ratios.getMax())
+        : "";
   }
 
   private static String number(String format, double value) {

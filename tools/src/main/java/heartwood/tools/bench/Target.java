@@ -22,6 +22,11 @@ interface Target {
     return false;
   }
 
+  /** For how many replicas' fsync a client must wait with WAITAOF after its writes. */
+  default int awaitedReplicas() {
+    return 0;
+  }
+
   /** The server's processes if it was started for the measurement; otherwise empty. */
   default List<ProcessHandle> processes() {
     return List.of();

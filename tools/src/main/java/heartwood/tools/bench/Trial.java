@@ -43,6 +43,11 @@ final class Trial {
     }
   }
 
+  /** Runs the load without measuring it. Call it before {@link #begin}. */
+  void warmUp(long seed, Duration duration) {
+    new LoadRun(target, load, shape, settings, keys).run(seed, Duration.ZERO, duration);
+  }
+
   /** Runs the next round. */
   Measurement measure(long seed) {
     chargeLastRound();

@@ -25,6 +25,7 @@ class LoadClientTest {
       new RandomRequestParts(1, random -> 7, 3, Duration.ofSeconds(1));
 
   private final EmbeddedChannel channel = new EmbeddedChannel();
+  private int awaitedReplicas;
 
   @AfterEach
   void releaseBuffers() {
@@ -84,6 +85,27 @@ class LoadClientTest {
     assertThat(tally.firstError()).isEqualTo("CLUSTERDOWN no leader");
   }
 
+  @Test
+  void repliesCountOnlyAfterWaitaofWhichItselfDoesNotCount() {
+    tally.measure(now - HOUR, now + HOUR);
+    awaitedReplicas = 1;
+    connect(client("", 2, 0, now));
+    String batch = sent(channel);
+    assertThat(batch).endsWith("*4\r\n$7\r\nWAITAOF\r\n$1\r\n1\r\n$1\r\n1\r\n$1\r\n0\r\n");
+
+    channel.writeInbound(reply("+OK\r\n+OK\r\n"));
+    assertThat(tally.replies()).isZero();
+    assertThat(sent(channel)).isEmpty();
+
+    channel.writeInbound(reply("*2\r\n:1\r\n:2\r\n"));
+    assertThat(tally.replies()).isEqualTo(2);
+    assertThat(sent(channel)).isEqualTo(batch);
+
+    channel.writeInbound(reply("+OK\r\n+OK\r\n-ERR no AOF\r\n"));
+    assertThat(tally.replies()).isEqualTo(2);
+    assertThat(tally.errors()).isEqualTo(2);
+  }
+
   private void connect(LoadClient client) {
     channel.pipeline().addLast(client).fireChannelActive();
   }
@@ -95,7 +117,8 @@ class LoadClientTest {
         tally,
         new RequestPacer(tally, interval, first),
         ClientOptions.of("127.0.0.1", 1).withLogin("", password),
-        pipeline);
+        pipeline,
+        awaitedReplicas);
   }
 
   private static ByteBuf reply(String text) {
