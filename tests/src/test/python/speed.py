@@ -11,7 +11,7 @@ from decimal import ROUND_HALF_UP, Decimal
 from pathlib import Path
 from typing import NamedTuple
 
-from rig import ROOT, Rig, peer, require_linux, run, table_rows
+from rig import ROOT, Failed, Rig, peer, require_linux, run, table_rows
 
 PAGE = ROOT / "docs/performance.md"
 MAX_DEVIATION = 0.25
@@ -99,6 +99,8 @@ def speed(rig: Rig) -> None:
         rig.parser.error("--write needs all rows and the default sizes, because the pages describe those")
     require_linux()
     redis, etcd = peer("redis", "redis-server"), peer("etcd", "etcd")
+    if options.write and not all(each.startswith(os.environ.get("HEARTWOOD_TEST_SERVERS", "?")) for each in (redis, etcd)):
+        raise Failed("--write needs conda-forge's Redis and etcd: run .ci/install-servers DIR etcd, and set HEARTWOOD_TEST_SERVERS")
     (programs := rig.directory / "bin").mkdir()
     for program in redis, etcd:
         (programs / Path(program).name).symlink_to(program)

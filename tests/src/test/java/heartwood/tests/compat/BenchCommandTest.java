@@ -191,6 +191,8 @@ class BenchCommandTest {
     assertThat(run("--defrag")).isNotZero();
     assertThat(run("--size=-1")).isNotZero();
     assertThat(run("--ttl=1500ms")).isNotZero();
+    assertThat(run("--against=waitaof", "--round-trip-ms=8")).isNotZero();
+    assertThat(run("--jit-warm-up=1s", "--cold")).isNotZero();
   }
 
   private int run(String... arguments) {

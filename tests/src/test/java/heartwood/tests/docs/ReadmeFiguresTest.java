@@ -23,13 +23,13 @@ class ReadmeFiguresTest {
 
   @Test
   void ratesAgree() {
-    for (MatchResult row : inReadme("\\| `(\\w+)`(, pipelined)? \\|(.*)\\|(.*)\\|(.*)\\|")) {
-      String clients = row.group(2) == null ? "50" : "50x16";
-      List<String> cells = rowOf("Compared with Redis and etcd", row.group(1) + " | " + clients);
+    for (MatchResult row : inReadme("\\| (`\\w+`(?:, pipelined)?) \\|(.*)\\|(.*)\\|(.*)\\|")) {
+      List<String> one = rowOf("Compared with Redis and etcd", row.group(1) + " | 1");
+      List<String> three = rowOf("Compared with Redis and etcd", row.group(1) + " | 3");
 
-      assertThat(row.group(3).strip().replace(",", "")).isEqualTo(rounded(cells.get(0), -3));
-      assertThat(row.group(4).strip()).isEqualTo(rounded(cells.get(2), 1));
-      assertThat(row.group(5).strip()).isEqualTo(rounded(cells.get(4), 1));
+      assertThat(row.group(2).strip()).isEqualTo(rounded(one.get(2), 1));
+      assertThat(row.group(3).strip()).isEqualTo(rounded(three.get(2), 1));
+      assertThat(row.group(4).strip()).isEqualTo(rounded(three.get(3), 1));
     }
   }
 
@@ -80,10 +80,11 @@ class ReadmeFiguresTest {
     return cell.substring(cell.indexOf('/') + 1);
   }
 
+  /** Leaves out a range in parentheses. */
   private static String rounded(String cell, int decimals) {
     return cell.isEmpty()
         ? ""
-        : new BigDecimal(cell.replace(",", ""))
+        : new BigDecimal(cell.replaceAll(",| \\(.*", ""))
             .setScale(decimals, RoundingMode.HALF_UP)
             .toPlainString();
   }

@@ -274,6 +274,9 @@ public final class BenchCommand implements Callable<Integer> {
           && !List.of("set", "overwrite", "get").containsAll(loads)) {
         throw Failure.usage("--against etcd has only --loads set,overwrite,get");
       }
+      if (kind == ComparedServer.Kind.WAITAOF && (roundTripMillis > 0 || isAtFollower)) {
+        throw Failure.usage("--against waitaof cannot be used with --round-trip-ms or --follower");
+      }
       if (kind != null && chosen.stream().anyMatch(Load::isHistorical)) {
         throw Failure.usage("--against " + word + " has no history for get-at and hgetall-at");
       }
@@ -287,6 +290,9 @@ public final class BenchCommand implements Callable<Integer> {
     if ((roundTripMillis > 0 || isAtFollower) && (connect.isNamed() || nodes < 2)) {
       throw Failure.usage(
           "--round-trip-ms and --follower need several nodes, and cannot be used with --port");
+    }
+    if (!jitWarmUp.isZero() && (isCold || isCheckpointed)) {
+      throw Failure.usage("--jit-warm-up cannot be used with --cold or --checkpoint");
     }
     if (isCold && isCheckpointed) {
       throw Failure.usage("--cold cannot be used with --checkpoint");

@@ -15,7 +15,7 @@ public final class Rewrites {
   public static final int MAX_BYTES = 63 << 10;
 
   /**
-   * Deleted rows count towards a command's budget. One costs no more than queuing the old object.
+   * Deleted rows count towards a command's budget, so a rewrite may delete only a few.
    */
   private static final int MAX_SHRINK_BYTES = 4032;
 
