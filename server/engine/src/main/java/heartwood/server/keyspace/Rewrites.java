@@ -14,9 +14,7 @@ public final class Rewrites {
   /** Bounds the old rows that a write compares and deletes. Logged commands depend on it. */
   public static final int MAX_BYTES = 63 << 10;
 
-  /**
-   * Deleted rows count towards a command's budget, so a rewrite may delete only a few.
-   */
+  /** Deleted rows count towards a command's budget, so a rewrite may delete only a few. */
   private static final int MAX_SHRINK_BYTES = 4032;
 
   private Rewrites() {}
