@@ -249,7 +249,8 @@ public final class EraseCommand implements Callable<Integer> {
         List.of(
             "copies under other keys, such as those of COPY, and the target of a RENAME",
             "the names of the keys",
-            "the former name of a renamed key, if the rename is not in the history or the new name has no history",
+            "the former name of a renamed key, if the rename is not in the history",
+            "the former name of a key that was renamed to a name without history",
             "the slow log's entries of flushed keys without history, unless you have named those keys",
             "the stored replies of ONCE, until once-retention has passed",
             "earlier backups, the archive, and the disks of nodes that were removed",
