@@ -24,7 +24,7 @@ class Load(NamedTuple):
     has_etcd: bool
 
 
-# LPUSH and ZADD are the everyday commands that compare worst with Redis.
+# Of these loads, LPUSH and ZADD compare worst with Redis on one node.
 LOADS = {
     "SET": Load("`SET`", "overwrite", "50", True),
     "GET": Load("`GET`", "get", "50", True),
