@@ -7,15 +7,15 @@ import heartwood.server.version.Feature;
  * object. History then has successive versions of each row, and stores their differences. With a
  * new object, the whole old one would wait for the horizon. Stateless.
  *
+ * <p>A rewrite never deletes a row. Deleted rows count towards a command's budget, which would then
+ * refuse transactions that fit without rewrites. Each type checks this for its own rows.
+ *
  * <p>For clients a rewrite is a replacement, and not an edit. So the type records its revision, for
  * {@link heartwood.server.keyspace.diff.DiffType#isRewrittenIn}.
  */
 public final class Rewrites {
-  /** Bounds the old rows that a write compares and deletes. Logged commands depend on it. */
+  /** Bounds the old rows that a write compares. Logged commands depend on it. */
   public static final int MAX_BYTES = 63 << 10;
-
-  /** Deleted rows count towards a command's budget, so a rewrite may delete only a few. */
-  private static final int MAX_SHRINK_BYTES = 4032;
 
   private Rewrites() {}
 
@@ -25,7 +25,6 @@ public final class Rewrites {
     return entry.type() == type
         && entry.hasElementRows()
         && Math.max(entry.size(), bytes) <= MAX_BYTES
-        && entry.size() - bytes <= MAX_SHRINK_BYTES
         && !entry.isDraft
         && !entry.isMoved()
         && keyspace.has(Feature.STRING_DIFFERENCES)

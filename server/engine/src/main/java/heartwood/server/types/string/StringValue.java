@@ -355,7 +355,8 @@ public final class StringValue implements Value {
   public void set(byte[] array, int offset, int length) {
     if (length <= MAX_INLINE_BYTES) {
       entry.setInline(StringType.STRING, array, offset, length);
-    } else if (Rewrites.canKeepObject(keyspace, entry, StringType.STRING, length)) {
+    } else if (Rewrites.canKeepObject(keyspace, entry, StringType.STRING, length)
+        && (length - 1) / CHUNK_BYTES >= (entry.size() - 1) / CHUNK_BYTES) {
       rewrite(array, offset, length);
     } else {
       entry.setObject(StringType.STRING, keyspace.writer().newObjectId());
@@ -365,17 +366,12 @@ public final class StringValue implements Value {
     keyspace.writer().save(entry);
   }
 
-  /** Writes only the chunks that differ, and deletes those beyond the new end. */
+  /** Writes only the chunks that differ. The new value must reach into the last old chunk. */
   private void rewrite(byte[] array, int offset, int length) {
-    long oldLength = entry.size();
     entry.setObject(StringType.STRING, entry.objectId());
-    for (int from = 0; from < Math.max(length, oldLength); from += CHUNK_BYTES) {
+    for (int from = 0; from < length; from += CHUNK_BYTES) {
       int number = from / CHUNK_BYTES;
       int count = Math.min(CHUNK_BYTES, length - from);
-      if (count <= 0) {
-        keyspace.writer().deleteElement(entry, chunkKey(number));
-        continue;
-      }
       byte[] row = new byte[1 + count];
       row[0] = FORMAT;
       System.arraycopy(array, offset + from, row, 1, count);

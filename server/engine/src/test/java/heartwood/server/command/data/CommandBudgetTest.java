@@ -88,18 +88,6 @@ class CommandBudgetTest extends SteppedServer {
   }
 
   @Test
-  void theRowsOfAMuchLargerOldValueDoNotCount() {
-    List<String> writes = new ArrayList<>();
-    for (int i = 0; i < 350; i++) {
-      run("SET k" + i + " " + TEN_KB.repeat(6));
-      server.endEntry();
-      writes.add("SET k" + i + " " + "x".repeat(1_800));
-    }
-
-    assertThat(exec(writes)).startsWith("[OK, OK");
-  }
-
-  @Test
   void aSparseStringIsNotExpandedBeyondTheBudget() {
     run("SETBIT k 4294967295 1");
     server.keyspace.meter().afford(64 << 20);

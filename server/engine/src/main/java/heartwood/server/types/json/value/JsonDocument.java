@@ -365,10 +365,11 @@ public final class JsonDocument implements Value {
       throw LargeChangeException.overValueLimit(maxBytes);
     }
     keyspace.writer().touch(entry);
-    if (!hasObject && Rewrites.canKeepObject(keyspace, entry, type, size)) {
+    if (!hasObject
+        && Rewrites.canKeepObject(keyspace, entry, type, size)
+        && pages.tryToTakeRowsOf(entry)) {
       entry.setObject(type, entry.objectId());
       lastEdit = LastEdit.ofRewrite(keyspace.context().revision());
-      pages.replaceRowsOf(entry);
     } else if (!hasObject) {
       entry.setObject(type, keyspace.writer().newObjectId());
     }

@@ -137,24 +137,27 @@ final class Pages {
   }
 
   /**
-   * Prepares to save a new document under the object of an old one. It deletes the old pages that
-   * the new document lacks. Pages that stay the same no longer count as changed.
+   * Prepares to save a new document under the object of an old one. Pages that stay the same no
+   * longer count as changed.
+   *
+   * @return false, without any effect, if the old document has a page that the new one lacks
    */
-  void replaceRowsOf(KeyEntry entry) {
-    List<byte[]> surplus = new ArrayList<>();
+  boolean tryToTakeRowsOf(KeyEntry entry) {
+    List<Long> same = new ArrayList<>();
     byte[] first = KeyLayout.elementPosition(entry.objectId(), KIND);
     try (Cursor rows = keyspace.reads().scan(first, KeyLayout.after(first))) {
       while (rows.next()) {
         long page = rows.key().getLong(rows.key().position() + KeyLayout.ELEMENT_HEAD);
         byte[] content = known.getOrDefault(page, DELETED);
         if (content.length == 0) {
-          surplus.add(KeyLayout.bytes(rows.key()));
+          return false;
         } else if (rows.value().equals(ByteBuffer.wrap(content))) {
-          changed.remove(page);
+          same.add(page);
         }
       }
     }
-    surplus.forEach(rawKey -> keyspace.writer().deleteExistingElement(entry, rawKey));
+    same.forEach(changed::remove);
+    return true;
   }
 
   /** Writes the changed pages under the object of a key. */

@@ -1,0 +1,92 @@
+package heartwood.server.command.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.CommandLine;
+import heartwood.server.version.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A transaction that fit its budget before rewrites existed must still fit. */
+class RewriteBudgetTest extends SteppedServer {
+  private static final int KEYS = 20;
+
+  @ParameterizedTest
+  @CsvSource({"9000, 9000", "9000, 5000", "8100, 4100", "4100, 1100", "60000, 1800", "2000, 9000"})
+  void replacedStringsNeedNoMoreBudget(int oldBytes, int newBytes) {
+    assertNeedsNoMoreBudget(
+        List.of("SET k%d " + "a".repeat(oldBytes)), "SET k%d " + "b".repeat(newBytes));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "array, 90, 90, 0",
+    "array, 90, 70, 0",
+    "array, 90, 52, 0",
+    "array, 60, 25, 0",
+    "array, 90, 90, 1",
+    "object, 90, 90, 0",
+    "object, 90, 56, 0",
+    "object, 300, 268, 0",
+    "object, 90, 90, 1"
+  })
+  void replacedDocumentsNeedNoMoreBudget(String kind, int oldItems, int newItems, int edits) {
+    String old = "JSON.SET k%d $ {\"v\":" + container(kind, oldItems, "a") + "}";
+    List<String> setUp = new ArrayList<>(List.of(old));
+    // An edit gives the pages other numbers than a new document has.
+    for (int i = 0; i < edits; i++) {
+      setUp.add("JSON.SET k%d $.v " + container(kind, oldItems, "c"));
+    }
+
+    assertNeedsNoMoreBudget(setUp, "JSON.SET k%d $ {\"v\":" + container(kind, newItems, "b") + "}");
+  }
+
+  private static String container(String kind, int items, String letter) {
+    String item = '"' + letter.repeat(100) + '"';
+    boolean isArray = kind.equals("array");
+    return IntStream.range(0, items)
+        .mapToObj(i -> isArray ? item : "\"" + letter + i + "\":" + item)
+        .collect(Collectors.joining(",", isArray ? "[" : "{", isArray ? "]" : "}"));
+  }
+
+  private void assertNeedsNoMoreBudget(List<String> setUp, String write) {
+    int version = Feature.STRING_DIFFERENCES.since();
+
+    assertThat(leastBudget(version, setUp, write))
+        .isLessThanOrEqualTo(leastBudget(version - 1, setUp, write));
+  }
+
+  private int leastBudget(int version, List<String> setUp, String write) {
+    int tooSmall = 0;
+    int enough = 1 << 21;
+    while (enough - tooSmall > 1) {
+      int budget = (tooSmall + enough) / 2;
+      if (fits(version, setUp, write, budget)) {
+        enough = budget;
+      } else {
+        tooSmall = budget;
+      }
+    }
+    assertThat(enough).isLessThan(1 << 21);
+    return enough;
+  }
+
+  private boolean fits(int version, List<String> setUp, String write, int budget) {
+    startAtVersion(version);
+    List<byte[][]> writes = new ArrayList<>();
+    for (int key = 0; key < KEYS; key++) {
+      for (String line : setUp) {
+        assertThat(server.call(CommandLine.parse(line.formatted(key)))).hasToString("OK");
+      }
+      writes.add(CommandLine.parse(write.formatted(key)));
+    }
+    server.endEntry();
+    server.setBudget(budget);
+    return server.exec(writes) instanceof List<?> replies
+        && replies.stream().allMatch(reply -> "OK".equals(String.valueOf(reply)));
+  }
+}
