@@ -85,6 +85,7 @@ class BenchCommandTest {
     }
     assertThat(table.toString()).contains("etcd").hasLineCount(5);
     assertThat(table.toString()).as("%s", progress).doesNotContain("errors");
+    assertThat(progress.toString()).contains("warming up heartwood").doesNotContain("up etcd");
     assertThat(run("--against=etcd", "--loads=set,incr")).isNotZero();
   }
 

@@ -258,6 +258,20 @@ class OverviewTest {
   }
 
   @Test
+  void patternThatStandsForUnnamedKeysIsNotCountedAsAKey() {
+    String shown =
+        run(
+            "data/rewind.js",
+            """
+            const tally = new module.Tally();
+            ['s:1', 's:* (more keys)'].forEach(key => tally.add(0, [key, 'excluded']));
+            return `${tally.total} ${tally.lines[0].hasMore}`;
+            """);
+
+    assertThat(shown).isEqualTo("1 true");
+  }
+
+  @Test
   void recentWriteIsOfTheNewLeaderAlthoughTheOldOneReportsLast() {
     String shown =
         run(
