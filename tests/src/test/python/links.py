@@ -131,6 +131,9 @@ def moved_peers(rig: Rig) -> None:
     options, pods = start_pods(rig, "moved-peers")
     if not pods:
         return
+    # A node counts a link that breaks in its first six seconds as one that it never had.
+    rig.until("the first links count", lambda: all(pod.client().info()["uptime_in_seconds"] > 8 for pod in pods), 0.5)
+    # Only now, because a busy machine may elect another leader while the nodes warm up.
     pods.sort(key=lambda pod: bool(pod.info("raft_role") == "leader"))
     require_wait_for_broken_link(pods[0], pods[1], pods[2])
     client = pods[1].client()
@@ -156,8 +159,6 @@ def moved_peers(rig: Rig) -> None:
 
 def require_wait_for_broken_link(restarted: Pod, deaf: Pod, leader: Pod) -> None:
     """A firewall rule drops the connections from one follower to the other."""
-    # A node counts a link that breaks in its first six seconds as one that it never had.
-    leader.rig.until("the first links count", lambda: all(pod.client().info()["uptime_in_seconds"] > 8 for pod in (restarted, deaf)), 0.5)
     deaf.drop(f"ip saddr {restarted.host} tcp dport {PEER_PORT}")
     warning = f"{deaf.name} does not hear {restarted.name}"
     leader.rig.until(warning, lambda: warning in leader.get("/v1/status")[1], 0.5)
