@@ -102,6 +102,25 @@ class RewritesModelTest {
     assertThat(edited).contains("kind bytes").doesNotContain("kind value");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"DEL %s", "PEXPIREAT %s 1", "RENAME %s gone|DEL gone", "RENAME %s kept"})
+  void theOldValueStaysInHistoryIfATransactionDropsItsRewrite(String drop) {
+    length = 10_000;
+    ask("SET k:a " + text() + "|JSON.SET k:j $ " + document());
+    long before = newer.state.revision();
+
+    show("MULTI|SET k:a " + text() + "|APPEND k:a end|" + drop.formatted("k:a") + "|EXEC");
+    ask("GET kept");
+    show("MULTI|JSON.SET k:j $ " + document() + "|" + drop.formatted("k:j") + "|EXEC");
+    ask("JSON.GET kept");
+    newer.state.store().checkpoint();
+
+    ask("AT @%1$d GET k:a|AT @%1$d JSON.GET k:j".formatted(before));
+    assertThat(ask("REWIND k:a TO @%1$d|REWIND k:j TO @%1$d".formatted(before)))
+        .contains("restored");
+    ask("GET k:a|JSON.GET k:j");
+  }
+
   @Test
   void historyHasOnlyTheDifferences() {
     length = 10_000;
@@ -135,7 +154,7 @@ class RewritesModelTest {
       case 0, 1, 2, 3 ->
           IntStream.range(0, random.nextInt(2, 4))
               .mapToObj(i -> isString ? stringWrite(key) : documentWrite(key))
-              .collect(joining("|", "MULTI|", "|EXEC"));
+              .collect(joining("|", "MULTI|", lastInTransaction(loss, key, other) + "|EXEC"));
       // A trim of the new name also ends the history of the object under its old name.
       case 4 -> loss == Loss.TRIMS ? "DEL " + key : "RENAME " + key + " " + other;
       case 5 -> "COPY " + key + " " + other + " REPLACE";
@@ -149,6 +168,16 @@ class RewritesModelTest {
             default -> "PERSIST " + key;
           };
       default -> isString ? stringWrite(key) : documentWrite(key);
+    };
+  }
+
+  /** Sometimes a command that drops or moves the value that the transaction has written. */
+  private String lastInTransaction(Loss loss, String key, String other) {
+    return switch (random.nextInt(8)) {
+      case 0 -> "|DEL " + key;
+      case 1 -> "|COPY " + other + " " + key + " REPLACE";
+      case 2 -> loss == Loss.TRIMS ? "" : "|RENAME " + key + " " + other;
+      default -> "";
     };
   }
 

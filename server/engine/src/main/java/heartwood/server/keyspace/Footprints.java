@@ -103,7 +103,7 @@ public final class Footprints {
   private boolean isRecorded(KeyEntry entry) {
     return entry.hasElementRows()
         && !entry.isDraft
-        && entry.objectId() < keyspace.state().nextObjectId().kept()
+        && !keyspace.writer().hasNewValue(entry.objectId())
         && keyspace.has(Feature.DIFFS)
         && !keyspace.history().settings().isOff();
   }

@@ -12,7 +12,9 @@ import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +48,10 @@ public final class KeyWriter {
   /** Metadata rows that may have too many old versions. */
   private final List<byte[]> grown = new ArrayList<>();
 
-  /** Objects that the current revision has created and then dropped. */
+  /** Objects in which the current revision has {@linkplain Rewrites rewritten} a value. */
+  private final Set<Long> rewritten = new HashSet<>();
+
+  /** Objects that have got a new value in the current revision, which it has then dropped. */
   private final List<Long> temporary = new ArrayList<>();
 
   private final ElementJournals journals;
@@ -87,11 +92,25 @@ public final class KeyWriter {
     writeCount = 0;
     hasSavedKey = false;
     writtenBytes = 0;
+    rewritten.clear();
     temporary.clear();
   }
 
+  /** Gives a key a new value of the same type in its old object. The caller writes the rows. */
+  public void beginRewrite(KeyEntry entry, KeyType type) {
+    entry.setObject(type, entry.objectId());
+    rewritten.add(entry.objectId());
+    footprints.drop(entry.objectId());
+  }
+
+  /** Whether the current revision has created or rewritten the value in an object. */
+  boolean hasNewValue(long objectId) {
+    return objectId >= keyspace.state().nextObjectId().kept()
+        || (!rewritten.isEmpty() && rewritten.contains(objectId));
+  }
+
   /**
-   * Frees the rows of values that this revision has created and dropped again, since no read can
+   * Frees the rows of values that this revision has written and dropped again, since no read can
    * ever see them. Called between two inner commands and after the last, when no value is open.
    */
   void freeTemporaryValues() {
@@ -102,7 +121,9 @@ public final class KeyWriter {
       try (Cursor rows =
           txn.scan(KeyLayout.objectPosition(objectId), KeyLayout.objectPosition(objectId + 1))) {
         while (rows.next()) {
-          rawKeys.add(KeyLayout.bytes(rows.key()));
+          if (rows.born() == txn.revision()) { // A rewritten object has older rows too.
+            rawKeys.add(KeyLayout.bytes(rows.key()));
+          }
         }
       }
       rawKeys.forEach(txn::delete);
@@ -339,8 +360,7 @@ public final class KeyWriter {
         isFormerKept |= queueDead(txn, entry, exclusion) && keyspace.has(Feature.PURGED_REMAINS);
         onGarbage();
         footprints.drop(entry.storedObjectId);
-        if (entry.storedObjectId >= keyspace.state().nextObjectId().kept()
-            && keyspace.meter().isOn()) {
+        if (hasNewValue(entry.storedObjectId) && keyspace.meter().isOn()) {
           temporary.add(entry.storedObjectId);
         }
       }

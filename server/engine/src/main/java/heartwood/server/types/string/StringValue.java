@@ -368,7 +368,7 @@ public final class StringValue implements Value {
 
   /** Writes only the chunks that differ. The new value must reach into the last old chunk. */
   private void rewrite(byte[] array, int offset, int length) {
-    entry.setObject(StringType.STRING, entry.objectId());
+    keyspace.writer().beginRewrite(entry, StringType.STRING);
     for (int from = 0; from < length; from += CHUNK_BYTES) {
       int number = from / CHUNK_BYTES;
       int count = Math.min(CHUNK_BYTES, length - from);

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A transaction that fit its budget before rewrites existed must still fit. */
 class RewriteBudgetTest extends SteppedServer {
@@ -43,6 +45,35 @@ class RewriteBudgetTest extends SteppedServer {
     }
 
     assertNeedsNoMoreBudget(setUp, "JSON.SET k%d $ {\"v\":" + container(kind, newItems, "b") + "}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DEL k%d",
+        "SET k%d short",
+        "SET k%d LESS",
+        "RENAME k%1$d other|DEL other",
+        "APPEND k%1$d LESS|DEL k%1$d"
+      })
+  void aRewrittenStringThatIsDroppedAgainNeedsNoMoreBudget(String later) {
+    assertNeedsNoMoreBudget(
+        List.of("SET k%d " + "a".repeat(9_000)),
+        "SET k%1$d " + "b".repeat(9_000) + "|" + later.replace("LESS", "c".repeat(5_000)));
+  }
+
+  @Test
+  void aRewrittenDocumentThatIsDroppedAgainNeedsNoMoreBudget() {
+    assertNeedsNoMoreBudget(
+        List.of("JSON.SET k%d $ " + container("array", 90, "a")),
+        "JSON.SET k%1$d $ " + container("array", 90, "b") + "|JSON.DEL k%1$d");
+  }
+
+  @Test
+  void editsAfterARewriteNeedNoMoreBudget() {
+    assertNeedsNoMoreBudget(
+        List.of("SET k%d " + "a".repeat(9_000)),
+        "SET k%1$d " + "b".repeat(9_000) + "|APPEND k%1$d c".repeat(38));
   }
 
   private static String container(String kind, int items, String letter) {
@@ -82,11 +113,13 @@ class RewriteBudgetTest extends SteppedServer {
       for (String line : setUp) {
         assertThat(server.call(CommandLine.parse(line.formatted(key)))).hasToString("OK");
       }
-      writes.add(CommandLine.parse(write.formatted(key)));
+      for (String line : write.formatted(key).split("\\|", -1)) {
+        writes.add(CommandLine.parse(line));
+      }
     }
     server.endEntry();
     server.setBudget(budget);
-    return server.exec(writes) instanceof List<?> replies
-        && replies.stream().allMatch(reply -> "OK".equals(String.valueOf(reply)));
+    String reply = server.exec(writes).toString();
+    return reply.startsWith("[OK") && !reply.contains("ERR");
   }
 }

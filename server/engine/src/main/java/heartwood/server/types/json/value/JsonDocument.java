@@ -368,7 +368,7 @@ public final class JsonDocument implements Value {
     if (!hasObject
         && Rewrites.canKeepObject(keyspace, entry, type, size)
         && pages.tryToTakeRowsOf(entry)) {
-      entry.setObject(type, entry.objectId());
+      keyspace.writer().beginRewrite(entry, type);
       lastEdit = LastEdit.ofRewrite(keyspace.context().revision());
     } else if (!hasObject) {
       entry.setObject(type, keyspace.writer().newObjectId());
