@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * object id, as far as {@link KeyType#markedBytes} says, or else bytes of the type's own. It never
  * holds a name or a value, so a purge need not find it. A short footprint is in the {@link
  * MetadataRow} that the revision writes anyway. A long one is a row of the {@link GarbageQueue},
- * which drops it at the horizon. Without a footprint, a diff compares the whole values.
+ * which drops it at the horizon. A new or {@linkplain Rewrites rewritten} value has no footprint.
+ * Without one, a diff compares the whole values.
  *
  * <pre>
  *   footprint   for each mark: length 1 │ mark
@@ -124,7 +125,7 @@ public final class Footprints {
     return footprint.isSaved ? Arrays.copyOf(footprint.bytes, footprint.length) : null;
   }
 
-  /** Forgets an object that no key has any more. */
+  /** Forgets the marks of an object that was dropped or rewritten. */
   void drop(long objectId) {
     open.remove(objectId);
   }
