@@ -9,7 +9,7 @@ MAX_WAIT_MS = 100  # Of the node's CPU time.
 
 
 def hot_undo(rig: Rig) -> None:
-    rig.option("--increments", 1_000_000, "of each of two counters, after the damage")
+    rig.option("--increments", 1_000_000, "of each of two counters, after the bad writes")
     options = rig.parse()
     require_linux()
     require("redis-benchmark")

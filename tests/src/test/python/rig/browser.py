@@ -40,9 +40,12 @@ class Browser:
                 return message.get("result", {})
 
     def find(self, selector: str, text: str = "") -> Any:
-        """Waits until a person could click an element that has this text. Returns its centre."""
+        """Waits until a person could click an element that has this text. Returns its centre.
+
+        It scrolls the element to the middle, because the dashboard's command bar covers the bottom of the window.
+        """
         script = """((element, text) => {
-            element.scrollIntoView({ block: 'nearest' });
+            element.scrollIntoView({ block: 'center' });
             const box = element.getBoundingClientRect(), x = box.x + box.width / 2, y = box.y + box.height / 2;
             return element.contains(document.elementFromPoint(x, y)) && !element.disabled && element.innerText.includes(text) && { x, y };
         })""" + f"(document.querySelector({selector!r}), {text!r})"
