@@ -36,9 +36,12 @@ class Trial(contextlib.ExitStack):
     def __init__(self, node: Node, limit_seconds: float) -> None:
         super().__init__()
         self.node, self.limit_seconds = node, limit_seconds
-        self.began, self.began_cpu_micros = time.monotonic(), node.cpu_micros_without_jit()
+        self.start_clock()
         self.sender = self.enter_context(ThreadPoolExecutor(1))
         self.callback(node.process.kill)  # This also ends a send that the node does not read.
+
+    def start_clock(self) -> None:
+        self.began, self.began_cpu_micros = time.monotonic(), self.node.cpu_micros_without_jit()
 
     def seconds(self) -> float:
         return min(time.monotonic() - self.began, (self.node.cpu_micros_without_jit() - self.began_cpu_micros) / 1e6)
@@ -117,6 +120,16 @@ def script(body: str) -> Work:
     return lambda trial, size: trial.call(b":1\r\n", "EVAL", f"local size = {size} {body} return 1", 0)
 
 
+def delete_excluded(trial: Trial, size: int) -> None:
+    """The streams are older than their exclusion from history, so the store keeps their rows."""
+    fill = "for n=0+ARGV[1],ARGV[1]+9999 do redis.call('XADD','page:'..n,'1-1','f','v') end return 1"
+    for first in range(1, size + 1, 10_000):
+        trial.call(b":1\r\n", "EVAL", fill, 0, first)
+        trial.start_clock()
+    trial.call(OK, "CONFIG", "SET", "history-exclude-pattern", "page:*")
+    script("for n=1,size do redis.call('DEL','page:'..n) end")(trial, size)
+
+
 def pops(count: int, keys_of: Callable[[int], list[str]]) -> Work:
     def work(trial: Trial, size: int) -> None:
         clients = trial.block(count, "BLPOP", *keys_of(size), "last", 0)
@@ -151,6 +164,7 @@ SHAPES = {
     "script-table": Shape("items of table.remove(q, 1)",
                           script("local q={} for n=1,size do q[n]=n end while #q>0 do table.remove(q,1) end"),
                           (38_000, 38_000)),
+    "script-excluded": Shape("DELs without history in a script", delete_excluded, (300_000, 750_000)),
     "blpop": Shape("keys of a BLPOP", pops(1, names), (216_000, 600_000)),
     "blpop-workers": Shape("keys that 50 clients wait for", pops(50, names), (900, 2100)),
     "blpop-names": Shape("keys of 1 KB that 8 clients wait for",

@@ -23,6 +23,13 @@ record MeteredTxn(WriteTxn txn, RevisionMeter meter) implements WriteTxn {
     meter.check();
   }
 
+  /** Writes a row that {@link #bytes} leaves out. */
+  void putUncharged(byte[] key, byte[] value) {
+    long before = txn.bytes();
+    txn.put(key, value);
+    meter.onUncharged(txn.bytes() - before);
+  }
+
   @Override
   public void delete(byte[] key) {
     txn.delete(key);
@@ -54,7 +61,7 @@ record MeteredTxn(WriteTxn txn, RevisionMeter meter) implements WriteTxn {
 
   @Override
   public void commit() {
-    meter.onCommit(txn);
+    meter.onCommit(this);
     txn.commit();
   }
 
@@ -100,7 +107,7 @@ record MeteredTxn(WriteTxn txn, RevisionMeter meter) implements WriteTxn {
 
   @Override
   public long bytes() {
-    return txn.bytes();
+    return txn.bytes() - meter.unchargedBytes();
   }
 
   @Override

@@ -67,6 +67,10 @@ public final class RevisionMeter {
   private long entryBytes;
 
   private @Nullable WriteTxn rows;
+
+  /** The rows of the current revision that do not count, see {@link UncountedRows}. */
+  private long unchargedBytes;
+
   private long collectedBytes;
   private long heldBytes;
   private @Nullable ScriptMemory script;
@@ -132,6 +136,7 @@ public final class RevisionMeter {
   /** Begins a revision or a read. Nothing is metered until {@link #start}. */
   void begin(boolean isWrite) {
     stop();
+    unchargedBytes = 0;
     maxReadBytes = isWrite ? Long.MAX_VALUE : affordableBytes;
   }
 
@@ -169,6 +174,14 @@ public final class RevisionMeter {
   /** Takes rows out of the entry's count, because their size may differ between nodes. */
   public void exempt(long bytes) {
     entryBytes -= bytes;
+  }
+
+  void onUncharged(long bytes) {
+    unchargedBytes += bytes;
+  }
+
+  long unchargedBytes() {
+    return unchargedBytes;
   }
 
   void endEntry() {

@@ -23,6 +23,9 @@ import java.util.Objects;
  *   41 │ 0 (8 bytes) │ 08 │ id 8   →   format 1 (1 byte) │ first revision 8 │ last revision 8 │
  *                                      length 2 │ from │ to
  * </pre>
+ *
+ * <p>The item is not charged to the command's budget, so that a command still runs if it fit before
+ * version 11. The memory stays bounded, because each item comes with rows that are charged.
  */
 final class UncountedRows {
   private static final int HEAD_BYTES = 1 + 2 * Long.BYTES + Short.BYTES;
@@ -45,7 +48,12 @@ final class UncountedRows {
    */
   static void queue(WriteTxn txn, long id, Exclusion exclusion, byte[] from, byte[] to) {
     byte[] item = KeyLayout.deadKey(GarbageQueue.PURGED, KeyLayout.DEAD_UNCOUNTED, id);
-    txn.put(item, encode(exclusion.fromRevision(), txn.revision(), from, to));
+    byte[] value = encode(exclusion.fromRevision(), txn.revision(), from, to);
+    if (txn instanceof MeteredTxn ofCommand) {
+      ofCommand.putUncharged(item, value);
+    } else {
+      txn.put(item, value);
+    }
   }
 
   private static byte[] encode(long firstRevision, long lastRevision, byte[] from, byte[] to) {

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transaction that fit its budget before rewrites existed must still fit. */
-class RewriteBudgetTest extends SteppedServer {
+/** A transaction that fit its budget in the previous cluster version must still fit. */
+class ReleasedBudgetTest extends SteppedServer {
   private static final int KEYS = 20;
 
   @ParameterizedTest
@@ -80,6 +80,16 @@ class RewriteBudgetTest extends SteppedServer {
         "SET k%1$d " + "b".repeat(9_000) + "|APPEND k%1$d c".repeat(38));
   }
 
+  /** The values are older than their exclusion, so the store queues their rows for a count. */
+  @ParameterizedTest
+  @ValueSource(strings = {"DEL k%d", "SET k%d short", "RENAME k%1$d order%1$d"})
+  void keysWithoutHistoryNeedNoMoreBudget(String write) {
+    List<String> setUp =
+        List.of("SET k%d " + "a".repeat(9_000), "TIMELINE SET history-exclude-pattern k*");
+
+    assertNeedsNoMoreBudget(Feature.COUNTED_REMAINS, setUp, write);
+  }
+
   private static String container(String kind, int items, String letter) {
     String item = '"' + letter.repeat(100) + '"';
     boolean isArray = kind.equals("array");
@@ -89,7 +99,11 @@ class RewriteBudgetTest extends SteppedServer {
   }
 
   private void assertNeedsNoMoreBudget(List<String> setUp, String write) {
-    int version = Feature.STRING_DIFFERENCES.since();
+    assertNeedsNoMoreBudget(Feature.STRING_DIFFERENCES, setUp, write);
+  }
+
+  private void assertNeedsNoMoreBudget(Feature feature, List<String> setUp, String write) {
+    int version = feature.since();
 
     assertThat(leastBudget(version, setUp, write))
         .isLessThanOrEqualTo(leastBudget(version - 1, setUp, write));
@@ -112,11 +126,13 @@ class RewriteBudgetTest extends SteppedServer {
 
   private boolean fits(int version, List<String> setUp, String write, int budget) {
     startAtVersion(version);
-    List<byte[][]> writes = new ArrayList<>();
-    for (int key = 0; key < KEYS; key++) {
-      for (String line : setUp) {
+    for (String line : setUp) {
+      for (int key = 0; key < KEYS; key++) {
         assertThat(server.call(CommandLine.parse(line.formatted(key)))).hasToString("OK");
       }
+    }
+    List<byte[][]> writes = new ArrayList<>();
+    for (int key = 0; key < KEYS; key++) {
       for (String line : write.formatted(key).split("\\|", -1)) {
         writes.add(CommandLine.parse(line));
       }
@@ -124,6 +140,6 @@ class RewriteBudgetTest extends SteppedServer {
     server.endEntry();
     server.setBudget(budget);
     String reply = server.exec(writes).toString();
-    return reply.startsWith("[OK") && !reply.contains("ERR");
+    return reply.matches("\\[(OK|1).*") && !reply.contains("ERR");
   }
 }
