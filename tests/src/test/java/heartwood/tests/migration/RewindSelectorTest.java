@@ -49,6 +49,26 @@ class RewindSelectorTest extends MigrationRig {
   }
 
   @Test
+  void resumedUndoThatFindsNothingLeftRemovesItsHold() throws IOException {
+    String to = now(heartwood);
+    try (Client script = new Client(heartwood.port)) {
+      script.run("SET bad 1");
+    }
+    String selector = senderOf(heartwood, "bad");
+    heartwood.run("SET a 1", "SET b 1", "SET c 1", "SET d 1");
+    String until = now(heartwood);
+    heartwood.run(
+        "REWIND MATCH * TO %s UNTIL %s %s COUNT 2"
+            .formatted(to, until, selector.replace("--", "")));
+    String options = selector + " --to " + to + " --until " + until;
+
+    assertThat(rewind(heartwood, options + " --dry-run").expect(0)).contains("Nothing to undo");
+    assertThat(Replied.elements(heartwood.call("TIMELINE", "PINS"))).hasSize(1);
+    assertThat(rewind(heartwood, options).expect(0)).contains("Nothing to undo");
+    assertThat(Replied.elements(heartwood.call("TIMELINE", "PINS"))).isEmpty();
+  }
+
+  @Test
   void keyCountThatIncludesOtherConnectionsIsMarked() throws IOException {
     heartwood.run("SET a 1");
     String to = " --dry-run --to " + now(heartwood);

@@ -88,11 +88,9 @@ public final class RewindCommand implements Callable<Integer> {
       UndoSpace space = UndoSpace.of(cluster, Stdio.outWriter());
       Rewind rewind = plan(cluster, space);
       RewindPin pin = new RewindPin(rewind, nodes.get(0).user());
-      boolean isResumed = pin.isLeftOver();
       String program = "heartwood rewind " + connect.arguments();
       try {
-        pin.set();
-        int exitCode = new RewindRun(rewind, options, program, isResumed, Stdio.outWriter()).run();
+        int exitCode = new RewindRun(rewind, options, program, pin, Stdio.outWriter()).run();
         pin.remove();
         return exitCode;
       } catch (UndoSpace.Refused e) {

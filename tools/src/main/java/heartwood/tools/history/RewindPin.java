@@ -5,7 +5,10 @@ import heartwood.server.history.UndoHold;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.console.Failure;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The pin with which {@code heartwood rewind} keeps its moment from the preview to the last page.
@@ -68,11 +71,27 @@ final class RewindPin {
             + (exists(name) ? pinned : ""));
   }
 
+  /** Only an undo's last page removes its hold, and a run with nothing to change sends no page. */
+  void removeHolds() {
+    if (rewind.selection().blockedIn == null) {
+      holds().forEach(hold -> cluster.call("TIMELINE", "UNPIN", hold));
+    }
+  }
+
   private boolean isHeld() {
-    byte[] pattern = rewind.selection().pattern();
+    return holds().anyMatch(this::exists);
+  }
+
+  /** The names that the cluster gives to the holds of this undo. */
+  private Stream<String> holds() {
+    Selection selection = rewind.selection();
+    List<byte[]> options = new ArrayList<>();
+    selection.addExcluded(options);
+    selection.addAuthor(options);
     return rewind.space().isMeasured()
-        && rewind.selection().databases().stream()
-            .anyMatch(database -> exists(UndoHold.nameOf(rewind.toRevision(), database, pattern)));
+        ? selection.databases().stream()
+            .map(each -> UndoHold.nameOf(rewind.toRevision(), each, selection.pattern(), options))
+        : Stream.empty();
   }
 
   private boolean exists(String pin) {

@@ -86,6 +86,7 @@ final class RewindRun {
 
   private final Options options;
   private final String program;
+  private final RewindPin pin;
   private final PrintWriter out;
   private final BufferedReader in = new BufferedReader(new InputStreamReader(Stdio.in(), UTF_8));
   private final Writers writers;
@@ -109,8 +110,9 @@ final class RewindRun {
   /**
    * @param program the beginning of the commands that it prints
    */
-  RewindRun(Rewind rewind, Options options, String program, boolean isResumed, PrintWriter out) {
-    this.isResumed = isResumed;
+  RewindRun(Rewind rewind, Options options, String program, RewindPin pin, PrintWriter out) {
+    this.pin = pin;
+    this.isResumed = pin.isLeftOver();
     this.rewind = rewind;
     this.options = options;
     this.program = program;
@@ -122,6 +124,7 @@ final class RewindRun {
 
   /** Returns the exit code. */
   int run() throws IOException {
+    pin.set();
     String table = writers.table(rewind, program);
     if (!table.isEmpty()) {
       say("%n%s", table.stripTrailing());
@@ -140,7 +143,12 @@ final class RewindRun {
           break;
         }
       }
-      if (options.isDryRun || tally.changesNothing()) {
+      if (options.isDryRun) {
+        break;
+      } else if (tally.changesNothing()) {
+        if (isResumed) {
+          pin.removeHolds();
+        }
         break;
       } else if (!options.isConfirmed && !confirm(tally)) {
         return decline();
@@ -191,6 +199,7 @@ final class RewindRun {
       startRevision = isResumed ? rewind.untilRevision() : rewind.lastRevision();
     }
     hasRun = true;
+    pin.set(); // The quota may have refused it before the preview.
     say("If this is interrupted, resume it with:");
     say("  %s%s", commandOf(rewind), Selection.option("--conflicts", conflictFile(false)));
     Tally done = pass(false, preview.count(Outcome.values()));

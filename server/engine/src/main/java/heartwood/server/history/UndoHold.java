@@ -1,10 +1,16 @@
 package heartwood.server.history;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import heartwood.storage.Hash64;
 import heartwood.storage.ReadTxn;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pin of an unfinished undo, as messages describe it. Immutable.
@@ -24,12 +30,42 @@ public record UndoHold(String name, long expiry) {
   private static final String OVER_QUOTA =
       "OOM command not allowed when data and history are larger than 'max-data-bytes'";
 
-  /** The name of the hold for the pages of a pattern. The first and the last page share it. */
-  public static String nameOf(long revision, int database, byte[] pattern) {
-    String name = "undo-" + revision + "-db" + database;
-    return Arrays.equals(pattern, new byte[] {'*'})
-        ? name
-        : name + "-" + Integer.toHexString((int) Hash64.hash(0, pattern));
+  /** Each of these options has a value, and restricts an undo to some keys or writes. */
+  private static final Set<String> RESTRICTIONS =
+      Set.of("exclude", "by", "client", "address", "connection", "command");
+
+  private static final String PART = "-part-";
+
+  /**
+   * The name of the hold for the pages of a pattern. The first and the last page share it. An undo
+   * of fewer keys or writes has another name, or its end would remove the hold of the whole.
+   *
+   * @param options the words after the moment. Only the restrictions matter, in any order
+   */
+  public static String nameOf(long revision, int database, byte[] pattern, List<byte[]> options) {
+    int part = 0;
+    for (Iterator<byte[]> words = options.iterator(); words.hasNext(); ) {
+      String word = new String(words.next(), ISO_8859_1).toLowerCase(Locale.ROOT);
+      if (RESTRICTIONS.contains(word) && words.hasNext()) {
+        part += (int) Hash64.hash(word.hashCode(), words.next());
+      } else if (word.equals("onlyrewound")) {
+        part += word.hashCode();
+      }
+    }
+    boolean isAll = Arrays.equals(pattern, new byte[] {'*'});
+    return prefixOf(revision, database)
+        + (isAll ? "" : "-" + Integer.toHexString((int) Hash64.hash(0, pattern)))
+        + (part == 0 ? "" : PART + Integer.toHexString(part));
+  }
+
+  /** The name of the same undo's hold in another database; null if the undo has a pattern. */
+  public static @Nullable String nameIn(int other, String name, long revision, int database) {
+    String rest = name.substring(prefixOf(revision, database).length());
+    return rest.isEmpty() || rest.startsWith(PART) ? prefixOf(revision, other) + rest : null;
+  }
+
+  private static String prefixOf(long revision, int database) {
+    return "undo-" + revision + "-db" + database;
   }
 
   /** The holds of a state, the oldest moment first. */

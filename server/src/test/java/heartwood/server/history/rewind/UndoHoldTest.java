@@ -152,6 +152,54 @@ class UndoHoldTest {
     assertThat(holds()).containsExactly("undo-" + moment.substring(1) + "-db3");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "EXCLUDE k[0-4]",
+        "BY other",
+        "CLIENT other",
+        "ADDRESS 10.0.0.9",
+        "COMMAND del",
+        "ONLYREWOUND"
+      })
+  void undoOfAPartLeavesTheHoldOfTheWhole(String part) {
+    flush("v");
+    call("REWIND DB " + interval + " COUNT 2");
+    List<String> holds = holds();
+
+    sendAllPages("REWIND DB " + interval + " " + part);
+
+    assertThat(holds()).hasSize(1).isEqualTo(holds);
+  }
+
+  @Test
+  void resumedUndoMayHaveAnotherPolicyAndItsSelectorsInAnotherOrder() {
+    flush("v");
+    call("REWIND DB " + interval + " BY default EXCLUDE a COUNT 2");
+    assertThat(holds()).hasSize(1);
+
+    sendAllPages("REWIND MATCH * " + interval + " ONCONFLICT keep exclude a by default");
+
+    assertThat(holds()).isEmpty();
+  }
+
+  @Test
+  void holdPassesOnOnlyIfTheUndoSelectsTheFlush() {
+    call("CONFIG SET max-data-bytes 1gb");
+    rig.ask(client, "SELECT 3", "SET other v", "SELECT 0");
+    flush("v");
+
+    sendAllPages("REWIND DB " + interval + " COMMAND del");
+    sendAllPages("REWIND DB TO " + moment + " UNTIL " + moment + " ONCONFLICT keep");
+    assertThat(holds()).isEmpty();
+
+    sendAllPages("REWIND DB " + interval + " COMMAND flushall");
+    assertThat(holds()).singleElement().asString().contains("-db3");
+    call("SELECT 3");
+    sendAllPages("REWIND DB " + interval + " COMMAND flushall");
+    assertThat(holds()).isEmpty();
+  }
+
   @Test
   void holdsAreBoundedAndLeaveEveryPinToUsers() {
     flush("v");
@@ -248,6 +296,13 @@ class UndoHoldTest {
     return Pins.holds(rig.state.store().read(), rig.clockMillis).stream()
         .map(Pins.Pin::name)
         .toList();
+  }
+
+  private void sendAllPages(String rewind) {
+    String cursor = "0";
+    do {
+      cursor = cursorOf(call(rewind + " CURSOR " + cursor));
+    } while (!cursor.equals("0"));
   }
 
   private static String cursorOf(String page) {

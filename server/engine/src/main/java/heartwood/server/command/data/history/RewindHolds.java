@@ -4,8 +4,10 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.Moment;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.history.Pins;
+import heartwood.server.history.RevisionAuthors;
 import heartwood.server.history.UndoHold;
 import heartwood.server.history.rewind.RewindJob;
+import heartwood.server.history.rewind.UndoScope;
 import heartwood.server.keyspace.FlushedDatabase;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Namespaces;
@@ -14,6 +16,7 @@ import heartwood.server.version.Feature;
 import heartwood.storage.Hash64;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +82,9 @@ final class RewindHolds {
     int time = SlicedRewind.momentOfPages(page);
     long revision = new Moments(keyspace).find(Moment.parse(page.text(time))).revision();
     byte[] pattern = page.is(1, "match") ? page.bytes(2) : ALL_KEYS;
-    return new Held(UndoHold.nameOf(revision, keyspace.databases().selected(), pattern), revision);
+    List<byte[]> options = IntStream.range(time + 1, page.count()).mapToObj(page::bytes).toList();
+    int database = keyspace.databases().selected();
+    return new Held(UndoHold.nameOf(revision, database, pattern, options), revision);
   }
 
   /** The same command gets the same name, so its repetition removes the hold. */
@@ -89,7 +94,8 @@ final class RewindHolds {
       hash = Hash64.hash(hash, rewind.array(), rewind.offset(i), rewind.length(i));
     }
     byte[] words = ByteBuffer.allocate(Long.BYTES).putLong(hash).array();
-    return new Held(UndoHold.nameOf(revision, keyspace.databases().selected(), words), revision);
+    int database = keyspace.databases().selected();
+    return new Held(UndoHold.nameOf(revision, database, words, List.of()), revision);
   }
 
   /** More slices follow. */
@@ -114,10 +120,8 @@ final class RewindHolds {
       return;
     }
     remove(held);
-    int selected = keyspace.databases().selected();
-    if (held.name.equals(UndoHold.nameOf(held.revision, selected, ALL_KEYS))
-        && SharedLimit.MAX_DATA_BYTES.read(keyspace.reads()) > 0) {
-      holdNextFlushedDatabase(held.revision, selected);
+    if (SharedLimit.MAX_DATA_BYTES.read(keyspace.reads()) > 0) {
+      maybeHoldNextFlushedDatabase(held, mode.scope());
     }
   }
 
@@ -125,24 +129,28 @@ final class RewindHolds {
    * The undo of a FLUSHALL goes from database to database, and the quota must not take its history
    * between two of them. So the hold passes to the next one that still lacks most of its keys.
    */
-  private void holdNextFlushedDatabase(long revision, int selected) {
-    Keyspace then = keyspace.at(revision, 0);
+  private void maybeHoldNextFlushedDatabase(Held ended, @Nullable UndoScope scope) {
+    int selected = keyspace.databases().selected();
     for (int next = selected + 1; next < keyspace.databases().count(); next++) {
-      if (hasLostLastingKeys(next, revision)
-          && 2 * keyCount(keyspace, next) < keyCount(then, next)) {
-        put(new Held(UndoHold.nameOf(revision, next, ALL_KEYS), revision));
+      String name = UndoHold.nameIn(next, ended.name, ended.revision, selected);
+      if (name != null
+          && undoesLossOfLastingKeys(next, ended.revision, scope)
+          && 2 * keyCount(keyspace, next) < keyCount(keyspace.at(ended.revision, 0), next)) {
+        put(new Held(name, ended.revision));
         return;
       }
     }
   }
 
-  /** Nobody undoes the flush of a cache, so its hold would outlive the undo. */
-  private boolean hasLostLastingKeys(int database, long revision) {
-    List<Namespaces.Span> spans =
-        Namespaces.spans(keyspace.past(), database, revision, keyspace.lastRevision());
+  /** A hold would outlive an undo that does not select the flush, or if it emptied only a cache. */
+  private boolean undoesLossOfLastingKeys(int database, long revision, @Nullable UndoScope scope) {
+    long until = scope == null ? keyspace.lastRevision() : scope.untilRevision();
+    List<Namespaces.Span> spans = Namespaces.spans(keyspace.past(), database, revision, until);
     Namespaces.Span then = spans.get(spans.size() - 1);
+    long flush = then.last() + 1;
     return spans.size() > 1
-        && new FlushedDatabase(keyspace, then.last() + 1, database, then.namespace()).loss()
+        && (scope == null || scope.takesReset(keyspace, new RevisionAuthors(keyspace), flush))
+        && new FlushedDatabase(keyspace, flush, database, then.namespace()).loss()
             != FlushedDatabase.Loss.ROUTINE;
   }
 
