@@ -94,6 +94,21 @@ class MassDeletionTest {
   }
 
   @Test
+  void noticeEndsWhenTheKeysArePurged() throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(1);
+        RawConnection cleanup = connect(cluster, 1)) {
+      fill(cleanup, 0, 1000);
+      cleanup.call(onKeys("DEL", 0, 1000));
+      assertThat(hasNotice(cluster, 1)).isTrue();
+
+      int port = cluster.address(1).proxyPort();
+      new ToolRun("erase", "-p", port, "--match", "k:*", "--yes").expect(0);
+
+      assertThat(hasNotice(cluster, 1)).isFalse();
+    }
+  }
+
+  @Test
   void eachConditionIsNeeded() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(1);
         RawConnection client = connect(cluster, 1);

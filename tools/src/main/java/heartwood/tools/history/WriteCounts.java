@@ -109,7 +109,7 @@ final class WriteCounts {
       lines.add(
           "WARNING: history lacks the address or connection of "
               + Plural.of(unknownCount, "write")
-              + ", as before cluster version 11 or with history-addresses no."
+              + ", as after a purge, before cluster version 11, or with history-addresses no."
               + " Such writes are not undone.");
     }
     return lines;

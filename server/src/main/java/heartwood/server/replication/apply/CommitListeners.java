@@ -33,7 +33,9 @@ public final class CommitListeners {
   private final SlowLog slowLog;
   private final MassDeletions deletions;
 
-  /** Whether a rewind or a snapshot has come since the mass deletions were last checked. */
+  /**
+   * Whether a rewind, a purge or a snapshot has come since the mass deletions were last checked.
+   */
   private boolean mayHaveUndone;
 
   private @Nullable WriteListener writes;
@@ -191,6 +193,7 @@ public final class CommitListeners {
       isRewind |= totals.get(i).kind() == DestructiveWrites.Kind.REWIND;
       if (totals.get(i).kind() == DestructiveWrites.Kind.PURGE) {
         purgeSlowLog();
+        mayHaveUndone = true;
       }
       String name = state.users().numbered(user).name();
       DestructiveWrites.Total total = totals.get(i).besideWrites(hasSavedKey);
