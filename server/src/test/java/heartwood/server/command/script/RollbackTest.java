@@ -138,6 +138,15 @@ class RollbackTest {
     assertThat(ask("MULTI", "LLEN n", "PUBLISH c m", "EXEC")).startsWith(ABORTED);
   }
 
+  /** Such a transaction is never rolled back, so a failed script would leave its message. */
+  @Test
+  void readOnlyScriptCannotPublishInALoggedTransaction() {
+    String script = "EVAL_RO return(redis.call('PUBLISH','c','m')) 0";
+
+    assertThat(ask("MULTI", script, once("EXEC"))).contains("not allowed from read-only scripts");
+    assertThat(ask("MULTI", script, "INCR n", "EXEC")).contains("not allowed from read-only");
+  }
+
   @Test
   void tokenStaysUnused() {
     set("scripts");

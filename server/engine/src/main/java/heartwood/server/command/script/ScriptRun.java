@@ -59,6 +59,7 @@ final class ScriptRun {
 
   private final CommandTable table;
   private final Keyspace keyspace;
+  private final boolean isRead;
   private boolean isReadOnly;
   private final ScriptBudget budget;
   private final Meter meter;
@@ -77,6 +78,7 @@ final class ScriptRun {
     this.table = table;
     this.keyspace = keyspace;
     this.budget = budget;
+    this.isRead = isRead;
     this.isReadOnly = isReadOnly;
     meter = budget.meter();
     meter.setNumberText(
@@ -311,7 +313,7 @@ final class ScriptRun {
       reply.error("ERR This Redis command is not allowed from script");
     } else if (spec != null && !keyspace.rights().allows(args)) {
       reply.error(requireNonNull(keyspace.rights().refusal(args, Place.LUA)));
-    } else if (spec != null && isReadOnly && mayWrite(spec)) {
+    } else if (spec != null && isWriteRefused(spec)) {
       reply.error("ERR Write commands are not allowed from read-only scripts.");
     } else if (spec != null && spec.action() instanceof OnKeyspace) {
       long rowsBefore = keyspace.budget().visitedRows(); // In a read, this includes script time.
@@ -372,8 +374,10 @@ final class ScriptRun {
     return spec.has(CommandFlag.NOSCRIPT) || spec.isIn(AclCategory.HISTORY);
   }
 
-  private static boolean mayWrite(CommandSpec spec) {
-    return spec.isWrite() || spec.has(CommandFlag.MAY_REPLICATE);
+  /** Before cluster version 11, the _RO commands could publish inside a logged transaction. */
+  private boolean isWriteRefused(CommandSpec spec) {
+    return (isReadOnly && (spec.isWrite() || spec.has(CommandFlag.MAY_REPLICATE)))
+        || (isRead && spec.writesOrPublishes() && keyspace.has(Feature.ROLLBACK_ON_ERROR));
   }
 
   /** Runs the few connection commands that make sense in a script, which has no connection. */
