@@ -58,6 +58,7 @@ import heartwood.server.version.Feature;
 import java.time.Clock;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -364,10 +365,17 @@ final class NodeCore {
     }
     await(threads.apply(), notifications::open);
     await(threads.raft(), () -> follow(node.core().configuration()));
-    await(threads.raft(), node::start);
+    // A node that is alone soon commits the rest of its log. A long command there must not keep the
+    // ports closed, so the raft loop queues the inspection before it can commit.
+    CompletableFuture<Future<?>> inspection = new CompletableFuture<>();
+    await(
+        threads.raft(),
+        () -> {
+          node.start();
+          inspection.complete(threads.apply().submit(this::inspectState));
+        });
     await(threads.raft(), disk::observeRepairs);
-    await(threads.apply(), engine.state().statistics()::sample);
-    await(threads.apply(), engine.state().listeners()::maybeReportPastFlushes);
+    await(inspection.join());
     boolean hasKeys =
         engine.state().statistics().sizes().stream().anyMatch(size -> size.keys() > 0);
     RedisFiles.warnAbout(data, config.current(), hasKeys);
@@ -376,6 +384,11 @@ final class NodeCore {
     await(threads.raft(), () -> engine.expectVersion(true));
     disk.start();
     awaitVersionIfAlone();
+  }
+
+  private void inspectState() {
+    engine.state().statistics().sample();
+    engine.state().listeners().maybeReportPastFlushes();
   }
 
   /**
@@ -425,8 +438,12 @@ final class NodeCore {
   }
 
   static void await(ExecutorService executor, Runnable task) {
+    await(executor.submit(task));
+  }
+
+  private static void await(Future<?> task) {
     try {
-      executor.submit(task).get();
+      task.get();
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     } catch (InterruptedException e) {
