@@ -7,6 +7,8 @@ import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
+import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.replication.apply.Replay;
@@ -45,7 +47,9 @@ final class DoubtfulWrites implements Replay.Observer {
             : spec.carried();
     if (carried != null) {
       carried.forEach(arguments, this::onCommandEnd);
-      return;
+    }
+    if (spec.id() == InternalCommand.REWIND_BEGIN.id()) {
+      doubtNamedKeys(SlicedRewind.rewindOf(arguments), database);
     }
     KeyPositions positions = new KeyPositions();
     spec.findKeys(arguments, positions);
@@ -60,6 +64,15 @@ final class DoubtfulWrites implements Replay.Observer {
     } else if (positions.count() == 0
         && (spec.has(CommandTrait.WRITES_ALL_KEYS) || WIDE_WRITES.contains(spec.name()))) {
       report.onAllInDoubt("the replayed log has a " + spec.name().toUpperCase(Locale.ROOT));
+    }
+  }
+
+  /** The undo fails without its history, so a key that it had brought back is missing. */
+  private void doubtNamedKeys(Arguments rewind, int database) {
+    if (SlicedRewind.momentOfPages(rewind) == 0) {
+      for (int i = 1; i < rewind.count() && !rewind.is(i, "to"); i++) {
+        report.onDoubtfulKey(database, rewind.bytes(i));
+      }
     }
   }
 

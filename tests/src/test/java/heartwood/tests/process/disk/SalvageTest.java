@@ -226,6 +226,25 @@ class SalvageTest {
     assertThat(LoneNode.salvage(directory)).contains("ALL keys are in doubt");
   }
 
+  /** The salvage drops the history that the undo has read. */
+  @ParameterizedTest
+  @ValueSource(strings = {"REWIND gone TO #good", "REWIND MATCH g* TO #good", "FT.DROPINDEX i DD"})
+  void replayedUndoOrDropPutsAllKeysInDoubt(String write) throws Exception {
+    stopAfter(
+        "SET a rotting",
+        "FT.CREATE i SCHEMA f TAG",
+        "HSET gone f v",
+        "TIMELINE PIN good now",
+        "DEL gone");
+    LoneNode.compactLog(directory);
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run(write);
+    }
+    flip(STATE, "rotting");
+
+    assertThat(LoneNode.salvage(directory)).contains("ALL keys are in doubt");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {"F\2default\0", "F\1\0\0\0\0"}) // The user's row, and the head of all users.
