@@ -85,7 +85,8 @@ class ReleasedDataTest {
     "format-10, 1800000300000",
     "format-11, 1800000300000",
     "format-12, 1800000300000",
-    "format-13, 1800000300000"
+    "format-13, 1800000300000",
+    "format-14, 1800000300000"
   })
   void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
@@ -100,7 +101,8 @@ class ReleasedDataTest {
     "format-10, 1800000300000",
     "format-11, 1800000300000",
     "format-12, 1800000300000",
-    "format-13, 1800000300000"
+    "format-13, 1800000300000",
+    "format-14, 1800000300000"
   })
   void everyBackupOpensWhole(String format, long startMillis) throws Exception {
     run("restore", backupOf(format), "--dir", directory.toString());
@@ -114,7 +116,8 @@ class ReleasedDataTest {
     "format-10, 1800000300000",
     "format-11, 1800000300000",
     "format-12, 1800000300000",
-    "format-13, 1800000300000"
+    "format-13, 1800000300000",
+    "format-14, 1800000300000"
   })
   @Tag("long")
   void releasedFormatIsRebuiltAndSalvaged(String format, long startMillis) throws Exception {

@@ -58,12 +58,14 @@ class FeatureVersionsTest {
           """,
           """
           EXPIRED_UNDOS CACHE STRING_DIFFERENCES EARLY_FLUSH_SWEEPS LIGHT_EXCLUDED_WRITES QUOTA_LIMIT
+          """,
+          """
+          SENDERS UNDO_SELECTORS UNDO_HOLDS COUNTED_REMAINS PATTERN_LISTS CACHE_FITS_FOLLOWERS
+          DIRECT_EVICTION ROLLBACK_ON_ERROR
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED =
-      "SENDERS UNDO_SELECTORS UNDO_HOLDS COUNTED_REMAINS PATTERN_LISTS CACHE_FITS_FOLLOWERS"
-          + " DIRECT_EVICTION ROLLBACK_ON_ERROR";
+  private static final String UNRELEASED = "";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {
