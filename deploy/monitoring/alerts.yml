@@ -273,7 +273,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A key on {{ $labels.instance }} has the name of a change feed, so readers of that feed get no changes."
-          action: "Rename or delete the keys that begin with __changes__: or __diffs__:."
+          action: "Rename or delete the keys that begin with __changes__:, __diffs__:, __changes+connection__: or __diffs+connection__:."
       - alert: HeartwoodCacheOverLimit
         expr: heartwood_cache_over_limit == 1
         for: 10m

@@ -24,11 +24,11 @@ public interface FixedDirectives {
   Directive<String> APPENDONLY =
       FIXED_GROUP
           .fixed("appendonly", text("yes"), "yes")
-          .help("Every write is logged. A drop-in takes it as Redis does.");
+          .help("Every change is logged. A drop-in takes it as Redis does.");
   Directive<String> APPENDFSYNC =
       FIXED_GROUP
           .fixed("appendfsync", text("always"), "always")
-          .help("Every write is on the disks of a majority before it is acknowledged.");
+          .help("Every change is on the disks of a majority before it is acknowledged.");
   Directive<String> MAXMEMORY =
       FIXED_GROUP
           .fixed("maxmemory", text("0"), "0")

@@ -539,7 +539,8 @@ final class Warnings {
           WARNING,
           null,
           "A key has the name of a change feed, so readers of that feed get no changes.",
-          "Rename or delete the keys that begin with __changes__: or __diffs__:.");
+          "Rename or delete the keys that begin with __changes__:, __diffs__:,"
+              + " __changes+connection__: or __diffs+connection__:.");
     }
     List<UndoHold> holds = UndoHold.liveAt(facts.history().holds(), report.atMillis());
     checkQuota(facts, holds);

@@ -52,7 +52,7 @@ record NodeFolder(
 
   private static final String TEMPLATE =
       """
-      # A node of a Heartwood cluster. heartwood server --help lists all directives.
+      # A node of a Heartwood cluster. heartwood help directives lists all directives.
       # $CONFIG_DIR is the folder of this file.
 
       # This node's own address.
