@@ -32,7 +32,11 @@ record SharedState(
   SharedState with(String key, String value) {
     Map<String, String> changed = new HashMap<>(values);
     changed.put(key, value);
-    return new SharedState(position, index, stampMillis, changed, deadlines);
+    Map<String, Long> kept = new HashMap<>(deadlines);
+    if (value.equals(NIL)) {
+      kept.remove(key);
+    }
+    return new SharedState(position, index, stampMillis, changed, kept);
   }
 
   SharedState withTtl(String key, long ttlMillis) {
