@@ -198,7 +198,8 @@ class Rig(contextlib.ExitStack):
             more["type"] = count
         if default:
             meaning += f"; default: {' '.join(map(str, default)) if isinstance(default, list) else default}"
-        self.declared.append(self.parser.add_argument(name, default=default, help=meaning, **kinds.get(type(default), {}) | more))
+        self.declared.append(self.parser.add_argument(name, default=default, help=meaning.replace("%", "%%"),
+                                                      **kinds.get(type(default), {}) | more))
 
     def parse(self, rest: str = "", runs_heartwood: bool = True) -> argparse.Namespace:
         """With a description of the rest, the words after -- are in the option "rest"."""
