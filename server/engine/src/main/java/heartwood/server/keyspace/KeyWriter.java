@@ -60,6 +60,7 @@ public final class KeyWriter {
   private final Footprints footprints;
   private final WriteRecorder recorder = new WriteRecorder();
   private final DeletedKeys deletedKeys = new DeletedKeys();
+  private final UncountedRows uncountedRows = new UncountedRows();
   private final RecentCreations creations;
   private @Nullable BusiestKeys busiestKeys;
 
@@ -97,6 +98,7 @@ public final class KeyWriter {
   }
 
   void begin() {
+    uncountedRows.begin();
     deletedKeys.clear();
     writeCount = 0;
     hasSavedKey = false;
@@ -329,7 +331,7 @@ public final class KeyWriter {
         && !entry.storedIsPacked
         && !entry.storedIsMoved // Each write of a moved object was counted.
         && keyspace.has(Feature.COUNTED_REMAINS)) {
-      UncountedRows.queue(keyspace.writes(), entry.storedObjectId, exclusion);
+      uncountedRows.add(keyspace.writes(), entry.storedObjectId, exclusion);
     }
   }
 

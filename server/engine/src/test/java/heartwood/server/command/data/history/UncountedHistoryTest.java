@@ -79,6 +79,21 @@ class UncountedHistoryTest extends SteppedServer {
     mark.requireCounted(isFreed ? 0 : VALUE_BYTES);
   }
 
+  /** The objects of one revision share the items of the queue. */
+  @Test
+  void everyValueThatOneScriptRenamesIsCounted() {
+    server.sweepRows = 13;
+    exclude(CACHE);
+    Mark mark = new Mark();
+    for (int i = 1; i <= 40; i++) {
+      run("SET tmp:" + i + " " + text(VALUE_BYTES));
+    }
+
+    run("EVAL \"for i=1,40 do redis.call('RENAME','tmp:'..i,'order:'..i) end\" 0", "FLUSHALL");
+
+    mark.requireCounted(41 * VALUE_BYTES); // The keys of the rows count too.
+  }
+
   @Test
   void elementsThatALastingKeyLosesOneByOneAreCounted() {
     exclude(CACHE);
