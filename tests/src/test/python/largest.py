@@ -164,7 +164,7 @@ SHAPES = {
     "script-table": Shape("items of table.remove(q, 1)",
                           script("local q={} for n=1,size do q[n]=n end while #q>0 do table.remove(q,1) end"),
                           (38_000, 38_000)),
-    "script-excluded": Shape("DELs without history in a script", delete_excluded, (120_000, 300_000)),
+    "script-excluded": Shape("DELs without history in a script", delete_excluded, (136_000, 340_000)),
     "blpop": Shape("keys of a BLPOP", pops(1, names), (216_000, 600_000)),
     "blpop-workers": Shape("keys that 50 clients wait for", pops(50, names), (900, 2100)),
     "blpop-names": Shape("keys of 1 KB that 8 clients wait for",
