@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Items are not charged to the command's budget, so that a command still runs if it fit before
- * version 11. They must therefore be small, so the objects of one revision share items.
+ * version 11. To bound their memory, the objects of one command share items. An unlinked range has
+ * an item of its own.
  */
 final class UncountedRows {
   private static final int HEAD_BYTES = 1 + Long.BYTES;

@@ -140,6 +140,6 @@ class ReleasedBudgetTest extends SteppedServer {
     server.endEntry();
     server.setBudget(budget);
     String reply = server.exec(writes).toString();
-    return reply.matches("\\[(OK|1).*") && !reply.contains("ERR");
+    return reply.startsWith(write.startsWith("DEL") ? "[1" : "[OK") && !reply.contains("ERR");
   }
 }
