@@ -10,7 +10,7 @@ from typing import Optional
 
 from rig import ROOT, Failed, Rig, Skipped, checkout, require, run
 
-LAST_RELEASE = "6979ece40"  # 0.10.0
+LAST_RELEASE = "9616230e7"  # 0.11.0
 RELEASE_0_10 = "6979ece40"  # It stores a lone * after another pattern.
 RELEASE_0_9 = "9d810e45"  # It has no cache.
 RELEASE_0_8 = "643af762"  # Its image has JDK 17, and no AOT cache. It keeps no copy of vectors, and its recoveries share an id.

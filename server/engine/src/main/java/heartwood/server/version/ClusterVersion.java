@@ -17,6 +17,12 @@ public final class ClusterVersion {
   public static final int LATEST = VersionedStore.LAST_RULES;
 
   /**
+   * The oldest version at which a node serves clients. Older versions exist only in stored data,
+   * which is raised to this version before any command runs.
+   */
+  public static final int FLOOR = LATEST - 1;
+
+  /**
    * The peer protocol that came with cluster version 1. Each later version raises the protocol by
    * one.
    */
