@@ -11,7 +11,6 @@ import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.usage.UsageScan;
 import heartwood.server.types.DataTypes;
-import heartwood.server.version.ClusterVersion;
 import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,7 +35,7 @@ class CacheModelTest {
   private static final List<String> PREFIXES = List.of("order:", "page:", "view:");
   private static final Pattern EVENT = Pattern.compile("@(\\d+)__:evicted \\$\\d+ (\\S+)");
 
-  private final Twins twins = new Twins(ClusterVersion.LATEST);
+  private final Twins twins = new Twins();
   private final DispatchRig rig = twins.leader;
   private final DispatchRig plain = new DispatchRig().lead();
   private final ScriptedClient subscriber = rig.proxiedClient();

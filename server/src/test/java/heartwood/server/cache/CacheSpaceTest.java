@@ -23,8 +23,8 @@ class CacheSpaceTest {
   private static final long CAP = 2_000_000;
   private static final NodeId VOTER = new NodeId(2);
 
-  private DispatchRig rig = new DispatchRig().lead();
-  private ScriptedClient client = rig.proxiedClient();
+  private final DispatchRig rig = new DispatchRig().lead();
+  private final ScriptedClient client = rig.proxiedClient();
   private long diskBytes = 1000 * CAP;
   private double expansion = 2;
   private boolean hasReserve = true;
@@ -140,10 +140,8 @@ class CacheSpaceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"11, 2, true", "10, 2, false", "11, 9, false"})
-  void diskOfAnotherVoterCountsFromVersion11(int version, int peer, boolean counts) {
-    rig = DispatchRig.atVersion(version).lead();
-    client = rig.proxiedClient();
+  @CsvSource({"2, true", "9, false"})
+  void diskOfAnotherNodeCountsIfItVotes(int peer, boolean counts) {
     limit("none");
     fill(20);
 

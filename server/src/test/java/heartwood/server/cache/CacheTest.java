@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.ClientPause;
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -55,15 +56,13 @@ class CacheTest {
   }
 
   @Test
-  void settingsWaitForTheirClusterVersion() {
-    DispatchRig old = DispatchRig.atVersion(9).lead();
-    ScriptedClient admin = old.proxiedClient();
+  void entriesBeforeVersion10CannotSetACache() {
+    OldCluster old = new OldCluster(9);
 
-    assertThat(old.ask(admin, "CONFIG SET cache-keys c:*")).contains("needs cluster version 10");
-    assertThat(old.ask(admin, "TIMELINE SET cache-keys c:*"))
+    assertThat(old.ask("CONFIG SET cache-keys c:*")).contains("needs cluster version 10");
+    assertThat(old.ask("TIMELINE SET cache-keys c:*"))
         .isEqualTo("-ERR unknown setting 'cache-keys'");
-    old.upgrade();
-    assertThat(old.ask(admin, "CONFIG SET cache-keys c:*")).isEqualTo("+OK");
+    assertThat(old.upgrade().proxiedClient().ask("CONFIG SET cache-keys c:*")).isEqualTo("+OK");
   }
 
   @Test

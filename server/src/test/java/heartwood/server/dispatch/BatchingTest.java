@@ -2,7 +2,6 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.version.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,9 +20,10 @@ class BatchingTest {
   private static final String TIME = "t=redis.call('TIME')return(t[1]*1e6+t[2])";
   private static final String LOGGED_TIME = "EVAL local\t" + TIME + " 0";
   private static final String READ_TIME = "EVAL_RO local\t" + TIME + " 0";
+  private static final String MEMBERS = "SADD s a b c d e f g h i j k l m n o p";
   private static final String DRAWS = "EVAL return(redis.call('SRANDMEMBER','s',-8)) 0";
 
-  private DispatchRig rig = new DispatchRig().lead();
+  private final DispatchRig rig = new DispatchRig().lead();
 
   @ParameterizedTest
   @ValueSource(strings = {LOGGED_TIME, READ_TIME, "FCALL now 0", "FCALL_RO now 0"})
@@ -56,11 +56,11 @@ class BatchingTest {
   }
 
   @Test
-  void inVersion8OnlyReadsGetRisingTimes() {
-    rig = DispatchRig.atVersion(8).lead();
+  void scriptsInAnEntryOfVersion8ShareOneTime() {
+    OldCluster old = new OldCluster(8);
 
-    assertThat(numbers(batchOf(LOGGED_TIME))).containsOnly(rig.clockMillis * 1000);
-    assertThat(numbers(batchOf(READ_TIME))).isSorted().doesNotHaveDuplicates();
+    assertThat(numbers(old.runInOneEntry(Collections.nCopies(COUNT, LOGGED_TIME))))
+        .containsOnly(old.rig.clockMillis * 1000);
   }
 
   @Test
@@ -74,7 +74,7 @@ class BatchingTest {
   /** The clock stands still, so only the stored time lets a restarted node agree. */
   @Test
   void aNodeThatRestartsFromItsCheckpointGoesOnFromTheLastTime() {
-    Twins twins = new Twins(ClusterVersion.LATEST);
+    Twins twins = new Twins();
     for (int i = 0; i < 3; i++) {
       twins.send(Collections.nCopies(2, List.of(LOGGED_TIME.split(" ", -1))));
     }
@@ -125,22 +125,25 @@ class BatchingTest {
         .doesNotHaveDuplicates();
   }
 
-  /** Before version 9, each command drew the members of the one before it, shifted by one. */
-  @ParameterizedTest
-  @ValueSource(ints = {8, ClusterVersion.LATEST})
-  void randomMembersDoNotRepeatThoseOfTheCommandBefore(int version) {
-    rig = DispatchRig.atVersion(version).lead();
-    batch("SADD s a b c d e f g h i j k l m n o p");
+  @Test
+  void randomMembersDoNotRepeatThoseOfTheCommandBefore() {
+    batch(MEMBERS);
 
-    List<String> draws =
-        batchOf(DRAWS).stream().map(reply -> reply.replaceAll("[^a-p]", "")).toList();
-
-    assertThat(IntStream.range(1, COUNT).anyMatch(i -> isShifted(draws.get(i - 1), draws.get(i))))
-        .isEqualTo(version == 8);
+    assertThat(hasShiftedDraw(batchOf(DRAWS))).isFalse();
   }
 
-  private static boolean isShifted(String first, String second) {
-    return second.startsWith(first.substring(1));
+  @Test
+  void inVersion8EachCommandDrawsTheMembersOfTheOneBeforeShiftedByOne() {
+    OldCluster old = new OldCluster(8);
+    old.ask(MEMBERS);
+
+    assertThat(hasShiftedDraw(old.runInOneEntry(Collections.nCopies(COUNT, DRAWS)))).isTrue();
+  }
+
+  private static boolean hasShiftedDraw(List<String> replies) {
+    List<String> draws = replies.stream().map(reply -> reply.replaceAll("[^a-p]", "")).toList();
+    return IntStream.range(1, COUNT)
+        .anyMatch(i -> draws.get(i).startsWith(draws.get(i - 1).substring(1)));
   }
 
   @Test

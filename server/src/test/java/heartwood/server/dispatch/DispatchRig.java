@@ -214,7 +214,10 @@ public final class DispatchRig implements NodeListener {
     return new DispatchRig(ClusterVersion.LATEST, 1_000_000, 1 << 30, flags);
   }
 
-  /** A cluster that keeps an old version until {@link #upgrade}. All others have the latest. */
+  /**
+   * A cluster that keeps a version until {@link #upgrade}. All others have the latest. Below the
+   * floor it serves no client: {@link OldCluster} fills such a state.
+   */
   public static DispatchRig atVersion(int version) {
     return new DispatchRig(version, 1_000_000, 1 << 30);
   }
@@ -223,7 +226,7 @@ public final class DispatchRig implements NodeListener {
     return new DispatchRig(ClusterVersion.LATEST, 1_000_000, bytes);
   }
 
-  /** A cluster of an old version, whose node has these values in its configuration. */
+  /** The same, and its node has these values in its configuration. */
   public static DispatchRig atVersion(int version, Map<SharedSetting, String> firstValues) {
     return new DispatchRig(version, 1_000_000, 1 << 30, firstValues);
   }
@@ -598,10 +601,13 @@ public final class DispatchRig implements NodeListener {
   }
 
   public void followNext(List<CommandBatch> batches, long stampMillis) {
+    followNext(new EntryProposal(batches, 0, version, stampMillis, 1, outcome -> {}).payload());
+  }
+
+  /** The present leader, node 3, adds this entry to the log and commits it. */
+  public void followNext(byte[] payload) {
     long term = node.core().currentTerm();
     long last = node.core().lastIndex();
-    byte[] payload =
-        new EntryProposal(batches, 0, version, stampMillis, 1, outcome -> {}).payload();
     LogEntry entry = new LogEntry(last + 1, term, EntryKind.COMMANDS, payload);
     node.receive(
         RIVAL,

@@ -362,17 +362,6 @@ class FailoverTest {
   }
 
   @Test
-  void beforeClusterVersion3ALostReplyIsUncertain() {
-    DispatchRig old = DispatchRig.atVersion(2).lead().follow();
-    ScriptedClient writer = old.proxiedClient().send("INCR n");
-    old.settle();
-
-    old.leader.breakLink();
-
-    assertThat(writer.heard).containsExactly(UNCERTAIN);
-  }
-
-  @Test
   void largeReplyDoesNotOvertakeAWriteInDoubt() {
     send("INCR n", "GETDEL k");
     leader.reply(NoResult.UNCERTAIN);

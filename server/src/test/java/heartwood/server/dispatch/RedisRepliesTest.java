@@ -41,9 +41,7 @@ class RedisRepliesTest {
         "CONFIG SET notify-keyspace-events KEAoca | -ERR CONFIG SET failed | +OK"
       })
   void loggedRepliesChangeWithClusterVersion8(String command, String before, String after) {
-    DispatchRig old = DispatchRig.atVersion(7).lead();
-
-    assertThat(old.ask(old.client(), command)).startsWith(before);
+    assertThat(new OldCluster(7).ask(command)).startsWith(before);
     assertThat(lastReply(command)).startsWith(after);
   }
 

@@ -200,31 +200,4 @@ class TransactionTest {
 
     assertThat(client.lastHeard()).contains("{n}1").doesNotContain("{n}h");
   }
-
-  @Test
-  void transactionsAreRefusedUntilAllNodesSupportThem() {
-    DispatchRig old = DispatchRig.atVersion(0).lead();
-    ScriptedClient client = old.client();
-
-    client.send("MULTI", "SET n 1", "EXEC", "GET n");
-    old.settle();
-
-    assertThat(client.heard.get(0)).startsWith("-ERR multi works when all nodes");
-    assertThat(client.heard.get(2)).startsWith("-EXECABORT");
-    assertThat(client.heard.get(3)).isEqualTo("$-1");
-  }
-
-  @Test
-  void commandOfALaterClusterVersionAbortsItsTransaction() {
-    DispatchRig older = DispatchRig.atVersion(1).lead();
-
-    ScriptedClient sender = older.client().send("MULTI", "SET k v", "BLPOP q 0", "EXEC");
-    older.settle();
-
-    assertThat(sender.heard)
-        .startsWith("+OK", "+QUEUED")
-        .last()
-        .asString()
-        .startsWith("-EXECABORT");
-  }
 }

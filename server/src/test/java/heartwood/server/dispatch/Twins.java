@@ -35,8 +35,13 @@ public final class Twins {
   /** The commands that were sent, by the index of their first entry. */
   private final NavigableMap<Long, String> sent = new TreeMap<>();
 
-  public Twins(int clusterVersion) {
-    leader = DispatchRig.atVersion(clusterVersion).lead();
+  public Twins() {
+    this(new DispatchRig().lead());
+  }
+
+  /** Twins of the log that a rig has when they are compared. */
+  public Twins(DispatchRig leader) {
+    this.leader = leader;
   }
 
   /** Pipelines commands on a new connection, and returns the replies. */

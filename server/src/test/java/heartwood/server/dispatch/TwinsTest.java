@@ -37,13 +37,13 @@ class TwinsTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void twinsAgreeOnARandomLogWithACache(long seed) {
-    Twins twins = new Twins(ClusterVersion.LATEST);
+    Twins twins = new Twins();
     new RandomLog(twins, seed).withCache().fill();
     compare(twins, seed);
   }
 
   private static void compare(int clusterVersion, long seed) {
-    Twins twins = new Twins(clusterVersion);
+    Twins twins = new Twins(DispatchRig.atVersion(clusterVersion).lead());
     new RandomLog(twins, seed).fill();
     compare(twins, seed);
   }

@@ -2,8 +2,8 @@ package heartwood.server.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.FeedRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
@@ -150,13 +150,13 @@ class AuthorsTest {
 
   @Test
   void authorsBeginWithClusterVersion4() {
-    DispatchRig old = DispatchRig.atVersion(3).lead();
-    ScriptedClient client = old.proxiedClient();
+    OldCluster old = new OldCluster(3);
 
-    assertThat(old.ask(client, "CLIENT SETNAME v1", "SET k 1", "HISTORY k WITHAUTHOR"))
-        .isEqualTo("-ERR syntax error");
+    assertThat(old.ask("MULTI", "HISTORY k WITHAUTHOR", "SET k 1", "EXEC"))
+        .isEqualTo("*2 -ERR syntax error +OK");
 
-    assertThat(old.upgrade().ask(client, "SET k 2", "HISTORY k WITHAUTHOR"))
+    ScriptedClient client = old.upgrade().proxiedClient();
+    assertThat(client.run("CLIENT SETNAME v1", "SET k 2", "HISTORY k WITHAUTHOR").lastHeard())
         .contains("$1 2 :-1 $7 default $2 v1")
         .endsWith("$1 1 :-1 " + NOBODY);
   }

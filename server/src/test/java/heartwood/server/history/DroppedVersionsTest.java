@@ -3,11 +3,10 @@ package heartwood.server.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.Twins;
 import heartwood.server.version.Feature;
 import heartwood.testsupport.TestLog;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class DroppedVersionsTest {
   private static final int VERSION = Feature.SKIPPED_HIDDEN_VERSIONS.since();
 
-  private final Twins current = new Twins(VERSION);
-  private final Twins old = new Twins(VERSION - 1);
+  private final OldCluster fixed = new OldCluster(VERSION);
+  private final OldCluster old = new OldCluster(VERSION - 1);
 
   @Test
   void undoSkipsTheTrimmedChangesOfAKeyAfterAFlush() {
@@ -43,8 +42,8 @@ class DroppedVersionsTest {
     TestLog.current().allowErrors("command=timeline"); // The fault of the old version.
     send("TIMELINE PIN a now", "HSET session a 1 b 2", "HPEXPIRE session 10 FIELDS 1 a");
     send("TIMELINE SET history-exclude-pattern session*", "HSET session b 3");
-    long dueMillis = current.leader.clockMillis + 10;
-    current.leader.clockMillis = old.leader.clockMillis = dueMillis + 10;
+    long dueMillis = fixed.rig.clockMillis + 10;
+    fixed.rig.clockMillis = old.rig.clockMillis = dueMillis + 10;
     send("HSET session b 4");
 
     sendAfterOneCheckpoint("MULTI", "TIMELINE DIFF #a " + dueMillis, "SET paid 1", "EXEC");
@@ -54,14 +53,14 @@ class DroppedVersionsTest {
 
   /** Only one twin checkpoints before these commands. */
   private void sendAfterOneCheckpoint(String... commands) {
-    long index = current.leader.log.lastIndex() + 1;
+    long index = fixed.rig.log.lastIndex() + 1;
     send(commands);
     assertThatThrownBy(() -> compare(old, index)).hasMessageContaining("but was: Result");
-    compare(current, index);
+    compare(fixed, index);
   }
 
-  private static void compare(Twins twins, long checkpointIndex) {
-    twins.requireEqual(
+  private static void compare(OldCluster cluster, long checkpointIndex) {
+    new Twins(cluster.rig).requireEqual(
         twin -> {
           if (twin.nextIndex() == checkpointIndex) {
             twin.store.checkpoint();
@@ -71,9 +70,7 @@ class DroppedVersionsTest {
 
   /** Returns the last reply. */
   private String send(String... commands) {
-    List<List<String>> words =
-        Stream.of(commands).map(each -> List.of(each.split(" ", -1))).toList();
-    old.send(words);
-    return current.send(words).get(commands.length - 1);
+    old.ask(commands);
+    return fixed.ask(commands);
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write with a mistyped moment is refused before it is logged. */
 class MistypedMomentTest {
-  private DispatchRig rig = new DispatchRig().lead();
+  private final DispatchRig rig = new DispatchRig().lead();
 
   @ParameterizedTest
   @ValueSource(
@@ -40,9 +40,7 @@ class MistypedMomentTest {
   }
 
   @Test
-  void leaderOfAnOlderClusterVersionAndAFollowerRefuseItToo() {
-    rig = DispatchRig.atVersion(0).lead();
-    assertThat(call("REWIND k TO 30s")).endsWith("write -30s");
+  void followerRefusesItToo() {
     rig.follow();
     assertThat(call("REWIND k TO 30s")).endsWith("write -30s");
   }

@@ -3,6 +3,7 @@ package heartwood.server.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.replication.apply.StateSpace;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class PinOwnersTest {
   private static final String PINNED = "*5";
 
-  private final DispatchRig rig = DispatchRig.atVersion(3).lead();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient admin = rig.proxiedClient();
 
   private ScriptedClient tenant(String name) {
@@ -33,7 +34,6 @@ class PinOwnersTest {
 
   @Test
   void onlyOwnerOrAdministratorMovesOrRemovesAPin() {
-    rig.upgrade();
     ScriptedClient alice = tenant("alice");
     ScriptedClient bob = tenant("bob");
     rig.ask(alice, "TIMELINE PIN p now", "TIMELINE PIN q now");
@@ -47,7 +47,6 @@ class PinOwnersTest {
 
   @Test
   void tenantListsOnlyItsOwnPinsButReadsAtAny() {
-    rig.upgrade();
     ScriptedClient alice = tenant("alice");
     rig.ask(admin, "SET alice:1 old", "TIMELINE PIN friday now", "DEL alice:1");
     rig.ask(alice, "TIMELINE PIN mine now");
@@ -60,19 +59,18 @@ class PinOwnersTest {
 
   @Test
   void pinOfVersion3IsAnyonesAndThenTheAdministrators() {
-    ScriptedClient alice = tenant("alice");
-    rig.ask(admin, "TIMELINE PIN p now");
-    assertThat(rig.ask(alice, "TIMELINE PIN p now EX 99999999")).startsWith(PINNED);
+    OldCluster old = new OldCluster(3);
+    old.ask("ACL SETUSER alice on nopass ~alice:* +@read +@write +@history", "TIMELINE PIN p now");
+    assertThat(old.ask("AUTH alice x", "TIMELINE PIN p now EX 99999999")).startsWith(PINNED);
 
-    rig.upgrade();
+    DispatchRig upgraded = old.upgrade();
 
-    assertThat(rig.ask(alice, "TIMELINE UNPIN p")).startsWith("-NOPERM");
-    assertThat(rig.ask(admin, "TIMELINE UNPIN p")).isEqualTo(":1");
+    assertThat(upgraded.ask(upgraded.loggedIn("alice"), "TIMELINE UNPIN p")).startsWith("-NOPERM");
+    assertThat(upgraded.ask(upgraded.proxiedClient(), "TIMELINE UNPIN p")).isEqualTo(":1");
   }
 
   @Test
   void pinStaysWithItsUserAndNotWithTheName() {
-    rig.upgrade();
     rig.ask(admin, "ACL SETUSER alice on nopass ~* &* +@all");
     rig.ask(rig.loggedIn("alice"), "TIMELINE PIN p now");
     rig.ask(admin, "ACL SETUSER alice reset");
@@ -85,7 +83,6 @@ class PinOwnersTest {
 
   @Test
   void oneUserLeavesPinsForOthersAndAllLeaveSomeForAdministrators() {
-    rig.upgrade();
     for (String name : new String[] {"a", "b", "c", "d"}) {
       ScriptedClient user = tenant(name);
       for (int i = 0; i < 128; i++) {
@@ -100,7 +97,6 @@ class PinOwnersTest {
 
   @Test
   void renewedPinOfATenantKeepsItsMomentOnlyAWeekBeyondTheRetention() {
-    rig.upgrade();
     ScriptedClient alice = tenant("alice");
     assertThat(rig.ask(alice, "TIMELINE PIN p now EX 1000000")).startsWith("-NOPERM");
     rig.ask(alice, "SET alice:1 old", "TIMELINE PIN p now", "DEL alice:1");
@@ -114,7 +110,6 @@ class PinOwnersTest {
 
   @Test
   void onlyAnAdministratorsPinKeepsMoreThanTwiceTheBytesOfHistory() {
-    rig.upgrade();
     ScriptedClient alice = tenant("alice");
     rig.ask(admin, "TIMELINE SET history-max-bytes 1mb");
     rig.ask(alice, "TIMELINE PIN tenants now");
@@ -129,7 +124,6 @@ class PinOwnersTest {
 
   @Test
   void aTenantsPinGivesWayToASmallDisk() {
-    rig.upgrade();
     rig.stateSpace = new StateSpace(0, 0, 8 << 20, true); // It keeps the least span: 1 MB.
     rig.ask(tenant("alice"), "TIMELINE PIN p now");
 

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.FeedRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.version.ClusterVersion;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each way to write gives its revision an address and a connection, for those who may see them. */
 class SendersTest {
@@ -138,34 +142,36 @@ class SendersTest {
 
   @Test
   void sendersBeginWithClusterVersion11() {
-    DispatchRig old = DispatchRig.atVersion(10).lead();
-    ScriptedClient client = old.proxiedClient();
+    OldCluster old = new OldCluster(10);
+    old.ask("SET k 1");
 
-    assertThat(old.ask(client, "SET k 1", "HISTORY k WITHCONNECTION"))
-        .isEqualTo("-ERR syntax error");
-    assertThat(old.ask(client, "TIMELINE SHOW now WITHCONNECTION")).isEqualTo("-ERR syntax error");
-    assertThat(old.ask(client, "TIMELINE SET history-addresses no"))
-        .startsWith("-ERR unknown setting");
-    assertThat(old.ask(client, "XGROUP CREATE __changes+connection__:* g $ MKSTREAM"))
-        .isEqualTo("+OK");
+    assertThat(
+            old.ask(
+                "MULTI", "HISTORY k WITHCONNECTION", "TIMELINE SHOW now WITHCONNECTION", "EXEC"))
+        .isEqualTo("*2 -ERR syntax error -ERR syntax error");
+    assertThat(old.ask("TIMELINE SET history-addresses no")).startsWith("-ERR unknown setting");
+    assertThat(old.ask("XGROUP CREATE __changes+connection__:* g $ MKSTREAM")).isEqualTo("+OK");
 
-    assertThat(old.upgrade().ask(client, "SET k 2", "HISTORY k WITHCONNECTION"))
+    assertThat(old.upgrade().proxiedClient().run("SET k 2", "HISTORY k WITHCONNECTION").lastHeard())
         .contains("$1 2 :-1 $9 " + ADDRESS)
         .endsWith("$1 1 :-1 " + UNKNOWN);
   }
 
-  @Test
-  void configuredSettingHoldsBeforeItIsLogged() {
-    DispatchRig old =
-        DispatchRig.atVersion(10, Map.of(SharedSetting.HISTORY_ADDRESSES, "no")).lead();
-    ScriptedClient client = old.upgrade().proxiedClient();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void configuredSettingHoldsFromTheFirstWrite(boolean isUpgraded) {
+    Map<SharedSetting, String> configured = Map.of(SharedSetting.HISTORY_ADDRESSES, "no");
+    DispatchRig node =
+        isUpgraded
+            ? new OldCluster(10, configured).upgrade()
+            : DispatchRig.atVersion(ClusterVersion.LATEST, configured).lead();
+    ScriptedClient client = node.proxiedClient();
 
-    assertThat(old.ask(client, "SET k 1", "HISTORY k WITHCONNECTION"))
+    assertThat(node.ask(client, "SET k 1", "HISTORY k WITHCONNECTION"))
         .endsWith("$-1 $11 " + connection(client));
-    assertThat(old.state.applied().sharedLimits().get(SharedLimit.HISTORY_ADDRESSES)).isNegative();
 
-    old.tick();
-    assertThat(old.state.applied().sharedLimits().get(SharedLimit.HISTORY_ADDRESSES)).isZero();
+    node.tick();
+    assertThat(node.state.applied().sharedLimits().get(SharedLimit.HISTORY_ADDRESSES)).isZero();
   }
 
   /** The rig's node has the run 4711. */

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.UndoExamples;
 import heartwood.server.version.Feature;
 import heartwood.testsupport.Sizes;
@@ -43,8 +44,8 @@ class RewritesModelTest {
     TRIMS
   }
 
-  private final DispatchRig older =
-      DispatchRig.atVersion(Feature.STRING_DIFFERENCES.since() - 1).lead();
+  private final OldCluster old = new OldCluster(Feature.STRING_DIFFERENCES.since() - 1);
+  private final DispatchRig older = old.rig;
   private final DispatchRig newer = new DispatchRig().lead();
   private final List<Long> revisions = new ArrayList<>();
   private final Set<String> seen = new HashSet<>();
@@ -140,7 +141,7 @@ class RewritesModelTest {
     }
   }
 
-  private static long historyBytes(DispatchRig rig, String key) {
+  private long historyBytes(DispatchRig rig, String key) {
     String[] words = call(rig, "TIMELINE USAGE " + key).split(" ", -1);
     return Long.parseLong(words[words.length - 2]);
   }
@@ -265,7 +266,7 @@ class RewritesModelTest {
     return expected;
   }
 
-  private static String diffsSince(DispatchRig rig, long before) {
+  private String diffsSince(DispatchRig rig, long before) {
     return LongStream.rangeClosed(before + 1, rig.state.revision())
         .mapToObj(revision -> call(rig, "TIMELINE SHOW @" + revision))
         .filter(diff -> diff.contains(" k:"))
@@ -291,8 +292,9 @@ class RewritesModelTest {
     return commands.replaceAll("[^ |]{60,}", "…");
   }
 
-  private static String call(DispatchRig rig, String commands) {
-    List<String> replies = rig.proxiedClient().run(commands.split("\\|", -1)).heard;
+  private String call(DispatchRig rig, String commands) {
+    String[] each = commands.split("\\|", -1);
+    List<String> replies = rig == older ? old.run(each) : rig.proxiedClient().run(each).heard;
     String words = UndoExamples.plain(String.join(" ", replies));
     assertThat(words).doesNotContain("syntax error", "ERR unknown", "internal error");
     // Version 10 also counts the loss of an expired value differently: see ExpiredUndoTest.

@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.resp.RespVersion;
+import heartwood.server.command.Login;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.net.connection.ReplyLines;
 import heartwood.server.net.connection.SteppedLoop;
@@ -19,7 +20,8 @@ import java.util.List;
 /** A client of the apply thread alone. It records each reply as {@code client reply}. Confined. */
 public final class TestClient implements Client, Recipient {
   private final String name;
-  int database;
+  public int database;
+  public int user = Login.DEFAULT_NUMBER;
   RespVersion version = RespVersion.RESP2;
   boolean isSilent;
   public Ticket ticket = Ticket.NONE;
@@ -92,6 +94,11 @@ public final class TestClient implements Client, Recipient {
   @Override
   public Ticket ticket() {
     return ticket;
+  }
+
+  @Override
+  public int userNumber() {
+    return user;
   }
 
   @Override

@@ -7,7 +7,6 @@ import heartwood.server.command.SlicedDrop;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.keyspace.job.JobLimits;
-import heartwood.server.version.Feature;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -184,15 +183,6 @@ class IndexesOnNodesTest {
             "ALIASDEL a",
             "DROPINDEX i DD")) {
       assertThat(call("FT." + write)).as(write).startsWith(writes ? "+OK" : "-NOPERM");
-    }
-  }
-
-  @Test
-  void olderClusterVersionHasNoIndexes() {
-    DispatchRig old = DispatchRig.atVersion(Feature.SEARCH.since() - 1).lead();
-
-    for (String command : List.of(CREATE, "FT.DROPINDEX i DD")) {
-      assertThat(old.ask(old.proxiedClient(), command)).contains("version");
     }
   }
 

@@ -3,6 +3,7 @@ package heartwood.server.command.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +14,7 @@ class AdminCommandsTest {
   private static final String TENANT = "~app:* +@read +@write +@history";
   private static final String ERASE = "TIMELINE SET history-retention 0";
 
-  private DispatchRig rig = new DispatchRig().lead();
+  private final DispatchRig rig = new DispatchRig().lead();
 
   private ScriptedClient alice(String rules) {
     rig.ask(rig.proxiedClient(), "ACL SETUSER alice on nopass " + rules);
@@ -36,8 +37,7 @@ class AdminCommandsTest {
   }
 
   @Test
-  void leaderRefusesWhatAFollowerOfAnEarlierReleaseForwards() {
-    rig = DispatchRig.atVersion(3).lead();
+  void leaderRefusesAnAdministrativeCommandThatAFollowerForwards() {
     ScriptedClient alice = alice(TENANT);
     alice.viaFollower();
 
@@ -47,10 +47,10 @@ class AdminCommandsTest {
   @ParameterizedTest
   @CsvSource({"3, 1", "4, 0"})
   void loggedCommandHasTheRightsOfItsClusterVersion(int version, int allowed) {
-    rig = DispatchRig.atVersion(version).lead();
-    ScriptedClient alice = alice(TENANT + " +eval");
+    OldCluster old = new OldCluster(version);
+    old.ask("ACL SETUSER alice on nopass " + TENANT + " +eval");
     String asks = "return(redis.acl_check_cmd('timeline','set','a','b')and(1)or(0))";
 
-    assertThat(rig.ask(alice, "EVAL " + asks + " 0")).isEqualTo(":" + allowed);
+    assertThat(old.ask("AUTH alice x", "EVAL " + asks + " 0")).isEqualTo(":" + allowed);
   }
 }

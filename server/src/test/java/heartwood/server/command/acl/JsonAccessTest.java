@@ -3,6 +3,7 @@ package heartwood.server.command.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import org.junit.jupiter.api.Test;
 
@@ -10,22 +11,16 @@ import org.junit.jupiter.api.Test;
 class JsonAccessTest {
   private static final String SCRIPT = "EVAL return(redis.call('json.set','k','$','1')) 0";
 
-  private DispatchRig rig = new DispatchRig().lead();
-  private ScriptedClient admin = rig.proxiedClient();
+  private final DispatchRig rig = new DispatchRig().lead();
+  private final ScriptedClient admin = rig.proxiedClient();
 
   @Test
-  void documentsNeedClusterVersionFour() {
-    rig = DispatchRig.atVersion(3).lead();
-    admin = rig.proxiedClient();
+  void scriptsOfVersion3KnowNoDocuments() {
+    OldCluster old = new OldCluster(3);
 
-    assertThat(rig.ask(admin, "JSON.SET k $ 1")).contains("works when all nodes");
-    assertThat(rig.ask(admin, SCRIPT)).contains("Unknown Redis command");
-    assertThat(rig.ask(admin, "MULTI", "JSON.SET k $ 1", "EXEC")).contains("EXECABORT");
-    assertThat(rig.ask(admin, "EXISTS k")).isEqualTo(":0");
-
-    rig.upgrade();
-
-    assertThat(rig.ask(admin, SCRIPT)).isEqualTo("+OK");
+    assertThat(old.ask(SCRIPT)).contains("Unknown Redis command");
+    assertThat(old.ask("EXISTS k")).isEqualTo(":0");
+    assertThat(old.upgrade().proxiedClient().ask(SCRIPT)).isEqualTo("+OK");
   }
 
   @Test

@@ -4,9 +4,9 @@ import static heartwood.server.dispatch.FeedRig.entries;
 import static heartwood.server.dispatch.FeedRig.summaries;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.FeedRig;
 import heartwood.server.dispatch.FeedRig.Entry;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -222,13 +222,12 @@ class FeedTest {
 
   @Test
   void loggedReadOfTheNameFindsNoKeyBeforeClusterVersion3() {
-    DispatchRig old = DispatchRig.atVersion(2).lead();
+    OldCluster old = new OldCluster(2);
 
-    ScriptedClient client = old.proxiedClient().send("MULTI", "SET a 1", ALL, "EXEC", ALL);
-    old.settle();
+    assertThat(old.ask("MULTI", "SET a 1", ALL, "EXEC")).isEqualTo("*2 +OK *0");
 
-    assertThat(client.heard.get(3)).isEqualTo("*2 +OK *0");
-    assertThat(summaries(entries(client.heard.get(4)))).containsExactly("set a 1");
+    assertThat(summaries(entries(old.upgrade().proxiedClient().ask(ALL))))
+        .containsExactly("set a 1");
   }
 
   @Test

@@ -227,15 +227,6 @@ class OnceTest {
   }
 
   @Test
-  void onceWaitsForClusterVersion3() {
-    DispatchRig old = DispatchRig.atVersion(2).lead();
-    ScriptedClient client = old.client().send(once("a", "INCR n"));
-    old.settle();
-
-    assertThat(client.heard.get(0)).startsWith("-ERR once works when all nodes");
-  }
-
-  @Test
   void aFollowerRedirectsByTheKeyOfTheCommand() {
     rig.follow();
     ScriptedClient client = rig.client().send(once("a", "INCR n"), "INCR n");

@@ -2,8 +2,7 @@ package heartwood.server.command.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.dispatch.DispatchRig;
-import heartwood.server.dispatch.ScriptedClient;
+import heartwood.server.dispatch.OldCluster;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,8 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * results.
  */
 class LargeNumbersTest {
-  private final DispatchRig rig = DispatchRig.atVersion(5).lead();
-  private final ScriptedClient client = rig.proxiedClient();
+  private final OldCluster old = new OldCluster(5);
 
   @ParameterizedTest
   @CsvSource(
@@ -27,19 +25,18 @@ class LargeNumbersTest {
           HISTORY z FIELD a                           | 5e+15                | 5000000000000000
           JSON.NUMINCRBY j $[0] 9223372036854775808   | 9.223372036854776e18 | 9223372036854775813
           """)
-  void integerKeepsItsDigits(String command, String old, String exact) {
+  void integerKeepsItsDigits(String command, String rounded, String exact) {
     String reset = "JSON.SET j $ [5,9223372036854775809]";
-    rig.ask(client, "ZADD z 5000000000000000 a 1152921504606846976 b", reset);
+    old.ask("ZADD z 5000000000000000 a 1152921504606846976 b", reset);
 
-    assertThat(rig.ask(client, command)).contains(old);
-    assertThat(rig.upgrade().ask(client, reset, command)).contains(exact);
+    assertThat(old.ask("MULTI", reset, command, "EXEC")).contains(rounded);
+    assertThat(old.upgrade().proxiedClient().run(reset, command).lastHeard()).contains(exact);
   }
 
   @ParameterizedTest
   @CsvSource({"MSET, SCAN", "HSET k, HSCAN k", "SADD k, SSCAN k", "ZADD k, ZSCAN k"})
   void scanFindsEverythingWithCursorsThatLuaHasRounded(String write, String scan) {
-    rig.ask(
-        client,
+    old.ask(
         IntStream.range(0, 600)
             .mapToObj(i -> " " + i + " " + i)
             .collect(Collectors.joining("", write, "")));
@@ -59,7 +56,7 @@ class LargeNumbersTest {
         """;
     String command = "EVAL " + script.replaceAll("\\s+", "--[[]]") + " 0 " + scan;
 
-    assertThat(rig.ask(client, command)).contains("invalid cursor");
-    assertThat(rig.upgrade().ask(client, command)).isEqualTo(":600");
+    assertThat(old.ask(command)).contains("invalid cursor");
+    assertThat(old.upgrade().proxiedClient().ask(command)).isEqualTo(":600");
   }
 }

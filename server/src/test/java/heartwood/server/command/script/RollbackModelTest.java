@@ -13,7 +13,6 @@ import heartwood.server.dispatch.Listener;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.dispatch.Twins;
 import heartwood.server.tracking.TrackingOptions;
-import heartwood.server.version.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -79,7 +78,7 @@ class RollbackModelTest {
     }
   }
 
-  private final Twins replayed = new Twins(ClusterVersion.LATEST);
+  private final Twins replayed = new Twins();
   private final Node failing = new Node(replayed.leader);
   private final Node twin = new Node(new DispatchRig().lead());
   private final List<Node> both = List.of(failing, twin);

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.tracking.TrackingOptions;
+import heartwood.server.version.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
@@ -249,26 +250,25 @@ class RollbackTest {
   }
 
   @Test
-  void settingNeedsItsClusterVersion() {
-    rig = DispatchRig.atVersion(10).lead();
+  void entriesOfVersion10DoNotRollBack() {
+    OldCluster old = new OldCluster(10);
+
+    assertThat(old.ask("CONFIG SET rollback-on-error yes")).contains("needs cluster version 11");
+    assertThat(old.ask("EVAL " + FAILING + " 0", "GET n")).isEqualTo("$1 1");
+
+    rig = old.upgrade();
     client = rig.proxiedClient();
-
-    assertThat(ask("CONFIG SET rollback-on-error yes")).contains("needs cluster version 11");
-    assertThat(ask("EVAL " + FAILING + " 0", "GET n")).isEqualTo("$1 1");
-
-    rig.upgrade();
     set("yes");
     assertThat(ask("EVAL " + FAILING + " 0", "GET n")).isEqualTo("$1 1");
   }
 
   @Test
-  void firstValueIsLoggedWithItsClusterVersion() {
-    rig = DispatchRig.atVersion(10, Map.of(SharedSetting.ROLLBACK_ON_ERROR, "scripts")).lead();
-    rig.tick(3);
-    assertThat(rig.state.applied().sharedLimits().isDefault(SharedLimit.ROLLBACK_ON_ERROR))
-        .isTrue();
-
-    rig.upgrade().tick();
+  void newClusterHasItsFirstValue() {
+    rig =
+        DispatchRig.atVersion(
+                ClusterVersion.LATEST, Map.of(SharedSetting.ROLLBACK_ON_ERROR, "scripts"))
+            .lead();
+    rig.tick();
 
     client = rig.proxiedClient();
     assertThat(ask("EVAL " + FAILING + " 0", "EXISTS n")).isEqualTo(":0");

@@ -3,7 +3,6 @@ package heartwood.server.command.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.Twins;
-import heartwood.server.version.ClusterVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +11,7 @@ class ScriptCachesTest {
   private static final String LIBRARY =
       "#!lua name=a\nlocal n = %d redis.register_function('f', function() n = n + 1 return n end)";
 
-  private final Twins twins = new Twins(ClusterVersion.LATEST);
+  private final Twins twins = new Twins();
 
   @Test
   void twinThatRestartsBeforeEachEntryAgreesOnAReplacedLibrary() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.RedisText;
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.keyspace.script.ScriptBodies;
 import java.util.HexFormat;
@@ -94,18 +95,16 @@ class ScriptsTest {
   @Test
   @Tag("long")
   void theRingOfVersion7BecomesTheLruOrder() {
-    DispatchRig old = DispatchRig.atVersion(7).lead();
-    ScriptedClient user = old.client();
+    OldCluster old = new OldCluster(7);
     for (int i = 0; i < ScriptBodies.MAX_PASSING + 10; i++) {
-      user.send("EVAL return(" + i + ") 0");
+      old.ask("EVAL return(" + i + ") 0");
     }
-    user.send("EVALSHA " + sha1("return(11)") + " 0"); // This renews nothing yet.
-    old.settle();
-    old.upgrade();
+    old.ask("EVALSHA " + sha1("return(11)") + " 0"); // This renews nothing yet.
+    ScriptedClient user = old.upgrade().client();
 
     user.send("EVALSHA " + sha1("return(10)") + " 0", "EVAL return(-1) 0");
     user.sendWords("SCRIPT", "EXISTS", sha1("return(10)"), sha1("return(11)"), sha1("return(12)"));
-    old.settle();
+    old.rig.settle();
 
     assertThat(user.heard).last().isEqualTo("*3 :1 :0 :1");
   }

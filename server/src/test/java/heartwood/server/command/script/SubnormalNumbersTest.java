@@ -2,8 +2,7 @@ package heartwood.server.command.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.dispatch.DispatchRig;
-import heartwood.server.dispatch.ScriptedClient;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.version.Feature;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,11 +24,10 @@ class SubnormalNumbersTest {
           FT.AGGREGATE i * APPLY 5e-324 AS x GROUPBY 0 REDUCE TOLIST 1 @x  | 4.94065645841e-324
           """)
   void subnormalNumberIsRoundedFromItsExactValue(String command, String exact) {
-    DispatchRig rig = DispatchRig.atVersion(Feature.EXACT_SUBNORMALS.since() - 1).lead();
-    ScriptedClient client = rig.proxiedClient();
-    rig.ask(client, "FT.CREATE i SCHEMA n NUMERIC", "HSET k n 5e-324");
+    OldCluster old = new OldCluster(Feature.EXACT_SUBNORMALS.since() - 1);
+    old.ask("FT.CREATE i SCHEMA n NUMERIC", "HSET k n 5e-324");
 
-    assertThat(rig.ask(client, command)).containsPattern("4\\.90*e-324");
-    assertThat(rig.upgrade().ask(client, command)).contains(exact);
+    assertThat(old.ask("MULTI", command, "EXEC")).containsPattern("4\\.90*e-324");
+    assertThat(old.upgrade().proxiedClient().ask(command)).contains(exact);
   }
 }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.pubsub.Subscriptions;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 
 /** What scripts and transactions see of the subscribers and the server. */
 class SubscribersInScriptsTest {
-  private final DispatchRig rig = DispatchRig.atVersion(5).lead();
-  private final SubscriberRegistry registry = rig.engine.exchange().registry();
-  private final ScriptedClient client = rig.proxiedClient();
+  private static final String CALL = "EVAL return(redis.call(unpack(ARGV))) 0 ";
+
+  private DispatchRig rig = new DispatchRig().lead();
+  private ScriptedClient client = rig.proxiedClient();
 
   @Test
   void publishAndPubsubCountEachKindOfSubscription() {
-    rig.upgrade();
     Subscriptions first = subscribe(ChannelKind.CHANNEL, "news", "other");
     subscribe(ChannelKind.CHANNEL, "news");
     subscribe(ChannelKind.PATTERN, "n*", "x*");
@@ -38,20 +38,21 @@ class SubscribersInScriptsTest {
             "PUBSUB NUMPAT")) {
       assertThat(inScript(command)).as(command).isEqualTo(rig.ask(client, command));
     }
-    registry.leave(first);
+    rig.engine.exchange().registry().leave(first);
     rig.settle();
     assertThat(rig.ask(client, "MULTI", "PUBLISH news m", "EXEC")).endsWith(":2");
   }
 
   @Test
   void earlierSubscriptionCountsOnlyAfterTheUpgrade() {
+    OldCluster old = new OldCluster(5);
+    rig = old.rig;
     subscribe(ChannelKind.CHANNEL, "news");
-    passTicks();
-    assertThat(inScript("PUBLISH news m")).isEqualTo(":0");
-    assertThat(inScript("PUBSUB NUMPAT")).contains("not possible");
-    assertThat(inScript("INFO")).startsWith("-ERR");
+    assertThat(old.ask(CALL + "PUBLISH news m")).isEqualTo(":0");
+    assertThat(old.ask(CALL + "PUBSUB NUMPAT")).contains("not possible");
+    assertThat(old.ask(CALL + "INFO")).startsWith("-ERR");
 
-    rig.upgrade();
+    client = old.upgrade().proxiedClient();
     passTicks();
 
     assertThat(rig.ask(client, "EVAL_RO return(redis.call('PUBSUB','NUMSUB','news')[2]) 0"))
@@ -60,7 +61,6 @@ class SubscribersInScriptsTest {
 
   @Test
   void channelsBeyondTheLimitCountAsOneUntilThereIsSpace() {
-    rig.upgrade();
     Subscriptions crowd =
         subscribe(
             ChannelKind.CHANNEL,
@@ -73,7 +73,7 @@ class SubscribersInScriptsTest {
     assertThat(inScript("SPUBLISH none m")).isEqualTo(":0");
     assertThat(rig.state.store().overlayBytes()).isLessThan(4 << 20);
 
-    registry.leave(crowd);
+    rig.engine.exchange().registry().leave(crowd);
     passTicks();
     assertThat(inScript("PUBLISH " + "late".repeat(20) + " m")).isEqualTo(":2");
     assertThat(inScript("PUBLISH c1 m")).isEqualTo(":0");
@@ -81,7 +81,6 @@ class SubscribersInScriptsTest {
 
   @Test
   void steadySubscriptionsLogNothing() {
-    rig.upgrade();
     subscribe(ChannelKind.CHANNEL, "news");
     passTicks();
     long index = rig.state.appliedIndex();
@@ -94,7 +93,7 @@ class SubscribersInScriptsTest {
 
   @Test
   void infoHasTheFieldsThatAllNodesShare() {
-    rig.upgrade().ask(client, "SET k v");
+    rig.ask(client, "SET k v");
 
     assertThat(inScript("INFO"))
         .contains("role:master", "maxmemory_policy:noeviction", "db0:keys=1,expires=0")
@@ -106,7 +105,7 @@ class SubscribersInScriptsTest {
     Subscriptions subscriber = new Subscriptions();
     subscriber.receiver(push -> {});
     for (String name : names) {
-      registry.subscribe(subscriber, kind, name.getBytes(UTF_8));
+      rig.engine.exchange().registry().subscribe(subscriber, kind, name.getBytes(UTF_8));
     }
     rig.settle();
     return subscriber;
@@ -117,6 +116,6 @@ class SubscribersInScriptsTest {
   }
 
   private String inScript(String command) {
-    return rig.ask(client, "EVAL return(redis.call(unpack(ARGV))) 0 " + command);
+    return rig.ask(client, CALL + command);
   }
 }

@@ -3,6 +3,7 @@ package heartwood.server.dispatch.blocking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import org.junit.jupiter.api.Test;
 
@@ -49,19 +50,18 @@ class StreamQueueTest {
 
   @Test
   void searchForIdleEntriesContinuesAfterTheUpgradeToVersion8() {
-    DispatchRig old = DispatchRig.atVersion(7).lead();
+    OldCluster old = new OldCluster(7);
     old.ask(
-        old.client(),
         "EVAL for\ti=1,2100\tdo\tredis.call('XADD','s',i,'f','v')end 0",
         "XGROUP CREATE s g 0",
         "XREADGROUP GROUP g ann STREAMS s >",
         "XTRIM s MAXLEN 1");
-    ScriptedClient bob = old.client().send("XREADGROUP GROUP g bob BLOCK 0 CLAIM 0 STREAMS s >");
-    old.settle();
-    assertThat(bob.heard).isEmpty();
+    String claim = "XREADGROUP GROUP g bob BLOCK 0 CLAIM 0 STREAMS s >";
+    assertThat(old.retry(claim)).isEmpty();
 
-    old.upgrade().elapse(1000);
-    old.tick();
+    ScriptedClient bob = old.upgrade().client().run(claim);
+    old.rig.elapse(1000);
+    old.rig.tick();
 
     assertThat(bob.heard).singleElement().asString().contains("2100-0");
   }

@@ -3,10 +3,13 @@ package heartwood.server.dispatch.blocking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.dispatch.UndoExamples;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an XREADGROUP that waits in vain does to its consumer. */
 class WaitingConsumerTest extends UndoExamples {
@@ -85,20 +88,18 @@ class WaitingConsumerTest extends UndoExamples {
     assertThat(worker.heard).containsExactly("*-1");
   }
 
-  @Test
-  void retryOfClusterVersion5CreatesNoConsumer() {
-    DispatchRig old = DispatchRig.atVersion(5).lead();
-    ScriptedClient other = old.client().send("XADD s 1 f v", "XGROUP CREATE s g 0");
-    old.settle();
+  @ParameterizedTest
+  @CsvSource({"5, false", "6, true"})
+  void retryThatFindsNothingCreatesItsConsumerFromVersion6(int version, boolean creates) {
+    OldCluster old = new OldCluster(version);
+    old.ask("XADD s 1 f v", "XGROUP CREATE s g 0");
 
-    // Both find the entry, so both are retried.
-    old.client().send("XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
-    old.client().send("XREADGROUP GROUP g bob BLOCK 0 STREAMS s >");
-    old.settle();
-    other.send("XINFO CONSUMERS s g");
-    old.settle();
+    assertThat(old.retry("XREADGROUP GROUP g ann BLOCK 0 STREAMS s >")).hasSize(1);
+    assertThat(old.retry("XREADGROUP GROUP g bob BLOCK 0 STREAMS s >")).isEmpty();
 
-    assertThat(other.heard).last().asString().contains("ann").doesNotContain("bob");
+    String consumers = old.ask("XINFO CONSUMERS s g");
+    assertThat(consumers).contains("ann");
+    assertThat(consumers.contains("bob")).isEqualTo(creates);
   }
 
   private void poll(String streams) {

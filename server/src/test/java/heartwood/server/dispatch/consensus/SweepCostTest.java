@@ -26,13 +26,12 @@ class SweepCostTest {
 
   private static final int A_SWEEP_FOR_EACH_WRITE = 2 * WRITES;
 
-  private final DispatchRig rig = DispatchRig.atVersion(7).lead();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   @Test
-  void writesCarryTheSweepsFromVersion8() {
-    assertThat(entriesOfTrickle()).isEqualTo(A_SWEEP_FOR_EACH_WRITE);
-    rig.upgrade();
+  void writesCarryTheSweeps() {
+    assertThat(entriesOfTrickle()).isEqualTo(ONE_SWEEP);
 
     assertThat(entriesOfTrickle()).isEqualTo(WRITES);
 
@@ -46,7 +45,6 @@ class SweepCostTest {
   @ParameterizedTest
   @ValueSource(strings = {"DBSIZE", "EXISTS key:9"})
   void readsDoNotSeeAKeyWhoseSweepWaits(String read) {
-    rig.upgrade();
     entriesOfTrickle();
 
     assertThat(rig.ask(client, read)).isEqualTo(":0");
@@ -56,7 +54,6 @@ class SweepCostTest {
   @ParameterizedTest
   @ValueSource(strings = {"CHANNEL", "PATTERN", "tracking", "XREAD BLOCK 0", "XREAD", "group"})
   void listenerKeepsSweepsPrompt(String kind) {
-    rig.upgrade();
     rig.state
         .listeners()
         .onNotificationFlags(requireNonNull(KeyEventFlags.parse("Ex")), flags -> {});
@@ -81,7 +78,7 @@ class SweepCostTest {
 
   @Test
   void listenerOfAPeerKeepsSweepsPromptUntilItsGossipEnds() {
-    rig.upgrade().engine.expiryListeners().heard(true);
+    rig.engine.expiryListeners().heard(true);
 
     assertThat(entriesOfTrickle()).isEqualTo(A_SWEEP_FOR_EACH_WRITE);
     assertThat(rig.engine.expiryListeners().areLocal()).isFalse();
@@ -91,7 +88,6 @@ class SweepCostTest {
 
   @Test
   void backlogDoesNotWait() {
-    rig.upgrade();
     for (int i = 0; i < 2100; i++) {
       client.send("SET key:" + i + " v PX 50");
     }

@@ -12,8 +12,6 @@ import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.pubsub.NotificationPublisher;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.tracking.TrackingOptions;
-import heartwood.server.version.ClusterVersion;
-import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -39,12 +37,12 @@ class TrialsTest {
 
   private static final String STARVED = "-ERR Script not run";
 
-  private DispatchRig rig = start(ClusterVersion.LATEST);
-  private ScriptedClient client = rig.proxiedClient();
+  private final DispatchRig rig = start();
+  private final ScriptedClient client = rig.proxiedClient();
   private final ScriptedClient other = rig.proxiedClient();
 
-  private static DispatchRig start(int version) {
-    DispatchRig rig = DispatchRig.atVersion(version).lead();
+  private static DispatchRig start() {
+    DispatchRig rig = new DispatchRig().lead();
     rig.proxiedClient()
         .run("CONFIG SET script-max-steps 4000000", "ACL SETUSER app on nopass ~* +@all")
         .runWords(
@@ -237,12 +235,9 @@ class TrialsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"watch", "off", "old version", "short"})
+  @ValueSource(strings = {"watch", "off", "short"})
   void someWritesTakeOneEntryAndNoTrial(String reason) {
-    if (reason.equals("old version")) {
-      rig = start(Feature.SCRIPT_CAPS.since() - 1);
-      client = rig.proxiedClient();
-    } else if (reason.equals("watch")) {
+    if (reason.equals("watch")) {
       client.run("WATCH k");
     }
     rig.triesScripts = !reason.equals("off");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.replication.StepBudget;
-import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -30,24 +29,18 @@ class TurnsTest {
   /** A write whose reply says how many scripts have run before it. */
   private static final String COUNT = "INCRBY runs 0";
 
-  private DispatchRig rig = new DispatchRig().lead();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final List<ScriptedClient> crowd = new ArrayList<>();
-  private ScriptedClient other = rig.proxiedClient();
+  private final ScriptedClient other = rig.proxiedClient();
 
-  private void start(int version) {
-    rig = DispatchRig.atVersion(version).lead();
+  private void start() {
     rig.engine.limitSteps(BUDGET);
-    other = rig.proxiedClient();
     rig.ask(other, "ACL SETUSER hog on nopass ~* +@all");
     other.heard.clear();
     for (int i = 0; i < CLIENTS; i++) {
       crowd.add(rig.loggedIn("hog"));
       crowd.get(i).heard.clear();
     }
-  }
-
-  private void start() {
-    start(Feature.STEP_BUDGET.since());
   }
 
   @ParameterizedTest
@@ -85,15 +78,6 @@ class TurnsTest {
     assertThat(first).isBetween(1, 2);
     assertThat(second - first).isBetween(1, 2);
     assertThat(countRuns() - second).isLessThanOrEqualTo(2);
-  }
-
-  @Test
-  void withoutAStepBudgetAnUnknownScriptGoesAlone() {
-    start(Feature.STEP_BUDGET.since() - 1);
-    sendHeavyScripts();
-
-    assertThat(countRuns()).isEqualTo(1);
-    assertThat(rig.state.isCut()).isFalse();
   }
 
   @Test

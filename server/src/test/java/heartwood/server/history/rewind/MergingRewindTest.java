@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.dispatch.UndoExamples;
 import heartwood.server.keyspace.job.JobLimits;
@@ -326,11 +327,6 @@ class MergingRewindTest extends UndoExamples {
   @ParameterizedTest
   @CsvSource({"k TO @0 UNTIL now BY u", "MATCH * TO @0 UNTIL now BY u", "MATCH * TO @0 EXCLUDE k"})
   void clusterVersion3KnowsNoneOfTheOptions(String arguments) {
-    DispatchRig old = DispatchRig.atVersion(3).lead();
-
-    ScriptedClient caller = old.proxiedClient().send("REWIND " + arguments);
-    old.settle();
-
-    assertThat(caller.heard).containsExactly("-ERR syntax error");
+    assertThat(new OldCluster(3).ask("REWIND " + arguments)).isEqualTo("-ERR syntax error");
   }
 }

@@ -3,6 +3,7 @@ package heartwood.server.history.rewind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.keyspace.job.JobLimits;
 import org.junit.jupiter.api.Test;
@@ -109,9 +110,7 @@ class RewindAsTest {
 
   @Test
   void clusterVersion3DoesNotKnowTheForm() {
-    DispatchRig old = DispatchRig.atVersion(3).lead();
-
-    assertThat(old.ask(old.proxiedClient(), "SET k 1", "REWIND k TO now AS old"))
+    assertThat(new OldCluster(3).ask("SET k 1", "REWIND k TO now AS old"))
         .isEqualTo("-ERR syntax error");
   }
 

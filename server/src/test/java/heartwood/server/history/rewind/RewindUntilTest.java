@@ -3,6 +3,7 @@ package heartwood.server.history.rewind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.keyspace.job.JobLimits;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** REWIND … UNTIL undoes an interval, and keeps what clients have written since. */
 class RewindUntilTest {
-  private DispatchRig rig = new DispatchRig().lead();
+  private final DispatchRig rig = new DispatchRig().lead();
 
   @ParameterizedTest
   @ValueSource(strings = {"DB", "MATCH *", "bad corrected removed made taken"})
@@ -97,13 +98,17 @@ class RewindUntilTest {
 
   @Test
   void clusterVersion3TakesAnExpiredFieldForAWriteAndListsNoMissingKeys() {
-    rig = DispatchRig.atVersion(3).lead();
-    call("HSET k f good short lived|HPEXPIRE k 1000 FIELDS 1 short");
-    String interval = interval("HSET k f bad");
-    awaitSweep();
+    OldCluster old = new OldCluster(3);
+    old.ask("HSET k f good short lived", "HPEXPIRE k 1000 FIELDS 1 short");
+    String to = "TO @" + old.rig.state.revision();
+    old.ask("HSET k f bad");
+    String interval = to + " UNTIL @" + old.rig.state.revision();
+    old.rig.advance(60_000);
+    old.sweep();
+    assertThat(old.ask("HISTORY k COUNT 1")).contains("expired");
 
-    assertThat(call("REWIND k " + interval)).contains("skipped");
-    assertThat(call("REWIND DB " + interval + " WITHMISSING")).isEqualTo("-ERR syntax error");
+    assertThat(old.ask("REWIND k " + interval)).contains("skipped");
+    assertThat(old.ask("REWIND DB " + interval + " WITHMISSING")).isEqualTo("-ERR syntax error");
   }
 
   /** The damage is followed by a command that may give the database another namespace. */

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.history.Pins;
 import heartwood.server.keyspace.job.JobLimits;
@@ -21,7 +22,7 @@ class UndoHoldTest {
   private static final int KEYS = 6;
   private static final long MB = 1 << 20;
 
-  private DispatchRig rig = new DispatchRig().lead();
+  private final DispatchRig rig = new DispatchRig().lead();
   private ScriptedClient client = rig.proxiedClient();
   private String moment = "";
   private String interval = "";
@@ -228,15 +229,15 @@ class UndoHoldTest {
 
   @Test
   void version10HasNoHolds() {
-    rig = DispatchRig.atVersion(10).lead();
-    client = rig.proxiedClient();
-    flush("v");
+    OldCluster old = new OldCluster(10);
+    old.ask("MSET a 1 b 2 c 3 d 4 e 5 f 6");
+    String to = "TO @" + old.rig.state.revision();
+    old.ask("FLUSHALL");
+    String rewind = "REWIND DB " + to + " UNTIL @" + old.rig.state.revision();
 
-    call("REWIND DB " + interval + " COUNT 2");
-    assertThat(call("REWIND DB " + interval + " SPACE 0 DRYRUN")).isEqualTo("-ERR syntax error");
-    rig.refusalOfQuota = "OOM over the quota";
-    assertThat(call("REWIND DB " + interval)).isEqualTo("-OOM over the quota");
-    assertThat(holds()).isEmpty();
+    assertThat(cursorOf(old.ask(rewind + " COUNT 2"))).isNotEqualTo("0");
+    assertThat(old.ask(rewind + " SPACE 0 DRYRUN")).isEqualTo("-ERR syntax error");
+    assertThat(Pins.holds(old.rig.state.store().read(), old.rig.clockMillis)).isEmpty();
   }
 
   @ParameterizedTest
