@@ -4,14 +4,10 @@ import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
 import static java.util.stream.Collectors.joining;
 
 import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.config.CacheAdvice;
 import heartwood.server.config.FirstValues;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.CommandEngine;
-import heartwood.server.keyspace.settings.CacheSettings;
-import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.report.StandingWarnings;
-import heartwood.server.version.Feature;
 import java.util.Map;
 
 /**
@@ -21,17 +17,10 @@ import java.util.Map;
 final class CacheLinesCheck {
   private static final String NAME = "CacheNotApplied";
 
-  private enum Finding {
-    NONE,
-    NEEDS_VERSION,
-    NEEDS_COMMANDS
-  }
-
   private final CommandEngine engine;
   private final StandingWarnings warnings;
   private final Map<SharedSetting, String> lines;
-  private final Feature needed;
-  private Finding last = Finding.NONE;
+  private boolean isWarning;
 
   /** Whether the node has applied what was committed when it started. */
   private volatile boolean isCaughtUp;
@@ -45,7 +34,6 @@ final class CacheLinesCheck {
         .removeIf(
             each ->
                 !each.getKey().isOfCache() || each.getValue().equals(each.getKey().defaultText()));
-    needed = SharedSetting.neededByCache(lines);
   }
 
   /** Any thread. */
@@ -54,21 +42,14 @@ final class CacheLinesCheck {
   }
 
   void tick() {
-    Finding finding = lines.isEmpty() || !isCaughtUp ? Finding.NONE : find();
-    if (finding == last) {
+    boolean isMissing =
+        !lines.isEmpty() && isCaughtUp && engine.state().cache().status().settings().isUnset();
+    if (isMissing == isWarning) {
       return;
     }
-    last = finding;
+    isWarning = isMissing;
     warnings.remove(NAME);
-    if (finding == Finding.NEEDS_VERSION) {
-      warnings.put(
-          NAME,
-          WARNING,
-          "The configured cache is pending, because it needs cluster version "
-              + needed.since()
-              + ". No key is evicted.",
-          "Finish the upgrade of all nodes, and remove any cluster-version-max.");
-    } else if (finding == Finding.NEEDS_COMMANDS) {
+    if (isMissing) {
       warnings.put(
           NAME,
           WARNING,
@@ -77,18 +58,6 @@ final class CacheLinesCheck {
               + lines.entrySet().stream().map(CacheLinesCheck::command).collect(joining(", then "))
               + ".");
     }
-  }
-
-  private Finding find() {
-    AppliedView applied = engine.state().applied();
-    CacheSettings cache = engine.state().cache().status().settings();
-    if (!applied.has(needed)) {
-      return needed.isIn(applied.expectedVersion()) || CacheAdvice.isFollowedIn(cache)
-          ? Finding.NONE
-          : Finding.NEEDS_VERSION;
-    }
-    boolean isMissing = cache.isUnset() && !engine.firstCacheSettings().isPending();
-    return isMissing ? Finding.NEEDS_COMMANDS : Finding.NONE;
   }
 
   /** Both a shell and redis-cli read the quotes. */

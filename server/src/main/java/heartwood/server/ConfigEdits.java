@@ -21,7 +21,6 @@ import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.AuditLog;
-import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,9 +66,7 @@ final class ConfigEdits {
    * @param configured the prepared rules of each user in the configuration
    */
   void apply(Map<String, List<String>> configured) throws ConfigException {
-    if (!config.isDropIn()
-        || !core.isAlone()
-        || !Feature.USERS.isIn(config.get(Directives.CLUSTER_VERSION_MAX))) {
+    if (!config.isDropIn() || !core.isAlone()) {
       file.delete();
       return;
     }
@@ -88,18 +85,7 @@ final class ConfigEdits {
             ? ConfiguredUsers.ofLines(config, core.table)
             : configured;
     Map<SharedSetting, String> settings = FirstValues.given(config);
-    // A line for a later version stays unrecorded, so the first start with that version applies it.
-    int maxVersion = config.get(Directives.CLUSTER_VERSION_MAX);
-    if (!SharedSetting.neededByCache(settings).isIn(maxVersion)) {
-      settings.keySet().removeIf(SharedSetting::isOfCache);
-    }
-    if (!SharedSetting.ROLLBACK_ON_ERROR.isIn(maxVersion)) {
-      settings.remove(SharedSetting.ROLLBACK_ON_ERROR);
-    }
-    if (!Feature.PATTERN_LISTS.isIn(maxVersion)) {
-      settings.replaceAll(SharedSetting::withoutEscapes);
-    }
-    Feature needed = neededBy(settings);
+
     settings.forEach(
         (setting, text) ->
             now.put(setting.setting(), LastConfiguration.fingerprint(List.of(text))));
@@ -111,7 +97,7 @@ final class ConfigEdits {
           () ->
               core.node.isLeader()
                   && state.appliedTerm() == core.node.core().currentTerm()
-                  && state.applied().has(needed));
+                  && state.applied().isAtFloor());
       if (core.hasFailed()) {
         return; // The node stops, and says why.
       }
@@ -124,18 +110,6 @@ final class ConfigEdits {
     warnOfDifferences(users, settings, last)
         .forEach(key -> now.put(UNAPPLIED + key, LastConfiguration.EDITED));
     file.write(now);
-  }
-
-  private static Feature neededBy(Map<SharedSetting, String> settings) {
-    if (settings.entrySet().stream()
-        .anyMatch(each -> each.getKey().needsEscapes(each.getValue()))) {
-      return Feature.PATTERN_LISTS;
-    } else if (settings.containsKey(SharedSetting.ROLLBACK_ON_ERROR)) {
-      return Feature.ROLLBACK_ON_ERROR;
-    }
-    return settings.keySet().stream().anyMatch(SharedSetting::isOfCache)
-        ? Feature.CACHE
-        : Feature.USERS;
   }
 
   /** Without a record no line counts as edited, except a cache or a rollback that was never set. */
@@ -175,21 +149,19 @@ final class ConfigEdits {
           core.table.get(InternalCommand.LOAD_USERS),
           UserWrites.loadRequest(merged, false, logins));
     }
-    int version = state.applied().clusterVersion();
+
     Map<SharedSetting, String> changed = new TreeMap<>(settings);
-    changed
-        .keySet()
-        .removeIf(setting -> !edited.contains(setting.setting()) || !setting.isIn(version));
+    changed.keySet().removeIf(setting -> !edited.contains(setting.setting()));
     // A cache that outlived its lines would go on evicting.
     for (SharedSetting each : SharedSetting.values()) {
-      if (each.isOfCache() && each.isIn(version) && removed.contains(each.setting())) {
+      if (each.isOfCache() && removed.contains(each.setting())) {
         changed.put(each, each.defaultText());
       }
     }
     changed.forEach(
         (setting, text) -> entry.add(setting.commandIn(core.table), setting.request(text)));
     if (!entry.isEmpty()) {
-      commit(version);
+      commit();
       if (core.hasFailed()) {
         return;
       }
@@ -218,11 +190,11 @@ final class ConfigEdits {
   }
 
   /** Returns when the entry has failed, or is applied. */
-  private void commit(int version) {
+  private void commit() {
     AtomicLong index = new AtomicLong(Long.MAX_VALUE);
     Proposal proposal =
         entry.seal(
-            version,
+            state.applied().clusterVersion(),
             core.engine.logClock().millis(),
             0,
             isCommitted -> index.set(core.node.core().commitIndex()));

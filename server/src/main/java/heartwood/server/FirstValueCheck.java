@@ -9,10 +9,8 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.history.DiskLimit;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
-import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.StandingWarnings;
-import heartwood.server.version.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,19 +51,10 @@ final class FirstValueCheck {
     cacheLines.tick();
     if (!isDone
         && engine.leadership().present().isKnown()
-        && engine.state().applied().isBorn()
-        && !isRollbackComing()) {
+        && engine.state().applied().isAtFloor()) {
       isDone = true;
       engine.afterCatchUp(this::compare);
     }
-  }
-
-  /** A new cluster logs this setting a moment after its first entry. */
-  private boolean isRollbackComing() {
-    AppliedView applied = engine.state().applied();
-    return engine.firstRollback().isPending()
-        && Feature.ROLLBACK_ON_ERROR.isIn(
-            Math.max(applied.clusterVersion(), applied.expectedVersion()));
   }
 
   private void compare() {
@@ -105,10 +94,7 @@ final class FirstValueCheck {
       shared.remove(SharedSetting.HISTORY_ADDRESSES); // The leader's line counts, and is logged.
     }
     given.forEach(shared::remove);
-    if (!state.applied().has(Feature.PATTERN_LISTS)) {
-      SharedSetting patterns = SharedSetting.HISTORY_EXCLUDE_PATTERN;
-      shared.remove(patterns, patterns.withoutEscapes(given.getOrDefault(patterns, "")));
-    }
+
     return shared;
   }
 }

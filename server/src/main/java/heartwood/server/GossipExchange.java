@@ -3,8 +3,6 @@ package heartwood.server;
 import heartwood.raft.message.NodeId;
 import heartwood.server.auth.PasswordSharing;
 import heartwood.server.auth.UserSharing;
-import heartwood.server.config.Directives;
-import heartwood.server.config.ServerConfig;
 import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.status.ClusterState;
 
@@ -19,16 +17,15 @@ record GossipExchange(
     SentinelService sentinel,
     ClusterState clusterState) {
   PeerGossip make() {
-    ServerConfig config = core.config.current();
+
     return new PeerGossip(
         core.clock.millis(),
         core.engine.logClock().establishedMillis(),
         password.told(),
-        config.get(Directives.CLUSTER_VERSION_MAX),
+        core.engine.limits(),
         clusterState.failedMembers(),
         core.network.sentinelPort(),
         sentinel.namedMaster(),
-        NodeSettings.maxBudgetBytes(config),
         core.network.replicaPort(),
         users.progress(),
         core.backups.status(),
@@ -43,7 +40,7 @@ record GossipExchange(
 
   void receive(NodeId from, PeerGossip gossip) {
     core.engine.logClock().heardLogTime(gossip.logMillis());
-    core.engine.onGossip(from, gossip.clockMillis(), gossip.clusterVersion(), gossip.budgetBytes());
+    core.engine.onGossip(from, gossip.clockMillis(), gossip.limits());
     core.priority.heard(from, gossip.leaderPriority());
     core.watchdog.links().heard(from, gossip.hears());
     core.engine.state().diskLimiter().heard(from, gossip.history());
@@ -58,12 +55,7 @@ record GossipExchange(
     if (gossip.progress() != null) {
       clusterState.heard(gossip.progress());
     }
-    if (gossip.vitals() != null) {
-      core.watchdog.heard(from, gossip.vitals());
-    } else {
-      core.watchdog.heardOlderRelease(
-          from, gossip.progress() == null ? 0 : gossip.progress().lastIndex());
-    }
+    core.watchdog.heard(from, gossip.vitals());
     password.heard(from, gossip.password());
   }
 }

@@ -6,6 +6,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.StandingWarnings;
 import heartwood.server.types.DataTypes;
@@ -83,8 +84,9 @@ public record NodeControl(ServerNode node) {
   /** Whether the node has applied the highest cluster version that it allows. */
   public boolean hasVersion() {
     NodeCore core = node.core();
-    return core.engine.state().applied().clusterVersion()
-        >= core.config.get(Directives.CLUSTER_VERSION_MAX);
+    AppliedView applied = core.engine.state().applied();
+    return applied.isAtFloor()
+        && applied.clusterVersion() >= core.config.get(Directives.CLUSTER_VERSION_MAX);
   }
 
   /** Lets the log's time follow a large jump of the clocks, if the node holds one. */

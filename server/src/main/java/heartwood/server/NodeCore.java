@@ -12,6 +12,7 @@ import heartwood.raft.node.NodeListener;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ThreadCheck;
 import heartwood.raft.node.Ticker;
+import heartwood.raft.node.Transport;
 import heartwood.server.backup.BackupCommands;
 import heartwood.server.backup.BackupService;
 import heartwood.server.command.CommandTable;
@@ -42,6 +43,7 @@ import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.reply.Outboxes;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.pubsub.SubscriberRegistry;
+import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.LatencyEvents;
@@ -53,7 +55,6 @@ import heartwood.server.threads.NodeThreads;
 import heartwood.server.threads.Relay;
 import heartwood.server.trace.Tracer;
 import heartwood.server.types.DataCommands;
-import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
 import java.time.Clock;
 import java.util.Set;
@@ -129,7 +130,7 @@ final class NodeCore {
   /** Raft asks for checks of the state. */
   private final Relay<DiskUpkeep> toDisk = new Relay<>();
 
-  /** Raft reports its events to the engine, and the transport asks it for the cluster version. */
+  /** Raft reports its events to the engine, and the transport asks it which peers to refuse. */
   private final Relay<CommandEngine> toEngine = new Relay<>();
 
   private final EngineState state;
@@ -144,7 +145,6 @@ final class NodeCore {
   private @Nullable Ticker ticker;
 
   private boolean hadExpiryListeners;
-  private boolean allowsEarlyVotes;
 
   /**
    * @param gossip must be connected before {@link #start}
@@ -193,6 +193,7 @@ final class NodeCore {
     data.log().keepInJournal(() -> state.keyspace().applied().has(Feature.JOURNAL_PAYLOADS));
     transport = newTransport(gossip);
     node = newRaftNode(nodeClock, seed);
+
     toRaft.connect(node);
     transfer = new LeadershipTransfer(self.id(), node, state.leadership(), raftLoop);
     disk = new DiskUpkeep(config, clock, data, state, node, raftLoop, threads.apply(), transfer);
@@ -260,7 +261,7 @@ final class NodeCore {
         threads,
         config,
         toRaft,
-        () -> toEngine.get().clusterVersion(),
+        (peer, version) -> toEngine.get().peerAdmission().refusalAtHandshake(peer, version),
         () -> gossip.get().make());
   }
 
@@ -273,7 +274,7 @@ final class NodeCore {
         data.snapshots(config, state.keyspace(), failure -> toDisk.get().onCopyFailure(failure)),
         probe.state(state.keyspace()),
         data.configuration(),
-        probe.transport(transport.links()),
+        new AdmittingTransport(probe.transport(transport.links())),
         new NodeExecutors(
             raftLoop, threads.log(), threads.apply(), threads.snapshot(), threads.logReads()),
         new Listener(),
@@ -321,7 +322,6 @@ final class NodeCore {
                 MemberAddress.of(self),
                 data.log(),
                 ListenAddress.hasPeers(config.current()),
-                engine::clusterVersion,
                 side));
     return new NodeNetwork(
         transport, handlers, engine, sentinel, threads, config, clock, replies, tracer);
@@ -372,6 +372,7 @@ final class NodeCore {
         threads.raft(),
         () -> {
           node.start();
+          node.allowEarlyVotes();
           inspection.complete(threads.apply().submit(this::inspectState));
         });
     await(threads.raft(), disk::observeRepairs);
@@ -381,7 +382,7 @@ final class NodeCore {
     RedisFiles.warnAbout(data, config.current(), hasKeys);
     data.noteServing();
     await(threads.raft(), engine::beginLeaderWait);
-    await(threads.raft(), () -> engine.expectVersion(true));
+
     disk.start();
     awaitVersionIfAlone();
   }
@@ -392,18 +393,17 @@ final class NodeCore {
   }
 
   /**
-   * Lets the only member of a cluster raise the cluster version before clients can connect.
-   * Otherwise the first client of a new server would be told that MULTI needs an upgrade, and its
-   * scripts would run before the first value of rollback-on-error.
+   * Lets the only member of a cluster found or raise its state before clients can connect, so that
+   * INFO and CONFIG GET show the result to the first of them.
    */
   private void awaitVersionIfAlone() {
-    int wanted = Math.min(config.get(Directives.CLUSTER_VERSION_MAX), ClusterVersion.LATEST);
+    AppliedView applied = engine.state().applied();
+    int wanted = config.get(Directives.CLUSTER_VERSION_MAX);
     AtomicInteger ticks = new AtomicInteger();
     if (isAlone()) {
       tickUntil(
           () ->
-              (engine.state().applied().clusterVersion() >= wanted
-                      && !engine.firstRollback().isPending())
+              (applied.isAtFloor() && applied.clusterVersion() >= wanted)
                   || ticks.incrementAndGet() > MAX_UPGRADE_TICKS);
     }
   }
@@ -485,7 +485,7 @@ final class NodeCore {
   private void tick(int count) {
     node.setSnapshotBytesPerTick(NodeSettings.snapshotBytesPerTick(config.current()));
     node.setDiskHeadroomBytes(disk.space.disk().headroomBytes());
-    maybeAllowEarlyVotes();
+
     engine.tick(count);
     maybeAnnounceListeners();
     notifications.tick();
@@ -496,7 +496,7 @@ final class NodeCore {
     contacts.refresh(transport.links()::isConnected);
     transfer.giveWay(disk.space.isLow());
     watchdog.tick(count);
-    engine.expectVersion(watchdog.isBehind());
+
     priority.tick(count);
   }
 
@@ -508,16 +508,9 @@ final class NodeCore {
         : configured;
   }
 
-  private void maybeAllowEarlyVotes() {
-    if (!allowsEarlyVotes && engine.state().applied().has(Feature.EARLY_VOTES)) {
-      allowsEarlyVotes = true;
-      node.allowEarlyVotes();
-    }
-  }
-
-  /** An older version says nothing, because the state may be lost or still replaying its log. */
+  /** Other voters can repair the log. Without a state, this node does not know the members. */
   private void noteWhetherLogIsRepairable() {
-    if (engine.state().applied().has(Feature.SUSPECT_LOGS)) {
+    if (engine.state().applied().isAtFloor()) {
       data.log()
           .setRepairable(
               Quorum.agrees(node.core().configuration(), voter -> !voter.equals(self.id())));
@@ -607,6 +600,27 @@ final class NodeCore {
     backups.close();
     engine.state().reads().stopReaders();
     threads.closeReaders();
+  }
+
+  /** Sends only what the peer can take. Called on the raft loop. */
+  private final class AdmittingTransport implements Transport {
+    private final Transport links;
+
+    AdmittingTransport(Transport links) {
+      this.links = links;
+    }
+
+    @Override
+    public void send(NodeId to, Message message) {
+      if (toEngine.get().peerAdmission().maySend(to, message)) {
+        links.send(to, message);
+      }
+    }
+
+    @Override
+    public void flush() {
+      links.flush();
+    }
   }
 
   private final class Ticks implements Ticker.Host {

@@ -78,6 +78,7 @@ public final class ServerNode implements AutoCloseable {
   private final UserSharing users;
   private final LastConfiguration lastConfiguration;
   private final FirstValueCheck firstValues;
+  private final VersionWarnings versionWarnings;
   private final SentinelService sentinel;
   private final Observability observability;
   private final RivalWatch rivals;
@@ -240,6 +241,9 @@ public final class ServerNode implements AutoCloseable {
     rivals = new RivalWatch(core, this::openClientPorts);
     toRivals.connect(rivals);
     firstValues = new FirstValueCheck(core.engine, config.current(), data.warnings());
+    versionWarnings =
+        new VersionWarnings(
+            core.engine.state().applied(), core.engine.peerAdmission(), data.warnings());
     lastConfiguration = new LastConfiguration(data.directory());
     users =
         new UserSharing(
@@ -372,6 +376,7 @@ public final class ServerNode implements AutoCloseable {
   private void tick(int count) {
     tickCount.addAndGet(count);
     firstValues.tick();
+    versionWarnings.tick();
     users.tick();
     sentinel.tick(core.node.core().configuration(), core.engine.leadership().present());
   }

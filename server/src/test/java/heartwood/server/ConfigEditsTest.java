@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.ConfigReader;
 import heartwood.server.history.DiskLimit;
-import heartwood.testsupport.Await;
 import heartwood.testsupport.SingleNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,15 +170,9 @@ class ConfigEditsTest {
 
   @Test
   @Tag("long")
-  void cacheLinesWaitForTheirVersionAndEndWithTheirRemoval() throws Exception {
+  void cacheLinesBeginWithTheirEditAndEndWithTheirRemoval() throws Exception {
     String lines = "--cache-keys c:* --cache-max-bytes 1mb";
-    try (ServerNode node = start(lines + " --cluster-version-max 9")) {
-      Await.until(
-          "the warning",
-          () ->
-              node.core().data.warnings().stream()
-                  .anyMatch(each -> each.text().contains("pending")));
-    }
+    run("--history-retention 1h", "SET c:1 v");
 
     assertThat(run(lines, "CONFIG GET cache-*"))
         .contains("cache-keys c:*", "cache-max-bytes 1048576");
@@ -191,7 +184,7 @@ class ConfigEditsTest {
   @Test
   @Tag("long")
   void editedLineMayHaveEscapesAndALoneStarEndsTheCache() throws Exception {
-    run("--cache-keys c:* --cluster-version-max 10", "SET c:1 v");
+    run("--cache-keys c:*", "SET c:1 v");
 
     assertThat(run("--cache-keys my\\ c:* --history-exclude-pattern \\xac*", "CONFIG GET *"))
         .contains("cache-keys my\\ c:*", "history-exclude-pattern \\xac*");
@@ -210,9 +203,9 @@ class ConfigEditsTest {
 
   @Test
   @Tag("long")
-  void rollbackLineWaitsForItsVersionAndFollowsEdits() throws Exception {
+  void rollbackLineFollowsEdits() throws Exception {
     String get = "CONFIG GET rollback-on-error";
-    assertThat(run("--rollback-on-error yes --cluster-version-max 10", get)).contains("error no");
+    assertThat(run("--history-retention 1h", get)).contains("error no");
 
     assertThat(run("--rollback-on-error yes", get)).contains("error yes");
     assertThat(run("--rollback-on-error scripts", get)).contains("error scripts");

@@ -6,16 +6,13 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.version.Feature;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.LogLines;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,21 +94,6 @@ class FirstValuesTest {
   }
 
   @Test
-  void newClusterGetsItsCacheWithTheClusterVersion() throws Exception {
-    try (ServerNode node =
-        start("--cache-keys c:* --cache-max-bytes 1mb --cluster-version-max 9")) {
-      Await.until("the warning", () -> warningsOf(node).contains("pending"));
-
-      send(node, "CONFIG SET cluster-version-max 10");
-
-      Await.until(
-          "the limit", () -> node.core().engine.state().cache().status().settings().maxBytes() > 0);
-      Await.until("no warning", () -> warningsOf(node).isEmpty());
-      assertThat(send(node, "CONFIG GET cache-keys")).contains("c:*");
-    }
-  }
-
-  @Test
   void existingClusterGetsNoCacheFromALineAndPrintsTheCommands() throws Exception {
     try (ServerNode node = start("--history-retention 7d")) {
       send(node, "SET c:1 v");
@@ -132,15 +114,14 @@ class FirstValuesTest {
   }
 
   @Test
-  void lineAgainstAddressesHoldsFromTheFirstWriteOfAnUpgradedCluster() throws Exception {
-    try (ServerNode node = start("--cluster-version-max 10")) {
-      assertThat(send(node, "SET k 1", "CONFIG SET history-addresses no"))
-          .contains("needs cluster version 11");
+  void lineAgainstAddressesHoldsInAClusterThatHasNeverSetIt() throws Exception {
+    try (ServerNode node = start("--history-retention 7d")) {
+      send(node, "SET other 1");
     }
 
     try (ServerNode node = start("--history-addresses no")) {
       AppliedView applied = node.core().engine.state().applied();
-      Await.until("the version", () -> applied.has(Feature.SENDERS));
+
       send(node, "INCR k");
       Await.until(
           "the setting", () -> applied.sharedLimits().get(SharedLimit.HISTORY_ADDRESSES) == 0);
@@ -156,20 +137,15 @@ class FirstValuesTest {
   }
 
   @Test
-  void escapedPatternsOfANewClusterWaitForTheirVersion() throws Exception {
+  void newClusterHasItsCacheAndEscapedPatternsAtOnce() throws Exception {
     try (ServerNode node =
-        start(
-            "--cache-keys my\\ page:* --cache-max-bytes 1mb --history-exclude-pattern \\xac:*"
-                + " --cluster-version-max 10")) {
-      Await.until("the warning", () -> warningsOf(node).contains("needs cluster version 11"));
-      assertThat(send(node, "SET k v", "CONFIG GET cache-max-bytes history-exclude-pattern"))
-          .contains("cache-max-bytes 0", "history-exclude-pattern ?:*");
-
-      send(node, "CONFIG SET cluster-version-max 11");
-
-      for (String value : List.of("cache-keys my\\ page:*", "history-exclude-pattern \\xac:*")) {
-        Await.until(value, () -> settingsOf(node).contains(value));
-      }
+        start("--cache-keys my\\ page:* --cache-max-bytes 1mb --history-exclude-pattern \\xac:*")) {
+      assertThat(send(node, "CONFIG GET cache-* history-exclude-pattern"))
+          .contains(
+              "cache-keys my\\ page:*",
+              "cache-max-bytes 1048576",
+              "history-exclude-pattern \\xac:*");
+      assertThat(warningsOf(node)).isEmpty();
     }
   }
 
@@ -178,14 +154,6 @@ class FirstValuesTest {
     try (ServerNode node = start("--history-exclude-pattern secret: *")) {
       assertThat(send(node, "SET k old", "SET k new", "HISTORY k")).contains("old");
       assertThat(warningsOf(node)).contains("without its configured history-exclude-pattern");
-    }
-  }
-
-  private static String settingsOf(ServerNode node) {
-    try {
-      return send(node, "CONFIG GET cache-keys history-exclude-pattern");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

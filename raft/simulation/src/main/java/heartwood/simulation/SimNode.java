@@ -471,6 +471,10 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
 
   private void send(NodeId to, Message message) {
     simulation.invariants().onSend(this, to, message);
+    if (!server.maySend(to, message)) {
+      simulation.coverage().hit("message kept from a peer");
+      return;
+    }
     simulation.network().send(id, to, message);
     simulation.aimed().onSend(this, message);
   }

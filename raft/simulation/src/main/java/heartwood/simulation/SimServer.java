@@ -3,6 +3,7 @@ package heartwood.simulation;
 import heartwood.raft.core.Role;
 import heartwood.raft.log.SnapshotStore;
 import heartwood.raft.message.Configuration;
+import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.StateMachine;
@@ -36,6 +37,11 @@ public interface SimServer extends StateMachine, SnapshotStore {
 
   /** Receives a peer's wall-clock time. Raft loop. */
   default void heardClock(NodeId peer, long wallMillis) {}
+
+  /** Whether a peer is admitted to a message of Raft. Raft loop. */
+  default boolean maySend(NodeId peer, Message message) {
+    return true;
+  }
 
   /** Called on the raft loop when a new configuration takes effect. */
   default void onConfigurationChanged(Configuration configuration) {}

@@ -219,6 +219,11 @@ public final class Simulation implements SeededRun {
     network.split(side);
   }
 
+  /** Repairs all links in a script. */
+  public void rejoin() {
+    network.heal();
+  }
+
   /** Lets a script end with all nodes healthy. */
   void breakNoMinority() {
     mayBreakMinority = false;

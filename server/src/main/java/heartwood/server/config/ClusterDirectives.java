@@ -164,9 +164,9 @@ public interface ClusterDirectives {
       CLUSTER_GROUP
           .live(
               "cluster-version-max",
-              integer(0, ClusterVersion.LATEST),
+              ValueType.clusterVersion(),
               String.valueOf(ClusterVersion.LATEST))
           .help(
-              "Highest cluster version that this node accepts. A lower number than the default allows a"
-                  + " rollback to an earlier release after an upgrade, but disables the new commands.");
+              "Highest cluster version that this node accepts. One less than the default allows a"
+                  + " downgrade to the previous release, but disables the new commands.");
 }

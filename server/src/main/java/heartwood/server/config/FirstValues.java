@@ -128,12 +128,11 @@ public final class FirstValues {
   }
 
   /**
-   * The given values that need an entry, and that the releases of all members can apply. For
-   * history-max-bytes, even the default differs from no value. Those of the cache wait for their
-   * version.
+   * The given values that need an entry. For history-max-bytes, even the default differs from no
+   * value.
    */
   public static Map<SharedSetting, String> toLog(ServerConfig config) {
-    int version = config.get(Directives.CLUSTER_VERSION_MAX);
+
     Map<SharedSetting, String> values = given(config);
     values
         .entrySet()
@@ -141,8 +140,7 @@ public final class FirstValues {
             each ->
                 (each.getValue().equals(each.getKey().defaultText())
                         && each.getKey() != SharedSetting.HISTORY_MAX_BYTES)
-                    || each.getKey().isAuto(each.getValue())
-                    || !(each.getKey().isIn(version) || each.getKey().isOfCache()));
+                    || each.getKey().isAuto(each.getValue()));
     return values;
   }
 }

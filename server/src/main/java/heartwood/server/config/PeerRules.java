@@ -1,6 +1,5 @@
 package heartwood.server.config;
 
-import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -44,12 +43,7 @@ final class PeerRules {
     if (config.get(Directives.NODE_ID) != Directives.AUTO) {
       reasons.add("node-id: with cluster-peers, the cluster chooses the number; set node-id auto.");
     }
-    if (!Feature.COUNTED_NODES.isIn(config.get(Directives.CLUSTER_VERSION_MAX))) {
-      reasons.add(
-          "cluster-version-max: cluster-peers needs cluster version "
-              + Feature.COUNTED_NODES.since()
-              + "; raise the limit, or use cluster-members.");
-    }
+
     return reasons;
   }
 

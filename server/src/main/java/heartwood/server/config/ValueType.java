@@ -6,6 +6,7 @@ import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.settings.PatternList;
 import heartwood.server.users.PasswordHash;
+import heartwood.server.version.ClusterVersion;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -125,6 +126,23 @@ abstract class ValueType<T> {
 
   static ValueType<Integer> integer(int min, int max) {
     return oneWord("N", word -> (int) requireLong(word, min, max));
+  }
+
+  /** A version at which this release serves. */
+  static ValueType<Integer> clusterVersion() {
+    return oneWord(
+        "N",
+        word -> {
+          int version = (int) requireLong(word, Integer.MIN_VALUE, Integer.MAX_VALUE);
+          if (version >= 0 && version < ClusterVersion.FLOOR) {
+            throw new ConfigException(
+                ("this release serves only at cluster version %d or later. Remove the setting, or"
+                        + " raise it to %d, which still allows a downgrade to %s")
+                    .formatted(
+                        ClusterVersion.FLOOR, ClusterVersion.FLOOR, ClusterVersion.FLOOR_RELEASE));
+          }
+          return (int) requireLong(word, ClusterVersion.FLOOR, ClusterVersion.LATEST);
+        });
   }
 
   /** A number that is not negative, for a directive whose released type is text. */

@@ -24,7 +24,6 @@ import heartwood.server.keyspace.Rights.Place;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -121,7 +120,7 @@ public final class AccessCheck {
   }
 
   private boolean canInitialize() {
-    return logins.spread().standing() == Standing.UNINITIALIZED && applied.has(Feature.USERS);
+    return logins.spread().standing() == Standing.UNINITIALIZED && applied.isAtFloor();
   }
 
   /** Refuses a request that the client's user may not run, or returns null. */
@@ -134,8 +133,7 @@ public final class AccessCheck {
 
   /**
    * Reads and writes are checked when they run, against the users of that revision. This node's
-   * present users may be older. But entries of earlier cluster versions let ordinary categories
-   * allow administrative commands, and so do followers of earlier releases.
+   * present users may be older.
    */
   private @Nullable Outcome refuseForwarded(
       DispatchedClient client, CommandSpec spec, Request request) {
@@ -143,7 +141,7 @@ public final class AccessCheck {
         spec.action() instanceof Read
             || spec.action() instanceof Write
             || spec.action() instanceof ReadPast;
-    if (isCheckedLater && (!spec.isOnlyForAdmins() || applied.has(Feature.ADMIN_ONLY_COMMANDS))) {
+    if (isCheckedLater) {
       return null;
     }
     return users.table().isLater(client.userNumber())

@@ -11,7 +11,6 @@ import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.MomentCheck;
-import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.transaction.QueuedCommand;
@@ -37,9 +36,6 @@ public final class Admission {
   /** A client with this many unanswered bytes is not read from until some are answered. */
   private static final int MAX_UNANSWERED_BYTES = 1 << 20;
 
-  private static final String MULTI_REFUSED =
-      "ERR MULTI was refused, so the command was not executed; DISCARD ends the transaction";
-
   private final CommandTable table;
   private final AppliedView applied;
   private final PendingBytes pendingBytes;
@@ -48,6 +44,7 @@ public final class Admission {
   private final ClientPause pause;
   private final LeadershipView leadership;
   private final AccessCheck access;
+  private final VersionCheck versions;
   private volatile boolean isStopping;
 
   Admission(
@@ -57,6 +54,7 @@ public final class Admission {
       LeadershipView leadership,
       PendingBytes pendingBytes,
       AccessCheck access,
+      VersionCheck versions,
       LocalReplies localReplies,
       TransactionPath transactions) {
     this.table = table;
@@ -67,6 +65,7 @@ public final class Admission {
     this.pause = pause;
     this.leadership = leadership;
     this.access = access;
+    this.versions = versions;
   }
 
   /** Admits no more commands of this node's clients. Any thread. */
@@ -100,12 +99,7 @@ public final class Admission {
    * @param spec the command that it calls; null if there is none
    */
   @Nullable Outcome refuse(DispatchedClient client, @Nullable CommandSpec spec, Request request) {
-    if (client.refusedMulti().isOpen()) {
-      if (spec == null || !spec.has(CommandTrait.ENDS_TRANSACTION)) {
-        return refuseAfterMulti(client, request);
-      }
-      client.refusedMulti().end();
-    }
+
     CommandTable commands = client.commands(table);
     ClientState state = client.state();
     if (spec == null) {
@@ -132,11 +126,9 @@ public final class Admission {
     if (denied != null) {
       return denied;
     }
-    if (commands == table
-        && spec.facts().clusterVersion() > applied.clusterVersion()
-        && !spec.has(CommandTrait.ANY_VERSION)
-        && !isHarmless(client, spec)) {
-      return refuseForVersion(client, spec, request);
+    Outcome ofVersion = commands == table ? versions.refuse(client, spec) : null;
+    if (ofVersion != null) {
+      return ofVersion;
     }
     boolean isLocal =
         spec.action() instanceof OnConnection || spec.action() instanceof InTransaction;
@@ -145,25 +137,6 @@ public final class Admission {
     }
     String mistyped = spec.isWrite() ? MomentCheck.refusal(spec, request) : null;
     return mistyped == null ? null : transactions.refuse(client, spec, mistyped);
-  }
-
-  /** Refuses a request that follows a refused MULTI, until EXEC or DISCARD. */
-  private Outcome refuseAfterMulti(DispatchedClient client, Request request) {
-    boolean isExec = isWord(request, "exec");
-    boolean isDiscard = isWord(request, "discard");
-    Outcome outcome =
-        isDiscard
-            ? localReplies.ok(client)
-            : localReplies.error(client, isExec ? TransactionPath.ABORTED : MULTI_REFUSED);
-    if (outcome == Outcome.TAKEN && (isExec || isDiscard)) {
-      client.refusedMulti().end();
-    }
-    return outcome;
-  }
-
-  /** Whether the request is just this word, ignoring case. */
-  private static boolean isWord(Request request, String word) {
-    return request.count() == 1 && AsciiWords.equal(request, 0, word);
   }
 
   /** Every user may find the master. Listing or disconnecting other clients needs the right. */
@@ -230,39 +203,5 @@ public final class Admission {
       return "ERR Replica can't interact with the keyspace"; // Redis takes a monitor for a replica.
     }
     return null;
-  }
-
-  /** Whether this node does not know the cluster's version yet, which may have the command. */
-  private boolean isExpected(CommandSpec spec) {
-    return spec.facts().clusterVersion() <= applied.expectedVersion();
-  }
-
-  /** As in a Redis that is loading, a transaction may begin and be discarded. */
-  private boolean isHarmless(DispatchedClient client, CommandSpec spec) {
-    return spec.action() instanceof InTransaction action
-        && (action.step() == Step.MULTI || action.step() == Step.DISCARD)
-        && (isExpected(spec) || client.transaction().isOpen());
-  }
-
-  /**
-   * Refuses a command that some nodes may not support. A follower may learn of an upgrade before
-   * the leader does, so a forwarded command is given back, and the follower sends it again.
-   */
-  private Outcome refuseForVersion(DispatchedClient client, CommandSpec spec, Request request) {
-    if (client.isForwarded()) {
-      return localReplies.giveBack(client, spec);
-    }
-    if (isExpected(spec)) {
-      return transactions.refuseWhileLoading(client, spec);
-    }
-    String error = ErrorReplies.needsVersion(spec);
-    Outcome outcome =
-        client.transaction().isOpen()
-            ? transactions.refuse(client, spec, error)
-            : localReplies.reject(client, spec, error);
-    if (outcome == Outcome.TAKEN && isWord(request, "multi")) {
-      client.refusedMulti().begin(client.nowNanos());
-    }
-    return outcome;
   }
 }

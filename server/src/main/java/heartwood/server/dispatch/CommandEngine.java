@@ -24,10 +24,10 @@ import heartwood.server.dispatch.consensus.CacheBackpressure;
 import heartwood.server.dispatch.consensus.CacheLimiter;
 import heartwood.server.dispatch.consensus.ClusterUpgrade;
 import heartwood.server.dispatch.consensus.Evictor;
-import heartwood.server.dispatch.consensus.FirstEntry;
-import heartwood.server.dispatch.consensus.LateFirstValues;
 import heartwood.server.dispatch.consensus.LogTimeAdvancer;
+import heartwood.server.dispatch.consensus.MemberLimits;
 import heartwood.server.dispatch.consensus.MembershipRequests;
+import heartwood.server.dispatch.consensus.PeerAdmission;
 import heartwood.server.dispatch.consensus.ReadPath;
 import heartwood.server.dispatch.consensus.SubscriberSync;
 import heartwood.server.dispatch.consensus.SweepThrottle;
@@ -53,7 +53,7 @@ import heartwood.server.report.NodeStatistics.CacheQueue;
 import heartwood.server.threads.IdleRounds;
 import heartwood.server.threads.Relay;
 import heartwood.server.tracking.TrackingTable;
-import heartwood.server.version.Feature;
+import heartwood.server.version.NodeLimits;
 import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
@@ -97,13 +97,12 @@ public final class CommandEngine {
   private final SweepThrottle sweepThrottle;
   private final Evictor evictor;
   private final CacheLimiter cacheLimiter;
-  private final LateFirstValues firstCacheSettings;
-  private final LateFirstValues firstExclusions;
-  private final LateFirstValues firstRollback;
   private final AddressSetting addressSetting;
   private final ExpiryListeners expiryListeners;
   private final Routes routes;
   private final LogTimeAdvancer logTimeAdvancer;
+  private final MemberLimits memberLimits;
+  private final PeerAdmission peerAdmission;
   private final ClusterUpgrade upgrade;
   private final SubscriberSync subscribers;
   private final KeptMemory transactionMemory;
@@ -177,7 +176,6 @@ public final class CommandEngine {
     writes =
         new WritePath(
             node,
-            new FirstEntry(node, state, local.table, settings.firstValues()),
             addressSetting,
             retries,
             raftLoop,
@@ -206,14 +204,6 @@ public final class CommandEngine {
             state, self, freeSpace.ofState(), freeSpace.draftBytes(), clock::monotonicNanos);
     state.applied().onProgress(cacheLimiter::sample);
     state.applied().onProgress(evictor::maybeStart);
-    firstCacheSettings =
-        LateFirstValues.ofCache(node, state, local.table, settings.firstValues(), logClock::millis);
-    firstExclusions =
-        LateFirstValues.ofHistory(
-            node, state, local.table, settings.firstValues(), logClock::millis);
-    firstRollback =
-        LateFirstValues.ofRollback(
-            node, state, local.table, settings.firstValues(), logClock::millis);
     BlockedClients blocked =
         new BlockedClients(
             node,
@@ -234,15 +224,17 @@ public final class CommandEngine {
         new LogTimeAdvancer(
             node, writes, apply, completion, state.reads()::isTimeWanted, leaderWait);
     local.timeAdvancer.connect(logTimeAdvancer);
-    upgrade =
-        new ClusterUpgrade(
-            self,
+    memberLimits =
+        new MemberLimits(
             node,
-            writes,
-            state,
+            state.applied(),
             settings.maxClusterVersion(),
             settings.maxBudgetBytes(),
             clock::monotonicNanos);
+    peerAdmission = new PeerAdmission(memberLimits, state.applied(), clock::monotonicNanos);
+    upgrade =
+        new ClusterUpgrade(node, writes, state, memberLimits, local.table, settings.firstValues());
+    state.applied().onProgress(this::maybeHastenUpgrade);
     ReadPath reads = new ReadPath(node, apply, completion, settings.readsAtFollowers(), leaderWait);
     routes =
         new Routes(
@@ -257,10 +249,17 @@ public final class CommandEngine {
                 local.table,
                 step -> raftLoop.execute(() -> writes.submit(step)),
                 freeSpace::refusal,
-                () -> state.applied().has(Feature.UNDO_HOLDS) ? state.diskLimiter().use() : null),
+                () -> state.diskLimiter().use()),
             new MembershipRequests(node, self, apply, completion),
             completion,
             state.applied());
+  }
+
+  /** The first clients of a cluster should not wait for a tick. Apply thread. */
+  private void maybeHastenUpgrade() {
+    if (!state.applied().isAtFloor() && leadership.present().isSelf()) {
+      threads.raftLoop().execute(upgrade::tick);
+    }
   }
 
   /**
@@ -321,11 +320,6 @@ public final class CommandEngine {
 
   // ---- Periodic work ----
 
-  /** See {@link ClusterUpgrade#expectVersion}. Raft loop. */
-  public void expectVersion(boolean isBehind) {
-    upgrade.expectVersion(isBehind);
-  }
-
   /** Must be called once a tick, after the Raft node's tick. The count includes skipped ticks. */
   public void tick(int count) {
     tickNanos = clock.monotonicNanos();
@@ -334,9 +328,7 @@ public final class CommandEngine {
     routes.reads().tick();
     logTimeAdvancer.tick();
     upgrade.tick();
-    firstCacheSettings.tick();
-    firstExclusions.tick();
-    firstRollback.tick();
+
     addressSetting.tick();
     subscribers.tick(count);
     routes.waits().check();
@@ -486,21 +478,10 @@ public final class CommandEngine {
 
   // ---- What Raft reports ----
 
-  /**
-   * Records a peer's wall-clock time, and the highest cluster version and command budget that it
-   * accepts. Called on the raft loop.
-   */
-  public void onGossip(NodeId from, long wallMillis, int clusterVersion, long budgetBytes) {
+  /** Records a peer's wall-clock time and its limits. Called on the raft loop. */
+  public void onGossip(NodeId from, long wallMillis, NodeLimits limits) {
     logClock.heard(from, wallMillis);
-    upgrade.heard(from, clusterVersion, budgetBytes);
-  }
-
-  /**
-   * The version that other nodes must support, because they may receive entries of that version:
-   * see {@code ClusterVersion}. Any thread.
-   */
-  public int clusterVersion() {
-    return upgrade.version();
+    memberLimits.heard(from, limits);
   }
 
   /** To be called after each message of a peer, since the peer may hold more entries now. */
@@ -581,14 +562,13 @@ public final class CommandEngine {
     return state;
   }
 
-  /** Raft loop. */
-  public LateFirstValues firstCacheSettings() {
-    return firstCacheSettings;
+  /** What this node tells its peers that it accepts. Raft loop. */
+  public NodeLimits limits() {
+    return memberLimits.own();
   }
 
-  /** Raft loop. */
-  public LateFirstValues firstRollback() {
-    return firstRollback;
+  public PeerAdmission peerAdmission() {
+    return peerAdmission;
   }
 
   public Evictor evictor() {

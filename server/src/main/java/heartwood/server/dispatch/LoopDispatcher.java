@@ -197,6 +197,7 @@ public final class LoopDispatcher implements Dispatcher {
             leadership,
             pendingBytes,
             access,
+            new VersionCheck(applied, leadership, held, localReplies, transactions),
             localReplies,
             transactions);
   }
@@ -315,13 +316,12 @@ public final class LoopDispatcher implements Dispatcher {
   }
 
   private Outcome checkAndRoute(DispatchedClient client, CommandSpec spec, Request request) {
-    Request checked;
     try {
-      checked = ListCheck.toLog(spec, request, clusterVersion());
+      ListCheck.requireReadable(spec, request);
     } catch (CommandException e) {
       return reject(client, spec, e.reply());
     }
-    return route(client, spec, checked);
+    return route(client, spec, request);
   }
 
   /** The command inside ONCE passes all checks again, and takes its usual route. */

@@ -9,9 +9,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.node.ChangeRequest;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.config.MemberAddress;
-import heartwood.server.version.Feature;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,6 @@ public final class ProbeResponder {
   private final MemberAddress address;
   private final PeerBindings bindings;
   private final boolean hasPeers;
-  private final IntSupplier clusterVersion;
   private final Supplier<@Nullable Side> side;
 
   /**
@@ -35,14 +32,13 @@ public final class ProbeResponder {
       MemberAddress address,
       PeerBindings bindings,
       boolean hasPeers,
-      IntSupplier clusterVersion,
       Supplier<@Nullable Side> side) {
     this.node = node;
     this.clusterId = clusterId;
     this.address = address;
     this.bindings = bindings;
     this.hasPeers = hasPeers;
-    this.clusterVersion = clusterVersion;
+
     this.side = side;
   }
 
@@ -81,12 +77,7 @@ public final class ProbeResponder {
       reply.accept(new Answer.Failed("it belongs to another cluster"));
     } else if (!hasPeers) {
       reply.accept(new Answer.Failed("it adds no node by itself, because it has no cluster-peers"));
-    } else if (!Feature.COUNTED_NODES.isIn(clusterVersion.getAsInt())) {
-      reply.accept(
-          new Answer.Failed(
-              "the cluster's version is below "
-                  + Feature.COUNTED_NODES.since()
-                  + "; if a lost member holds it back, remove that with RAFT REMOVE"));
+
     } else if (!isListedAtOwnAddress()) {
       reply.accept(
           new Answer.Failed(

@@ -23,10 +23,7 @@ public final class VoterLinks {
   /** One direction between two voters. */
   public record Link(NodeId from, NodeId to) {}
 
-  /**
-   * @param hears null if the peer's release does not say it
-   */
-  private record Report(@Nullable Set<NodeId> hears, long tick) {}
+  private record Report(Set<NodeId> hears, long tick) {}
 
   private final RaftNode node;
   private final NodeId self;
@@ -55,10 +52,10 @@ public final class VoterLinks {
     self = node.core().self();
   }
 
-  /** Takes a peer's gossip. {@code hears} is null if its release does not say whom it hears. */
-  public void heard(NodeId peer, @Nullable Set<NodeId> hears) {
+  /** Takes a peer's gossip. */
+  public void heard(NodeId peer, Set<NodeId> hears) {
     Report before = reports.put(peer, new Report(hears, ticks));
-    hasChanged |= before == null || (hears != null && !hears.equals(before.hears()));
+    hasChanged |= before == null || !hears.equals(before.hears());
     if (before == null) {
       gossip.run();
     }
@@ -114,8 +111,7 @@ public final class VoterLinks {
 
   private boolean isLive(NodeId voter) {
     return isHeard(voter)
-        || reports.values().stream()
-            .anyMatch(report -> report.hears() != null && report.hears().contains(voter));
+        || reports.values().stream().anyMatch(report -> report.hears().contains(voter));
   }
 
   private boolean isHeard(NodeId voter) {

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +35,7 @@ public final class Watchdog {
   private static final int TRANSFER_SAMPLES = 10;
   private static final long MAX_UNAPPLIED = 10_000;
 
-  private record Report(@Nullable Vitals vitals, long index, long tick) {}
+  private record Report(Vitals vitals, long tick) {}
 
   private final RaftNode node;
   private final NodeId self;
@@ -95,12 +94,7 @@ public final class Watchdog {
   }
 
   public void heard(NodeId peer, Vitals vitals) {
-    reports.put(peer, new Report(vitals, vitals.appliedIndex(), ticks));
-  }
-
-  /** Notes a peer whose release sends no vitals. If it leads, this node must reach the index. */
-  public void heardOlderRelease(NodeId peer, long index) {
-    reports.put(peer, new Report(null, index, ticks));
+    reports.put(peer, new Report(vitals, ticks));
   }
 
   /** Must be called once a tick, after the Raft node's tick. The count includes skipped ticks. */
@@ -136,7 +130,7 @@ public final class Watchdog {
     }
     NodeId leader = node.core().leader();
     Report report = leader == null ? null : reports.get(leader);
-    return report == null || isSilent(report) ? CatchUp.UNKNOWN : report.index();
+    return report == null || isSilent(report) ? CatchUp.UNKNOWN : report.vitals().appliedIndex();
   }
 
   private void sample(long sleptMillis) {
@@ -176,11 +170,9 @@ public final class Watchdog {
     Map<NodeId, Vitals> voters = new TreeMap<>();
     reports.forEach(
         (peer, report) -> {
-          Vitals vitals = report.vitals();
-          if (vitals != null
-              && (ticks - report.tick()) * tickMillis <= FRESH_MILLIS
+          if ((ticks - report.tick()) * tickMillis <= FRESH_MILLIS
               && node.core().configuration().isVoter(peer)) {
-            voters.put(peer, vitals);
+            voters.put(peer, report.vitals());
           }
         });
     return voters;
@@ -242,11 +234,6 @@ public final class Watchdog {
     return links.isAwaitingLinks() ? Problem.UNLINKED : Problem.NONE;
   }
 
-  /** Whether this node may lack a part of the leader's state. */
-  public boolean isBehind() {
-    return isBehind || node.status().isStateLost();
-  }
-
   /** Whether another voter has just reported that it has no problem. */
   public boolean isFit(NodeId voter) {
     Vitals vitals = reportingVoters().get(voter);
@@ -259,7 +246,7 @@ public final class Watchdog {
     Map<NodeId, Problem> problems = new TreeMap<>();
     for (Member member : status.configuration().members()) {
       NodeId id = member.id();
-      Problem problem = id.equals(self) ? vitals().problem() : problemOfPeer(id, status);
+      Problem problem = id.equals(self) ? vitals().problem() : problemOfPeer(id);
       if (problem != Problem.NONE) {
         problems.put(id, problem);
       }
@@ -267,17 +254,9 @@ public final class Watchdog {
     return problems;
   }
 
-  private Problem problemOfPeer(NodeId peer, NodeStatus status) {
+  private Problem problemOfPeer(NodeId peer) {
     Report report = reports.get(peer);
-    if (report == null || isSilent(report)) {
-      return Problem.UNKNOWN;
-    }
-    Vitals vitals = report.vitals();
-    if (vitals != null) {
-      return vitals.problem();
-    }
-    long matchIndex = status.matchIndexes().getOrDefault(peer, Long.MAX_VALUE);
-    return matchIndex < status.baseIndex() ? Problem.BEHIND : Problem.NONE;
+    return report == null || isSilent(report) ? Problem.UNKNOWN : report.vitals().problem();
   }
 
   private boolean isSilent(Report report) {

@@ -17,7 +17,6 @@ import heartwood.server.net.tls.NodeTls;
 import heartwood.server.threads.NodeThreads;
 import heartwood.server.threads.Relay;
 import io.netty.channel.EventLoop;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -32,7 +31,6 @@ public final class PeerTransport {
 
   /**
    * @param raft is notified of peers that cannot be reached
-   * @param clusterVersion the version that a peer must know, see {@code ClusterVersion}
    */
   public PeerTransport(
       NodeIdentity identity,
@@ -42,7 +40,7 @@ public final class PeerTransport {
       NodeThreads threads,
       LiveConfig config,
       Relay<RaftNode> raft,
-      IntSupplier clusterVersion,
+      PeerNetwork.Admission admission,
       Supplier<PeerGossip> gossip) {
     NodeTls tls = new NodeTls(identity.nodeId().toString(), config.current());
     config.prepareWith(tls::change);
@@ -53,7 +51,7 @@ public final class PeerTransport {
             bindings,
             sockets,
             PeerNetwork.silenceMillis(config.get(Directives.ELECTION_TIMEOUT_MS)),
-            clusterVersion,
+            admission,
             tls,
             config.get(Directives.DEV) ? faults : null);
     EventLoop raftLoop = threads.raft().next();
@@ -61,7 +59,7 @@ public final class PeerTransport {
         new FrameCompressor(
             identity,
             () -> config.get(Directives.PEER_COMPRESSION).equals(Directives.LZ4),
-            clusterVersion);
+            () -> 12);
     links =
         new NettyTransport(
             peers,

@@ -3,7 +3,6 @@ package heartwood.server.replication;
 import heartwood.raft.node.Proposal;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.version.Feature;
 import java.io.ByteArrayOutputStream;
 import java.util.Collections;
 import java.util.List;
@@ -15,14 +14,25 @@ public final class ConfigEntry {
 
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private final int user;
+  private final int flags;
   private int count;
 
   /**
    * @param user the number of the user whose rights the commands have
    */
   public ConfigEntry(int user) {
+    this(user, 0, new byte[EntryFormat.HEADER_BYTES]);
+  }
+
+  /** An entry that first sets the command budget. */
+  public static ConfigEntry withBudget(int user, long budgetBytes) {
+    return new ConfigEntry(user, EntryFormat.BUDGET, EntryFormat.withBudget(budgetBytes));
+  }
+
+  private ConfigEntry(int user, int flags, byte[] head) {
     this.user = user;
-    bytes.writeBytes(new byte[EntryFormat.HEADER_BYTES]);
+    this.flags = flags;
+    bytes.writeBytes(head);
   }
 
   public void add(CommandSpec spec, Arguments request) {
@@ -42,12 +52,12 @@ public final class ConfigEntry {
    * @param onEnd is told on the raft loop whether the entry is known to be committed
    */
   public Proposal seal(int version, long stampMillis, long seed, Consumer<Boolean> onEnd) {
-    boolean hasNames = Feature.AUTHORS.isIn(version);
-    if (hasNames) {
+    if (!isEmpty()) {
       bytes.writeBytes(EntryNames.encode(Collections.nCopies(count, CLIENT_NAME), List.of(), 0));
     }
     byte[] payload = bytes.toByteArray();
-    EntryFormat.seal(payload, hasNames ? EntryFormat.NAMES : 0, version, stampMillis, seed, count);
+    EntryFormat.seal(
+        payload, flags | (isEmpty() ? 0 : EntryFormat.NAMES), version, stampMillis, seed, count);
     return new Proposal() {
       @Override
       public byte[] payload() {

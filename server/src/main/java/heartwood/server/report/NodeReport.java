@@ -324,6 +324,12 @@ public record NodeReport(
     /** The cache is over its limit, and too few of its keys may be evicted. */
     public static final String CACHE_OVER_LIMIT = "CacheOverLimit";
 
+    /** The node serves no data, because the cluster's version is too old. */
+    public static final String BELOW_FLOOR = "BelowFloor";
+
+    /** A peer is too old, is held at a lower version, or has too small a heap. */
+    public static final String PEER_REFUSED = "PeerRefused";
+
     /** A stored pattern matches every key by mistake. This makes a cluster unhealthy. */
     public static final String PATTERN_MISREAD = "PatternMisread";
 

@@ -191,8 +191,8 @@ public interface NodeStatistics {
   /**
    * The state on disk.
    *
-   * @param isLoading whether the node has neither a state nor a leader to pass commands to. A node
-   *     replays its log before it opens its ports
+   * @param isLoading whether the node has neither a state nor a leader to pass commands to, or its
+   *     state is below the floor. A node replays its log before it opens its ports
    * @param lastCheckpointMillis the time of the last checkpoint, on this node's clock
    * @param changesSinceCheckpoint the number of writes that were applied after it
    * @param overlayLimitBytes the limit in force, which grows with the data

@@ -89,6 +89,28 @@ final class HealthSummary {
         health.mayFail());
   }
 
+  /** The usual advice would be to start nodes that run already. */
+  Health belowFloor() {
+    return new Health(
+        State.WAITING,
+        "The upgrade is refused. " + self + " serves no data.",
+        "The cluster's version is too old for the release on " + self + ".",
+        "Follow the warning.",
+        0);
+  }
+
+  /** Likewise, a refused member may be running. */
+  Health withRefusedPeer() {
+    Health health = health();
+    return new Health(
+        health.state() == State.WAITING ? State.WAITING : State.ATTENTION,
+        (health.state() == State.WAITING ? "Reads and writes wait, and" : "Working, but")
+            + " a node is refused.",
+        self + " sends it no data, because it could not take them.",
+        "Follow the warning.",
+        health.mayFail());
+  }
+
   /** A fault of a node matters more. */
   Health withMisreadPattern() {
     Health health = health();

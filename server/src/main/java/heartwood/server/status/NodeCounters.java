@@ -292,7 +292,8 @@ public final class NodeCounters implements NodeStatistics {
   public Storage storage() {
     VersionedStore present = state.store();
     return new Storage(
-        node.status().isStateLost() && node.status().leader() == null,
+        (node.status().isStateLost() && node.status().leader() == null)
+            || state.applied().isBelowFloor(),
         present.isCheckpointPending(),
         present.durable().stamp(),
         state.applied().gaps().distance(present.durable().revision(), present.applied().revision()),

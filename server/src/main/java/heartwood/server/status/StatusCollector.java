@@ -236,6 +236,12 @@ public final class StatusCollector implements NodeReporter {
     if (statistics.blockedMillis() > 0) {
       return summary.whileBlocked();
     }
+    if (isStanding(NodeReport.Warning.BELOW_FLOOR)) {
+      return summary.belowFloor();
+    }
+    if (isStanding(NodeReport.Warning.PEER_REFUSED)) {
+      return summary.withRefusedPeer();
+    }
     return isStanding(NodeReport.Warning.PATTERN_MISREAD)
         ? summary.withMisreadPattern()
         : summary.health();
@@ -594,6 +600,9 @@ public final class StatusCollector implements NodeReporter {
   private String stateFailure(RaftStatus raft) {
     if (raft.isStateLost()) {
       return "is lost, and the node is waiting for a snapshot";
+    }
+    if (statistics.storage().isLoading()) {
+      return "has cluster version " + raft.clusterVersion() + ", which this release does not serve";
     }
     Problem problem = raft.vitals().problem();
     // Without a leader there is nothing to compare with, and the check "leader" fails.

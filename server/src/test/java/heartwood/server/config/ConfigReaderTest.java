@@ -352,8 +352,12 @@ class ConfigReaderTest {
             Map.entry(SharedSetting.HISTORY_MAX_BYTES, "10737418240"),
             Map.entry(SharedSetting.HISTORY_EXCLUDE_PATTERN, "a:* b:* c:*"),
             Map.entry(SharedSetting.MAX_DATA_BYTES, "1024"));
-    assertThat(FirstValues.toLog(config.with(Directives.CLUSTER_VERSION_MAX, 2)))
-        .doesNotContainKey(SharedSetting.MAX_DATA_BYTES);
+  }
+
+  @Test
+  void maximumBelowTheFloorIsRefusedWithItsRemedy() {
+    assertThatThrownBy(() -> ConfigReader.read(List.of("--cluster-version-max", "10")))
+        .hasMessageContainingAll("cluster-version-max", "raise it to 11", "downgrade to 0.11.0");
   }
 
   @Test

@@ -51,7 +51,7 @@ class PeerRulesTest {
     assertThat(
             reasons(
                 "--cluster-peers a:1 a:1 --node-id 2 --cluster-bootstrap yes --cluster-join yes"
-                    + " --cluster-version-max 2 --cluster-announce-port 1"))
+                    + "  --cluster-announce-port 1"))
         .map(reason -> reason.split("[: ]", 2)[0])
         .containsExactlyInAnyOrder(
             "cluster-peers",
@@ -60,7 +60,6 @@ class PeerRulesTest {
             "node-id",
             "cluster-bootstrap",
             "cluster-join",
-            "cluster-version-max",
             "cluster-announce-ip");
   }
 

@@ -53,6 +53,7 @@ import heartwood.server.report.SlowLog;
 import heartwood.server.trace.Tracer;
 import heartwood.server.types.DataCommands;
 import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.NodeLimits;
 import heartwood.storage.Applied;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
@@ -554,14 +555,20 @@ public final class DispatchRig implements NodeListener {
     settle();
   }
 
-  /** Becomes leader, by the vote of node 2, and logs the time and the command budget. */
+  /** Becomes leader after the peers have reported, and logs the time and the command budget. */
   public DispatchRig lead() {
+    hearPeers();
+    return elect().report();
+  }
+
+  /** Becomes leader, by the vote of node 2. */
+  public DispatchRig elect() {
     isPeerUp = true;
     for (int i = 0; i < MAX_TICKS && !node.isLeader(); i++) {
       node.tick();
       settle();
     }
-    return report();
+    return this;
   }
 
   /** All members say that they know the latest version of the cluster, and it is raised. */
@@ -572,10 +579,22 @@ public final class DispatchRig implements NodeListener {
 
   /** The peers report the version and the budget that they accept. */
   public DispatchRig report() {
-    engine.onGossip(PEER, clockMillis, version, budgetBytes);
-    engine.onGossip(RIVAL, clockMillis, version, budgetBytes);
+    hearPeers();
     tick();
     return this;
+  }
+
+  private void hearPeers() {
+    hear(PEER, budgetBytes);
+    hear(RIVAL, budgetBytes);
+  }
+
+  /** One peer reports the rig's version, and this budget. */
+  public void hear(NodeId peer, long peerBudgetBytes) {
+    engine.onGossip(
+        peer,
+        clockMillis,
+        new NodeLimits(version, peerBudgetBytes, Long.MAX_VALUE, NodeLimits.OldData.RAISES));
   }
 
   /** Node 3 shows itself as leader of a later term. */

@@ -20,6 +20,7 @@ import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.Deadlines;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.EntryProposal;
@@ -73,10 +74,16 @@ public final class OldCluster {
     rig = DispatchRig.atVersion(version, firstValues).follow();
     table = rig.engine.table();
     replies = new CapturedReplies(rig.state);
-    append(
-        version < BUDGET_SINCE
-            ? new EntryProposal(List.of(), 0, version, rig.clockMillis, nextSeed(), fate -> {})
-            : new EntryProposal(rig.budgetBytes, version, rig.clockMillis, nextSeed(), fate -> {}));
+    if (version < BUDGET_SINCE) {
+      append(new EntryProposal(List.of(), 0, version, rig.clockMillis, nextSeed(), fate -> {}));
+    } else {
+      setBudget(rig.budgetBytes);
+    }
+  }
+
+  public void setBudget(long bytes) {
+    ConfigEntry entry = ConfigEntry.withBudget(Login.DEFAULT_NUMBER, bytes);
+    rig.followNext(entry.seal(version, rig.clockMillis, nextSeed(), isCommitted -> {}).payload());
   }
 
   /** All members get this release. The rig's node becomes their leader, and raises the version. */

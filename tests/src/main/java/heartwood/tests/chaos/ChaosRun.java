@@ -46,10 +46,8 @@ final class ChaosRun {
   private static final List<String> NARROW =
       List.of("--log-max-bytes", "1mb", "--overlay-max-bytes", "1mb");
 
-  /** The first fault may come before a new cluster has reached the version that a load needs. */
   private static final String EXPLAINED_ERRORS =
-      "(MOVED|CLUSTERDOWN|LOADING|TRYAGAIN|UNCERTAIN|MISCONF) .*|.*not executed.*"
-          + "|.* works when all nodes of the cluster run this release.*|.*needs cluster version.*";
+      "(MOVED|CLUSTERDOWN|LOADING|TRYAGAIN|UNCERTAIN|MISCONF) .*|.*not executed.*";
 
   private static final int READS_PER_TRIP = 50;
   private static final int MAX_PAST_READS = 200;

@@ -12,7 +12,6 @@ import heartwood.server.net.connection.ReplyLines;
 import heartwood.server.net.reply.BoundedCapture;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.types.DataTypes;
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
@@ -69,10 +68,10 @@ final class CachingClient extends SimClient implements SimPeer {
     isCached = false;
     reading.state().readonly(random.chance(READONLY_CHANCE));
     reading.cache(stale -> isCached &= reader != reading);
-    boolean hasScripts = Feature.TRANSACTIONS.isIn(workload.server(node).clusterVersion());
+
     long spreadMicros = random.skewedUpTo(MAX_SPREAD_MICROS);
     for (int left = 1 + random.below(MAX_COMMANDS); left > 0; left--) {
-      events.schedule(random.between(0, spreadMicros), () -> send(reading, writing, hasScripts));
+      events.schedule(random.between(0, spreadMicros), () -> send(reading, writing));
     }
     events.schedule(
         2 * MAX_SPREAD_MICROS + random.skewedUpTo(10 * MAX_SPREAD_MICROS),
@@ -103,7 +102,7 @@ final class CachingClient extends SimClient implements SimPeer {
     }
   }
 
-  private void send(SimConnection reading, SimConnection writing, boolean hasScripts) {
+  private void send(SimConnection reading, SimConnection writing) {
     if (random.chance(WRITE_CHANCE)) {
       writing.send("INCR", KEY);
       return;
@@ -111,7 +110,7 @@ final class CachingClient extends SimClient implements SimPeer {
     minCounts.addLast(reading.state().isReadonly() ? 0 : acknowledgedCount);
     // A script runs on the apply thread, between reads that readers may run.
     reading.send(
-        hasScripts && random.chance(SCRIPT_CHANCE)
+        random.chance(SCRIPT_CHANCE)
             ? Arguments.of("EVAL_RO", SCRIPT, "1", KEY)
             : Arguments.of("GET", KEY));
   }

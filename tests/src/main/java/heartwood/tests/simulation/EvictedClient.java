@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
 import java.util.Arrays;
@@ -62,7 +61,7 @@ final class EvictedClient extends SimClient {
   EvictedClient(Simulation simulation, KeyspaceWorkload workload) {
     super(simulation);
     long patienceMicros = 100_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
-    line = new RetryingSender(simulation, workload, Feature.CACHE, patienceMicros, this::isActive);
+    line = new RetryingSender(simulation, workload, patienceMicros, this::isActive);
     set("cache-keys", "{ev}page*", () -> set("cache-max-bytes", "10k", this::next));
   }
 

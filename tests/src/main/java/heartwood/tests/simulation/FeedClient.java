@@ -6,7 +6,6 @@ import static heartwood.testsupport.Texts.lengthOf;
 
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.history.ChangeId;
-import heartwood.server.version.Feature;
 import heartwood.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,7 +40,7 @@ final class FeedClient extends VisitingClient {
       return;
     }
     KeyspaceProcess process = workload.server(simulation.someNode()).process();
-    if (process == null || !process.state().applied().has(Feature.QUEUES)) {
+    if (process == null || !process.state().applied().isAtFloor()) {
       next();
       return;
     }

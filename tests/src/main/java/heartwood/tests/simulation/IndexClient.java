@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
 import java.util.HashSet;
@@ -39,7 +38,7 @@ final class IndexClient extends SimClient {
   IndexClient(Simulation simulation, KeyspaceWorkload workload) {
     super(simulation);
     long patienceMicros = 100_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
-    line = new RetryingSender(simulation, workload, Feature.SEARCH, patienceMicros, this::isActive);
+    line = new RetryingSender(simulation, workload, patienceMicros, this::isActive);
     fill();
   }
 

@@ -151,10 +151,10 @@ final class KeyspaceClient extends SimClient implements SimPeer {
   }
 
   private List<KeyspaceRequest> draw() {
-    int clusterVersion = workload.server(connectedTo).clusterVersion();
+
     if (isProbe && writes > 0 && reads > 0) {
       if (last == null) {
-        last = new ArrayDeque<>(workload.lastRequests(clusterVersion));
+        last = new ArrayDeque<>(workload.lastRequests());
       }
       return last.isEmpty() ? List.of() : List.of(last.removeFirst());
     }
@@ -163,7 +163,7 @@ final class KeyspaceClient extends SimClient implements SimPeer {
       drawn.addAll(
           !isProbe && random.chance(OWN_KEY_CHANCE)
               ? workload.someRequests(ownKey)
-              : workload.someRequests(readChance, clusterVersion));
+              : workload.someRequests(readChance));
     }
     return drawn;
   }

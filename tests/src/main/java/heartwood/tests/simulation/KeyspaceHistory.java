@@ -6,9 +6,7 @@ import heartwood.raft.message.LogEntry;
 import heartwood.server.command.Arguments;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimNode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -109,12 +107,9 @@ final class KeyspaceHistory {
   private void readValues(LogEntry entry, int from, int to) {
     byte[] payload = entry.payload();
     shared.onStamp(EntryFormat.stampMillis(payload));
-    int offset = EntryFormat.HEADER_BYTES;
+    int offset = EntryFormat.commandsOffset(payload);
     for (int command = 0; command < to; command++) {
-      require(
-          CommandHeader.cap(payload, offset) == StepBudget.UNCAPPED
-              || Feature.SCRIPT_CAPS.isIn(EntryFormat.version(payload)),
-          () -> entry + " has a cap, which older releases would ignore");
+
       offset = arguments.decode(payload, CommandHeader.argumentsOffset(payload, offset));
       if (command < from) {
         continue;

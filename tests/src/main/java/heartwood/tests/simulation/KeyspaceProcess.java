@@ -72,6 +72,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,7 @@ final class KeyspaceProcess {
       VersionedStore store,
       long seed,
       long leaderWaitMillis,
-      int maxClusterVersion,
+      IntSupplier maxClusterVersion,
       long maxBudgetBytes,
       Map<SharedSetting, String> firstValues) {
     this.simulation = simulation;
@@ -182,7 +183,7 @@ final class KeyspaceProcess {
                 () -> simulation.random().chance(readerChance) ? Policy.ALWAYS : Policy.NEVER,
                 () -> 0,
                 () -> Long.MAX_VALUE,
-                () -> maxClusterVersion,
+                maxClusterVersion,
                 () -> maxBudgetBytes,
                 firstValues,
                 0,

@@ -7,6 +7,7 @@ import heartwood.raft.log.LogException;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.LogEntry;
+import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
 import heartwood.raft.node.DigestRing;
@@ -17,6 +18,8 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.NodeLimits;
+import heartwood.server.version.NodeLimits.OldData;
 import heartwood.simulation.FaultPlan;
 import heartwood.simulation.SimCrash;
 import heartwood.simulation.SimNode;
@@ -47,7 +50,6 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   /** About as long as three elections. */
   private static final long LEADER_WAIT_MILLIS = 1000;
 
-  private static final double OLD_PROGRAM_CHANCE = 0.1;
   private static final int MAX_BUDGET_MB = 4;
 
   private final SimNode node;
@@ -64,12 +66,6 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   private @Nullable SimThreads threads;
   private boolean isWriting;
   private boolean isStateLost;
-
-  /**
-   * The highest cluster version that the process supports. Some nodes start as an older release and
-   * are upgraded when they restart.
-   */
-  private int maxClusterVersion;
 
   /** The largest command budget that the process accepts. Each start has another heap. */
   private long maxBudgetBytes;
@@ -89,10 +85,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     this.simulation = simulation;
     this.workload = workload;
     this.random = simulation.random();
-    this.maxClusterVersion =
-        simulation.plan().hasFaults() && random.chance(OLD_PROGRAM_CHANCE)
-            ? random.below(ClusterVersion.LATEST)
-            : ClusterVersion.LATEST;
+    workload.versions().draw(node.id(), random);
     this.plan = simulation.plan().further();
     this.tables = new MemoryTables();
     VersionedStore.initialize(
@@ -102,15 +95,6 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   /** The running process; null if the node is down. */
   @Nullable KeyspaceProcess process() {
     return process;
-  }
-
-  /**
-   * The version of the cluster, as far as this node knows: see {@link ClusterVersion}. 0 if it is
-   * down.
-   */
-  int clusterVersion() {
-    KeyspaceProcess present = process;
-    return present == null ? 0 : present.state().applied().clusterVersion();
   }
 
   private KeyspaceProcess running() {
@@ -158,7 +142,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
             store,
             random.nextLong(),
             leaderWaitMillis,
-            maxClusterVersion,
+            () -> workload.versions().maxVersionOf(node.id()),
             maxBudgetBytes,
             workload.firstValues(node.id()));
     return ConfigurationCodec.decode(store.applied().configuration());
@@ -179,7 +163,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     KeyspaceProcess dead = process;
     process = null;
     threads = null;
-    maxClusterVersion = ClusterVersion.LATEST;
+    workload.versions().release(node.id());
     isWriting = false;
     nextFault = null;
     maybeLoseSnapshots(random);
@@ -242,6 +226,10 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   public void onRoleChanged(Role role, long term, @Nullable NodeId leader) {
     KeyspaceProcess present = process;
     if (present != null) {
+      if (role == Role.LEADER) {
+        long millis = present.engine().logClock().millis();
+        workload.versions().onElected(present.raft(), state().applied(), millis);
+      }
       present.onRoleChanged(role, term, leader);
     }
   }
@@ -271,12 +259,26 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
       engine.state().diskLimiter().heard(peer, sender.process.state().diskLimiter().offer());
       engine.onCacheReport(peer, sender.process.engine().cacheLimiter().report());
     }
-    engine.onGossip(
-        peer,
-        wallMillis + wrongDate.aheadMillis(),
-        sender.maxClusterVersion,
-        sender.maxBudgetBytes);
+    engine.onGossip(peer, wallMillis + wrongDate.aheadMillis(), sender.limits());
     wrongDate.onHeard(running(), sender.process);
+  }
+
+  /** What the node reports. The last message of a dead process promises nothing. */
+  private NodeLimits limits() {
+    int version = workload.versions().maxVersionOf(node.id());
+    KeyspaceProcess present = process;
+    if (version < ClusterVersion.FLOOR) {
+      return new NodeLimits(version, maxBudgetBytes, Long.MAX_VALUE, OldData.SERVES);
+    }
+    return present == null
+        ? new NodeLimits(version, maxBudgetBytes, Long.MAX_VALUE, OldData.WAITS)
+        : present.engine().limits();
+  }
+
+  @Override
+  public boolean maySend(NodeId peer, Message message) {
+    KeyspaceProcess present = process;
+    return present == null || present.engine().peerAdmission().maySend(peer, message);
   }
 
   @Override
@@ -336,6 +338,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
         entry.index() == appliedIndex() + 1,
         () -> node.id() + " applies " + entry + " after " + appliedIndex());
     boolean hadAbandoned = hasAbandonedJob();
+    int versionBefore = state().applied().clusterVersion();
     try {
       state().apply(entry, proposal);
     } finally {
@@ -348,6 +351,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
       simulation.coverage().hit("rewind: abandoned job swept");
     }
     history.onApplied(node, entry, state());
+    workload.versions().onApplied(node.id(), entry, versionBefore, state().applied());
     workload.onApplied(state());
     workload.wrongDate().onApplied(node, state().stampMillis());
   }

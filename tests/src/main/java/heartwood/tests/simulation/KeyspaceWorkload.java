@@ -9,7 +9,6 @@ import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.pubsub.Subscriptions;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.SimServer;
@@ -73,6 +72,7 @@ final class KeyspaceWorkload implements Workload {
   private final ExpiryChecker expiries = new ExpiryChecker();
   private final ReplyOrderChecker replyFit = new ReplyOrderChecker();
   private final WrongDate wrongDate;
+  private final VersionPlan versions;
   private final QueueRequests queues;
 
   private final RewindRequests rewinds;
@@ -131,6 +131,7 @@ final class KeyspaceWorkload implements Workload {
     this.simulation = simulation;
     this.random = random;
     this.wrongDate = new WrongDate(simulation);
+    this.versions = new VersionPlan(simulation);
     this.sharedRequests = new SharedRequests(random);
     this.hasSlowFanOut = Math.floorMod(simulation.seed(), 13) >= 9;
     this.messages = new MessageChecker(simulation, sharedHistory, hasSlowFanOut);
@@ -153,6 +154,10 @@ final class KeyspaceWorkload implements Workload {
 
   WrongDate wrongDate() {
     return wrongDate;
+  }
+
+  VersionPlan versions() {
+    return versions;
   }
 
   SharedHistory sharedHistory() {
@@ -247,6 +252,7 @@ final class KeyspaceWorkload implements Workload {
 
   /** Gives each node first values of its own. To be called before the run. */
   FirstValueChecker withFirstValues() {
+    versions.beginAsNewCluster();
     firstValues = new FirstValueChecker();
     return firstValues;
   }
@@ -311,26 +317,21 @@ final class KeyspaceWorkload implements Workload {
 
   // ---- Commands ----
 
-  /**
-   * Draws one command, possibly wrapped in a script, or a whole transaction.
-   *
-   * @param clusterVersion determines which commands are available
-   */
-  List<KeyspaceRequest> someRequests(double readChance, int clusterVersion) {
-    boolean hasScripts = Feature.TRANSACTIONS.isIn(clusterVersion);
+  /** Draws one command, possibly wrapped in a script, or a whole transaction. */
+  List<KeyspaceRequest> someRequests(double readChance) {
     List<KeyspaceRequest> requests;
-    if (hasRewinds && Feature.SLICED_REWIND.isIn(clusterVersion) && random.chance(REWIND_CHANCE)) {
+    if (hasRewinds && random.chance(REWIND_CHANCE)) {
       requests = rewinds.some();
-    } else if (hasForgeries && hasScripts && random.chance(FORGE_CHANCE)) {
+    } else if (hasForgeries && random.chance(FORGE_CHANCE)) {
       String error = random.chance(0.5) ? ErrorReplies.NOT_EXECUTED : ErrorReplies.UNCERTAIN;
       requests = List.of(KeyspaceRequest.forging(newValue(), error));
-    } else if (hasScripts && random.chance(TRANSACTION_CHANCE)) {
+    } else if (random.chance(TRANSACTION_CHANCE)) {
       requests = somePair(random.chance(readChance));
     } else {
-      boolean isForQueues = Feature.QUEUES.isIn(clusterVersion) && random.chance(queueChance);
+      boolean isForQueues = random.chance(queueChance);
       KeyspaceRequest request =
           isForQueues ? queues.any() : random.chance(readChance) ? someRead() : someWrite();
-      requests = List.of(hasScripts && random.chance(SCRIPT_CHANCE) ? request.byScript() : request);
+      requests = List.of(random.chance(SCRIPT_CHANCE) ? request.byScript() : request);
     }
     requests.forEach(replyFit::onSent);
     return requests;
@@ -344,8 +345,8 @@ final class KeyspaceWorkload implements Workload {
   }
 
   /** The commands that a probe client sends at the end of a run. */
-  List<KeyspaceRequest> lastRequests(int clusterVersion) {
-    List<KeyspaceRequest> last = Feature.QUEUES.isIn(clusterVersion) ? queues.last() : List.of();
+  List<KeyspaceRequest> lastRequests() {
+    List<KeyspaceRequest> last = queues.last();
     last.forEach(replyFit::onSent);
     return last;
   }

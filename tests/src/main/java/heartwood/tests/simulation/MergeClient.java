@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
 import java.util.ArrayList;
@@ -44,10 +43,8 @@ final class MergeClient extends SimClient {
     super(simulation);
     this.name = name;
     long patienceMicros = 100_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
-    writer =
-        new RetryingSender(simulation, workload, Feature.AUTHORS, patienceMicros, this::isActive);
-    merger =
-        new RetryingSender(simulation, workload, Feature.AUTHORS, patienceMicros, this::isActive);
+    writer = new RetryingSender(simulation, workload, patienceMicros, this::isActive);
+    merger = new RetryingSender(simulation, workload, patienceMicros, this::isActive);
     new Hash().fill();
   }
 

@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
 import java.util.ArrayList;
@@ -64,9 +63,8 @@ final class OnceClient extends VisitingClient {
       return;
     }
     SimNode node = random.chance(0.7) ? simulation.someLeader() : simulation.someNode();
-    KeyspaceServer server = workload.server(node);
-    KeyspaceProcess process = server.process();
-    if (process == null || !Feature.ONCE.isIn(server.clusterVersion())) {
+    KeyspaceProcess process = workload.server(node).process();
+    if (process == null) {
       next();
       return;
     }

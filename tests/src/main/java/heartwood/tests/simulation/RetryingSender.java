@@ -3,7 +3,6 @@ package heartwood.tests.simulation;
 import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.server.command.SlicedDrop;
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
 import java.util.List;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Confined to the simulation.
  */
 final class RetryingSender extends VisitingClient {
-  private final Feature needed;
   private final long patienceMicros;
   private final BooleanSupplier isOwnerActive;
   private String client = "";
@@ -26,11 +24,10 @@ final class RetryingSender extends VisitingClient {
   RetryingSender(
       Simulation simulation,
       KeyspaceWorkload workload,
-      Feature needed,
       long patienceMicros,
       BooleanSupplier isOwnerActive) {
     super(simulation, workload, 40_000);
-    this.needed = needed;
+
     this.patienceMicros = patienceMicros;
     this.isOwnerActive = isOwnerActive;
   }
@@ -49,9 +46,8 @@ final class RetryingSender extends VisitingClient {
       return;
     }
     SimNode node = random.chance(0.8) ? simulation.someLeader() : simulation.someNode();
-    KeyspaceServer server = workload.server(node);
-    KeyspaceProcess process = server.process();
-    if (process == null || !needed.isIn(server.clusterVersion())) {
+    KeyspaceProcess process = workload.server(node).process();
+    if (process == null) {
       next();
       return;
     }

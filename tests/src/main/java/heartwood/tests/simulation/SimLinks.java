@@ -8,7 +8,6 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.trace.Span;
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
@@ -30,7 +29,7 @@ final class SimLinks implements ForwardTransport {
    *
    * @param lastLeaderTerm the last term in which the process had led; -1 if it was leading
    */
-  record Moment(long micros, int clusterVersion, int snapshotCount, long lastLeaderTerm) {}
+  record Moment(long micros, int snapshotCount, long lastLeaderTerm) {}
 
   private static final long RETRY_MICROS = 50_000;
   private static final double[] BREAK_CHANCES = {0, 0.02, 0.2};
@@ -113,9 +112,9 @@ final class SimLinks implements ForwardTransport {
   }
 
   Moment now() {
-    int version = process.state().applied().clusterVersion();
+
     long led = process.engine().leadership().present().isSelf() ? -1 : process.lastLeaderTerm();
-    return new Moment(simulation.events().nowMicros(), version, snapshotCount, led);
+    return new Moment(simulation.events().nowMicros(), snapshotCount, led);
   }
 
   /** Checks the reply to a command, if the process has been a follower since it was sent. */
@@ -126,8 +125,7 @@ final class SimLinks implements ForwardTransport {
     if (reply.equals("-" + ErrorReplies.UNCERTAIN) && !client.hasForged()) {
       long waitedMicros = simulation.events().nowMicros() - since.micros();
       require(
-          !Feature.FORWARDED_ORIGINS.isIn(since.clusterVersion())
-              || spec.name().equals("publish") // The log cannot show its outcome.
+          spec.name().equals("publish") // The log cannot show its outcome.
               || since.snapshotCount() != snapshotCount
               || mayHaveGivenUp(since.micros()),
           () -> client + " gets UNCERTAIN from " + process.id() + " after " + waitedMicros + " µs");

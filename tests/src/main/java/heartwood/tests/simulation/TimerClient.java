@@ -3,7 +3,6 @@ package heartwood.tests.simulation;
 import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.server.command.PortKind;
-import heartwood.server.version.Feature;
 import heartwood.simulation.FaultPlan;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.SimNode;
@@ -113,7 +112,7 @@ final class TimerClient extends SimClient implements SimPeer {
     SharedRequests requests = workload.sharedRequests();
 
     do {
-      if (hasAllCommands() && random.chance(0.4)) {
+      if (random.chance(0.4)) {
         requests.others().forEach(each -> send(open, each));
       } else {
         send(open, random.chance(0.5) ? requests.plainRead() : requests.plainWrite());
@@ -150,9 +149,7 @@ final class TimerClient extends SimClient implements SimPeer {
           send(open, SharedRequests.getAll());
           send(open, SharedRequests.ttl());
         });
-    if (hasAllCommands()) {
-      events.schedule(freezeMicros - 1, () -> sendAlone(node, workload.sharedRequests().release()));
-    }
+    events.schedule(freezeMicros - 1, () -> sendAlone(node, workload.sharedRequests().release()));
     events.schedule(freezeMicros + random.skewedUpTo(MAX_INTERVAL_MICROS), this::ask);
     return true;
   }
@@ -191,10 +188,6 @@ final class TimerClient extends SimClient implements SimPeer {
     request.commands().forEach(each -> open.send(each.split(" ", -1)));
   }
 
-  private boolean hasAllCommands() {
-    return Feature.COMPLETE_WATCH.isIn(workload.server(node).clusterVersion());
-  }
-
   private long waitedMicros() {
     return unanswered.isEmpty() ? 0 : events.nowMicros() - unanswered.getFirst().start().micros();
   }
@@ -230,8 +223,7 @@ final class TimerClient extends SimClient implements SimPeer {
   }
 
   private boolean isRefusal(String reply) {
-    return reply.startsWith("-ERR delex works when all nodes") // The cluster's version is too old.
-        || (reply.startsWith("-") && workload.isRefusal(reply.substring(1).split(" ", 2)[0]));
+    return reply.startsWith("-") && workload.isRefusal(reply.substring(1).split(" ", 2)[0]);
   }
 
   private void check(

@@ -3,7 +3,6 @@ package heartwood.tests.simulation;
 import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.server.report.LongScripts;
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
 import java.util.ArrayDeque;
@@ -56,8 +55,8 @@ final class TrialClient extends SimClient {
     KeyspaceProcess any = workload.server(simulation.someNode()).process();
     if (leader != null
         && any != null
-        && any.state().applied().has(Feature.ONCE)
-        && leader.state().applied().has(Feature.USERS)) {
+        && any.state().applied().isAtFloor()
+        && leader.state().applied().isAtFloor()) {
       Session operator = new Session(leader);
       rounds
           .subList(Math.max(0, rounds.size() - 3), rounds.size())

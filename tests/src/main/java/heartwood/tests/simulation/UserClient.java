@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
 import java.util.ArrayDeque;
@@ -50,7 +49,7 @@ final class UserClient extends SimClient implements SimPeer {
       return;
     }
     KeyspaceProcess process = workload.server(simulation.someNode()).process();
-    if (process != null && process.state().applied().has(Feature.USERS)) {
+    if (process != null && process.state().applied().isAtFloor()) {
       SimConnection open = process.acceptProxied(workload::nextConnectionId, this);
       connection = open;
       unanswered.clear();

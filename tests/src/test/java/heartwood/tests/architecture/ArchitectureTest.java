@@ -266,7 +266,7 @@ class ArchitectureTest {
   void clusterVersionIsTestedOnlyByFeature() throws IOException {
     String version =
         "(\\b(rules|[cC]lusterVersion)\\b(\\(\\)|\\.getAsInt\\(\\))?|CLUSTER_VERSION_MAX\\))";
-    String constant = "(\\d+|(\\w+\\.)?(?!LATEST)[A-Z][A-Z_\\d]+)\\b";
+    String constant = "(\\d+|(\\w+\\.)?(?!LATEST|FLOOR)[A-Z][A-Z_\\d]+)\\b";
     String compared = "\\s*([<>]=?|[=!]=)\\s*";
     Pattern comparison =
         Pattern.compile(

@@ -71,6 +71,9 @@ public final class RevisionMeter {
   /** The rows of the current revision that do not count, see {@link UncountedRows}. */
   private long unchargedBytes;
 
+  /** The most that a write has held since {@link #takePeakBytes}. It decides nothing here. */
+  private long peakBytes;
+
   private long collectedBytes;
   private long heldBytes;
   private @Nullable ScriptMemory script;
@@ -112,11 +115,31 @@ public final class RevisionMeter {
     largeReadWatch = watch;
   }
 
-  /** The current command needs this much memory. That matters only for a watched read. */
+  /** The current command needs this much memory. */
   public void onNeeded(long bytes) {
+    if (bytes > peakBytes && rows != null) {
+      peakBytes = Math.min(bytes, budgetBytes);
+    }
     if (bytes > MemoryBounds.LARGE_READ_BYTES && largeReadWatch != null) {
       largeReadWatch.run();
     }
+  }
+
+  /** The most memory that one write has needed since the last call. */
+  public long takePeakBytes() {
+    long bytes = peakBytes;
+    peakBytes = 0;
+    return bytes;
+  }
+
+  /** Whether a write may hold so much on a node whose heap affords this budget. */
+  public static boolean fits(long bytes, long affordableBytes) {
+    return bytes - affordableBytes <= toleranceOf(affordableBytes);
+  }
+
+  /** Some collectors report a little less than the same -Xmx. */
+  private static long toleranceOf(long affordableBytes) {
+    return affordableBytes / 8;
   }
 
   /** The most memory that one command may hold. */
@@ -155,8 +178,7 @@ public final class RevisionMeter {
     rows = txn;
     collectedBytes = 0;
     heldBytes = 0;
-    // The eighth allows for collectors that report a little less than the same -Xmx.
-    long allowed = Math.min(budgetBytes, affordableBytes + affordableBytes / 8);
+    long allowed = Math.min(budgetBytes, affordableBytes + toleranceOf(affordableBytes));
     safeBytes = txn == null ? allowed : Math.min(allowed, freeInEntry(allowed));
   }
 

@@ -26,7 +26,6 @@ public abstract class DispatchedClient implements Client {
   private final ReplyQueue replies = new ReplyQueue(this);
   private final BlockedState blocked = new BlockedState();
   private final InternalQuery query = new InternalQuery();
-  private final RefusedMulti refusedMulti = new RefusedMulti();
   private final Transaction transaction = new Transaction();
   private final UserState userState = new UserState();
   private final HeldWork heldWork = new HeldWork();
@@ -256,17 +255,6 @@ public abstract class DispatchedClient implements Client {
 
   // ---- What the connection reports ----
 
-  /**
-   * The client has sent something.
-   *
-   * @param isFirst whether everything that it sent before has been dispatched
-   */
-  public final void onSent(boolean isFirst) {
-    if (refusedMulti.isOpen()) {
-      refusedMulti.onSent(nowNanos(), isFirst);
-    }
-  }
-
   /** Records that {@code count} commands are about to be answered, and the size of the replies. */
   protected final void onAnswered(int count, int bytes) {
     if (blocked.isForElements()) {
@@ -385,10 +373,6 @@ public abstract class DispatchedClient implements Client {
 
   public final Transaction transaction() {
     return transaction;
-  }
-
-  public final RefusedMulti refusedMulti() {
-    return refusedMulti;
   }
 
   public final UserState userState() {

@@ -7,7 +7,6 @@ import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.version.Feature;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -15,9 +14,9 @@ import java.util.function.LongSupplier;
  * Keeps addresses out of the log, and so out of archives, under {@code history-addresses no}.
  * Confined to the raft loop.
  *
- * <p>The setting needs the same cluster version as the addresses, so it cannot be set before the
- * first one would be recorded. While it was never set, the leader therefore obeys the line in its
- * own configuration, and logs it as soon as it can. That covers a new cluster and an upgraded one.
+ * <p>A cluster records addresses from the moment that an upgrade raises it to the floor, so no
+ * CONFIG SET can come in time. While the setting was never set, the leader therefore obeys the line
+ * in its own configuration, and logs it.
  */
 public final class AddressSetting {
   private static final SharedSetting SETTING = SharedSetting.HISTORY_ADDRESSES;
@@ -59,7 +58,7 @@ public final class AddressSetting {
   }
 
   public void tick() {
-    if (!isConfiguredOff || isProposed || !state.applied().has(Feature.SENDERS)) {
+    if (!isConfiguredOff || isProposed || !state.applied().isAtFloor()) {
       return;
     }
     // Read the term first, so that the value includes the changes of earlier leaders.

@@ -1,156 +1,125 @@
 package heartwood.server.dispatch.consensus;
 
-import heartwood.raft.message.Member;
+import static heartwood.server.version.ClusterVersion.FLOOR;
+
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.acl.User;
+import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.version.ClusterVersion;
-import heartwood.server.version.Feature;
-import java.util.HashMap;
+import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 
 /**
- * Logs what all members, learners included, have reported that they accept: the cluster's version
- * and the command budget. The version only rises. The budget falls as soon as one member reports a
- * smaller one. A silent member prevents either from rising. Confined to the raft loop, except
- * {@link #version}.
+ * Logs the cluster's version and its command budget, as the {@link MemberLimits} allow them.
+ * Confined to the raft loop.
+ *
+ * <ul>
+ *   <li>A new cluster is born at the newest version that no member has declined so far. Its first
+ *       entry also has the budget and this node's first values of the shared settings.
+ *   <li>Data below the floor is raised to the floor once a majority agrees, because a cluster with
+ *       a dead member must still open. One maximum below the floor prevents that.
+ *   <li>Otherwise a silent member prevents the version and the budget from rising. The budget falls
+ *       as soon as one member reports a smaller one, and the version never falls.
+ * </ul>
+ *
+ * <p>The leader decides only after it has applied the no-op of its term, and so all earlier entries
+ * (Raft §8). If the state does not exist then, the log has no command, and {@link WritePath} holds
+ * all other proposals back. So a state has the values of one node from its beginning, however many
+ * leaders die meanwhile, and a state that exists never gets them again.
  */
 public final class ClusterUpgrade {
-  /** How long a report stays valid. Members report once a second. */
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-  private final NodeId self;
   private final RaftNode node;
   private final WritePath writes;
   private final ReplicatedKeyspace state;
   private final AppliedView applied;
-  private final IntSupplier maxVersion;
-  private final LongSupplier maxBudgetBytes;
-  private final LongSupplier monotonicNanos;
-  private final Map<NodeId, Told> told = new HashMap<>();
+  private final MemberLimits members;
+  private final CommandTable table;
+  private final Map<SharedSetting, String> firstValues = new EnumMap<>(SharedSetting.class);
 
-  /** The last version that this node, as the leader, proposed to upgrade to. */
-  private volatile int proposed;
-
-  /** The last budget that this node proposed, and the term in which it did. */
-  private long proposedBudgetBytes;
-
-  private long proposedBudgetTerm;
-
-  private record Told(int version, long budgetBytes, long atNanos) {}
+  /** The next decision waits until this index is applied. It is the largest while one is open. */
+  private long awaitedIndex;
 
   public ClusterUpgrade(
-      NodeId self,
       RaftNode node,
       WritePath writes,
       ReplicatedKeyspace state,
-      IntSupplier maxVersion,
-      LongSupplier maxBudgetBytes,
-      LongSupplier monotonicNanos) {
-    this.self = self;
+      MemberLimits members,
+      CommandTable table,
+      Map<SharedSetting, String> firstValues) {
     this.node = node;
     this.writes = writes;
     this.state = state;
     this.applied = state.applied();
-    this.maxVersion = maxVersion;
-    this.maxBudgetBytes = maxBudgetBytes;
-    this.monotonicNanos = monotonicNanos;
+    this.members = members;
+    this.table = table;
+    this.firstValues.putAll(firstValues);
   }
 
-  /** Records the highest version and budget that a peer accepts. A budget of 0 means none. */
-  public void heard(NodeId peer, int version, long budgetBytes) {
-    told.put(peer, new Told(version, budgetBytes, monotonicNanos.getAsLong()));
-  }
-
-  /**
-   * The version that peers must support, because entries of that version may already be in flight.
-   * Any thread.
-   */
-  public int version() {
-    return Math.max(applied.clusterVersion(), proposed);
-  }
-
-  /**
-   * Works out {@link AppliedView#expectedVersion}. A node that is behind does not know the
-   * cluster's version, which can be any that no member has declined.
-   */
-  public void expectVersion(boolean isBehind) {
-    int accepted = maxVersion.getAsInt();
-    boolean isAnySilent = false;
-    for (Member member : node.core().configuration().members()) {
-      Told last = told.get(member.id());
-      if (last != null) {
-        accepted = Math.min(accepted, last.version());
-      }
-      isAnySilent |=
-          !member.id().equals(self)
-              && (last == null || monotonicNanos.getAsLong() - last.atNanos() >= FRESH_NANOS);
-    }
-    applied.setExpectedVersion(isBehind || !isAnySilent ? accepted : 0);
-  }
-
-  /** Raises the version or changes the budget if that is due. To be called once a tick. */
+  /** Founds the state, raises the version or changes the budget, if that is due. */
   public void tick() {
-    if (writes.hasFailedToRaise()) {
-      proposed = 0; // Peers of the earlier release may come back.
-      proposedBudgetTerm = 0;
-    }
-    if (!node.isLeader() || writes.isRaising()) {
+    // Read the position first: the apply thread sets it after it has changed the state.
+    if (!node.isLeader()
+        || state.appliedTerm() != node.core().currentTerm()
+        || state.appliedIndex() < awaitedIndex) {
       return;
     }
-    int present = applied.clusterVersion();
-    int next = Math.min(maxVersion.getAsInt(), ClusterVersion.LATEST);
-    long budgetBytes = maxBudgetBytes.getAsLong();
-    boolean isAnySilent = false;
-    long now = monotonicNanos.getAsLong();
-    for (Member member : node.core().configuration().members()) {
-      if (member.id().equals(self)) {
-        continue;
-      }
-      Told last = told.get(member.id());
-      if (last == null || now - last.atNanos() >= FRESH_NANOS) {
-        isAnySilent = true;
-      } else {
-        next = Math.min(next, last.version());
-        if (last.budgetBytes() > 0) {
-          budgetBytes = Math.min(budgetBytes, last.budgetBytes());
-        }
-      }
+    if (!applied.isBorn()) {
+      found();
+      return;
     }
-    if (next > present && !isAnySilent) {
-      raise(next, budgetBytes);
-    } else if (Feature.COMMAND_BUDGET.isIn(present) && isBudgetDue(budgetBytes, isAnySilent)) {
-      proposeBudget(present, budgetBytes);
+    boolean isAnySilent = members.isAnySilent();
+    int version = Math.max(applied.clusterVersion(), nextVersion(isAnySilent));
+    long budgetBytes =
+        Math.min(members.maxBudgetBytes(), isAnySilent ? applied.budgetBytes() : Long.MAX_VALUE);
+    if (version < FLOOR) {
+      giveWay();
+    } else if (version > applied.clusterVersion() || budgetBytes != applied.budgetBytes()) {
+      propose(entryWith(budgetBytes), version);
     }
   }
 
-  private void raise(int version, long budgetBytes) {
-    boolean waitsToBeApplied =
-        proposed == version && proposedBudgetTerm == node.core().currentTerm();
-    proposed = version;
-    if (!Feature.COMMAND_BUDGET.isIn(version)) {
-      writes.proposeVersion(version);
-    } else if (!waitsToBeApplied) {
-      proposeBudget(version, budgetBytes); // No command of this version runs without a budget.
+  private void found() {
+    ConfigEntry entry = entryWith(members.maxBudgetBytes());
+    firstValues.forEach(
+        (setting, text) -> entry.add(setting.commandIn(table), setting.request(text)));
+    propose(entry, Math.max(FLOOR, members.maxVersion()));
+  }
+
+  /** The version to which the members allow a raise; 0 if they allow none. */
+  private int nextVersion(boolean isAnySilent) {
+    int accepted = members.maxVersion();
+    if (accepted < FLOOR) {
+      return 0;
+    } else if (!isAnySilent) {
+      return accepted;
+    }
+    return members.doesMajorityRaise() ? FLOOR : 0;
+  }
+
+  /** This node cannot serve the data, so a node of the previous release should lead. */
+  private void giveWay() {
+    NodeId successor = members.serverOfOldData();
+    if (successor != null && !node.core().isTransferring()) {
+      node.transferLeadership(successor);
     }
   }
 
-  private boolean isBudgetDue(long budgetBytes, boolean isAnySilent) {
-    long term = node.core().currentTerm();
-    if (state.appliedTerm() != term) {
-      return false; // An entry of an earlier leader may still change the budget.
-    }
-    long logged = proposedBudgetTerm == term ? proposedBudgetBytes : applied.budgetBytes();
-    return budgetBytes < logged || (budgetBytes > logged && !isAnySilent);
+  private static ConfigEntry entryWith(long budgetBytes) {
+    return ConfigEntry.withBudget(User.RESCUE.number(), budgetBytes);
   }
 
-  private void proposeBudget(int version, long budgetBytes) {
-    proposedBudgetBytes = budgetBytes;
-    proposedBudgetTerm = node.core().currentTerm();
-    writes.proposeBudget(version, budgetBytes);
+  /** A repeat after an unknown outcome does no harm, because no command lies between the two. */
+  private void propose(ConfigEntry entry, int version) {
+    awaitedIndex = Long.MAX_VALUE;
+    node.propose(
+        entry.seal(
+            version,
+            writes.clockMillis(),
+            writes.nextSeed(),
+            isCommitted -> awaitedIndex = isCommitted ? node.core().commitIndex() : 0));
   }
 }

@@ -18,7 +18,7 @@ import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.read.DryRuns;
 import heartwood.server.threads.Relay;
-import heartwood.server.version.Feature;
+import heartwood.server.version.ClusterVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +72,7 @@ public final class WritePath {
   public static final int MAX_ENTRY_BYTES = 256 * 1024;
 
   private final RaftNode node;
-  private final FirstEntry first;
+  private final AppliedView applied;
   private final AddressSetting addresses;
   private final Relay<Retries> blocked;
   private final Executor raftLoop;
@@ -81,7 +80,6 @@ public final class WritePath {
   private final LongSupplier clockMillis;
   private final ScriptTimes scriptTimes;
   private final BooleanSupplier isStateFull;
-  private final IntSupplier clusterVersion;
   private final BatchCompletion completion;
   private final TrialHost trialHost;
   private final CacheBackpressure cache;
@@ -96,6 +94,9 @@ public final class WritePath {
   /** Proposed entries whose clients may still need a report, in order. */
   private final ArrayDeque<EntryProposal> proposed = new ArrayDeque<>();
 
+  /** The node's own entries, such as those that advance time, while it {@link #awaitsFloor}. */
+  private final ArrayDeque<EntryProposal> held = new ArrayDeque<>();
+
   private final Consumer<EntryProposal> onRequeued = proposed::remove;
   private final Consumer<EntryProposal> onApplied = this::maybeWake;
 
@@ -107,7 +108,6 @@ public final class WritePath {
 
   private @Nullable EntryProposal lastSweep;
   private @Nullable EntryProposal lastTime;
-  private @Nullable EntryProposal lastRaise;
 
   /** Commands sent to the leader of this term, or of an earlier one, are not executed any more. */
   private long endedTerm;
@@ -125,7 +125,6 @@ public final class WritePath {
    */
   public WritePath(
       RaftNode node,
-      FirstEntry first,
       AddressSetting addresses,
       Relay<Retries> blocked,
       Executor raftLoop,
@@ -140,7 +139,7 @@ public final class WritePath {
       AppliedView applied,
       long seed) {
     this.node = node;
-    this.first = first;
+    this.applied = applied;
     this.addresses = addresses;
     this.blocked = blocked;
     this.raftLoop = raftLoop;
@@ -148,7 +147,7 @@ public final class WritePath {
     this.clockMillis = clockMillis;
     this.scriptTimes = new ScriptTimes(clockMillis, wallMicros);
     this.isStateFull = isStateFull;
-    this.clusterVersion = applied::clusterVersion;
+
     this.completion = completion;
     this.trialHost = trialHost;
     this.cache = cache;
@@ -159,12 +158,7 @@ public final class WritePath {
 
   /** Sets the step budget of this node's entries. No command may be pending. */
   public void limitSteps(StepBudget budget) {
-    queue =
-        new WriteQueue(
-            budget,
-            () -> Feature.STEP_BUDGET.isIn(clusterVersion.getAsInt()),
-            trialHost,
-            this::drop);
+    queue = new WriteQueue(budget, () -> true, trialHost, this::drop);
   }
 
   /** Takes a batch of an event loop: writes, and commands that must stay behind them. */
@@ -215,6 +209,10 @@ public final class WritePath {
     return batches;
   }
 
+  long nextSeed() {
+    return seeds.nextLong();
+  }
+
   /** The clock from which entries get their time. */
   public long clockMillis() {
     return clockMillis.getAsLong();
@@ -225,6 +223,9 @@ public final class WritePath {
    * whichever is later.
    */
   public void proposeTime(long atLeastMillis) {
+    if (awaitsFloor() && isMovingTime()) {
+      return; // The raise may never come, so held entries must not add up.
+    }
     int flags = isSweepWaiting ? EntryFormat.SWEEP : 0;
     lastTime = propose(List.of(), flags, Math.max(clockMillis.getAsLong(), atLeastMillis));
   }
@@ -247,35 +248,8 @@ public final class WritePath {
           }
           onFate(entry);
         };
-    propose(
-        new EntryProposal(
-            reports, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), onOutcome));
+    propose(new EntryProposal(reports, version(), clockMillis(), seeds.nextLong(), onOutcome));
     return true;
-  }
-
-  /** Raises the version of the cluster, with an entry without commands. */
-  void proposeVersion(int version) {
-    lastRaise = propose(List.of(), 0, version, clockMillis.getAsLong());
-  }
-
-  /** Sets the command budget, and raises the version of the cluster if that is lower. */
-  void proposeBudget(int version, long budgetBytes) {
-    lastRaise =
-        propose(
-            new EntryProposal(
-                budgetBytes, version, clockMillis.getAsLong(), seeds.nextLong(), this::onFate));
-  }
-
-  /** Whether an entry that raises the version or sets the budget is proposed and not finished. */
-  boolean isRaising() {
-    return lastRaise != null && lastRaise.outcome() == Outcome.OPEN;
-  }
-
-  /**
-   * Whether the last entry that was to raise the version or set the budget will never be applied.
-   */
-  boolean hasFailedToRaise() {
-    return lastRaise != null && lastRaise.outcome() == Outcome.NOT_EXECUTED;
   }
 
   /** Whether an entry that advances log time is proposed and not finished. */
@@ -288,7 +262,7 @@ public final class WritePath {
     propose(List.of(), EntryFormat.SWEEP, clockMillis.getAsLong());
   }
 
-  /** Sets whether a sweep waits for another entry. Needs {@link Feature#CARRIED_SWEEPS}. */
+  /** Sets whether a sweep waits for another entry. */
   public void setSweepWaiting(boolean isWaiting) {
     isSweepWaiting = isWaiting;
   }
@@ -297,14 +271,13 @@ public final class WritePath {
   public void proposeHistoryFactor(int percent) {
     propose(
         EntryProposal.ofHistoryFactor(
-            percent, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), this::onFate));
+            percent, version(), clockMillis(), seeds.nextLong(), this::onFate));
   }
 
   /** Proposes a sweep that first sets how much history fits on the disks. */
   public void proposeDiskLimit(DiskLimit limit) {
     propose(
-        EntryProposal.ofDiskLimit(
-            limit, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), this::onFate));
+        EntryProposal.ofDiskLimit(limit, version(), clockMillis(), seeds.nextLong(), this::onFate));
   }
 
   /** Proposes a sweep that also does a slice of an index's backfill. */
@@ -319,8 +292,7 @@ public final class WritePath {
    * @param onEnd runs on the apply thread, once the entry is applied or has failed
    */
   public void proposeEviction(byte[] victims, Runnable onEnd) {
-    byte[] payload =
-        EntryFormat.eviction(victims, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong());
+    byte[] payload = EntryFormat.eviction(victims, version(), clockMillis(), seeds.nextLong());
     EntryProposal proposal = new EntryProposal(payload, this::onFate);
     proposal.followUp(onEnd);
     propose(proposal);
@@ -339,8 +311,8 @@ public final class WritePath {
     isProposing = true;
     try {
       isAwaitingApply = true; // Set first, so that an entry that ends meanwhile is not missed.
-      if (first.isAwaited()) {
-        first.advance(clockMillis(), seeds.nextLong());
+      while (!held.isEmpty() && !awaitsFloor()) {
+        node.propose(held.removeFirst());
       }
       do {
         advance();
@@ -363,7 +335,7 @@ public final class WritePath {
         || queue.hasTurns()
         || !queue.mayPropose()
         || queue.hasTrials()
-        || first.isAwaited()
+        || isHolding()
         || blocked.get().isEntryDue();
   }
 
@@ -392,7 +364,7 @@ public final class WritePath {
     if (!isDue || !queue.mayPropose() || !node.hasProposalSlot() || isStateFull.getAsBoolean()) {
       return false;
     }
-    if (first.isAwaited()) {
+    if (isHolding()) {
       return false;
     }
     beforeCommands.accept(queue.admitted());
@@ -462,20 +434,19 @@ public final class WritePath {
   }
 
   private void proposeCommands(List<CommandBatch> batches) {
-    int version = clusterVersion.getAsInt();
-    int flags = Feature.STEP_BUDGET.isIn(version) ? EntryFormat.flagsOf(queue.budget()) : 0;
+    int flags = EntryFormat.flagsOf(queue.budget());
     flags |= queue.mustResume() ? EntryFormat.RESUME : 0;
     if (isSweepWaiting && batches.stream().anyMatch(batch -> batch.writeCount() > 0)) {
       flags |= EntryFormat.SWEEP; // Without a write, these flags would mean a backfill.
     }
     List<Tries> tries = blocked.get().triesFor(batches);
-    boolean hasMicros = Feature.RISING_SCRIPT_TIME.isIn(version);
-    long micros = scriptTimes.reserve(hasMicros ? maxScriptCount(batches) : 0);
+
+    long micros = scriptTimes.reserve(maxScriptCount(batches));
     long stampMillis = micros / ScriptTimes.MICROS_A_MILLI;
-    long seed = hasMicros ? ScriptClock.seedAt(seeds.nextLong(), micros) : seeds.nextLong();
+    long seed = ScriptClock.seedAt(seeds.nextLong(), micros);
     propose(
         new EntryProposal(
-            batches, tries, flags, version, addresses.isOn(), stampMillis, seed, this::onFate));
+            batches, tries, flags, version(), addresses.isOn(), stampMillis, seed, this::onFate));
   }
 
   private static int maxScriptCount(List<CommandBatch> batches) {
@@ -487,13 +458,8 @@ public final class WritePath {
   }
 
   private EntryProposal propose(List<CommandBatch> batches, int flags, long stampMillis) {
-    return propose(batches, flags, clusterVersion.getAsInt(), stampMillis);
-  }
-
-  private EntryProposal propose(
-      List<CommandBatch> batches, int flags, int version, long stampMillis) {
     return propose(
-        new EntryProposal(batches, flags, version, stampMillis, seeds.nextLong(), this::onFate));
+        new EntryProposal(batches, flags, version(), stampMillis, seeds.nextLong(), this::onFate));
   }
 
   private EntryProposal propose(EntryProposal proposal) {
@@ -506,8 +472,26 @@ public final class WritePath {
     if (proposal.hasClients()) {
       queue.onProposed(proposal);
     }
-    first.proposeAfter(proposal);
+    if (isHolding()) {
+      held.addLast(proposal);
+    } else {
+      node.propose(proposal);
+    }
     return proposal;
+  }
+
+  /** Whether this node leads, and {@link ClusterUpgrade} has yet to found or raise the state. */
+  private boolean awaitsFloor() {
+    return !applied.isAtFloor() && node.isLeader();
+  }
+
+  private boolean isHolding() {
+    return !held.isEmpty() || awaitsFloor();
+  }
+
+  /** The version of a new entry. One that is made below the floor is held until the raise. */
+  private int version() {
+    return Math.max(ClusterVersion.FLOOR, applied.clusterVersion());
   }
 
   /**

@@ -101,7 +101,7 @@ final class RequestReader implements ClientSocket.Listener {
     server.statistics().readBytes.add(bytes.readableBytes());
     lastTrafficTick = context.tickCount();
     ByteBuf rest = unread;
-    client.onSent(rest == null);
+
     client.state().totals().onRead(bytes.readableBytes());
     if (rest == null
         || rest.readableBytes() % RequestMemory.SMALL_BYTES + bytes.readableBytes()

@@ -12,7 +12,8 @@ import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.UserProgress;
 import heartwood.server.users.PasswordChange;
 import heartwood.server.users.PasswordHash;
-import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.NodeLimits;
+import heartwood.server.version.NodeLimits.OldData;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -36,14 +37,13 @@ import org.jspecify.annotations.Nullable;
  *   type 1  CLOCK     millis(8)  the sender's wall clock when it wrote this
  *   type 2  PASSWORD  number(8) millis(8) node(4) hash(32), or no hash: there is no password;
  *                     missing if it was never changed while the cluster ran
- *   type 3  VERSION   number(2)  the cluster version up to which the sender goes; missing: 0
+ *   type 3  VERSION   number(2)  the cluster version up to which the sender goes
  *   type 4  FAILED    term(8) node(4)...  the members that the sender, which leads this term,
  *                     considers failed; missing if it does not lead
  *   type 5  SENTINEL  port(2)  where the sender answers like Redis Sentinel; missing: nowhere
  *   type 6  MASTER    term(8) node(4)  the member that the sender, which leads this term, names to
  *                     Sentinel clients as the master; missing if it does not lead
- *   type 7  BUDGET    bytes(8)  the largest command budget that the sender accepts; missing if its
- *                     release has none
+ *   type 7  BUDGET    bytes(8)  the largest command budget that the sender accepts
  *   type 8  REPLICA   port(2)  where the sender says that it is a replica; missing: nowhere
  *   type 9  USERS     revision(8) durable revision(8)  see {@link UserProgress}; missing if the
  *                     users were never changed
@@ -51,51 +51,44 @@ import org.jspecify.annotations.Nullable;
  *                     if no backup tool has reported
  *   type 13 LINE      like PASSWORD, with number 0: the password comes from a configuration
  *   type 20 PROGRESS  term(8) millis(8) lastIndex(8), and for each member node(4) matchIndex(8)
- *                     silentMillis(8); missing if the sender does not lead, or runs release 0.2.0
- *   type 30 LOG_TIME  millis(8)  the sender's log time; missing if it has just started, or its
- *                     release holds no clock jumps
- *   type 40 VITALS    see {@link Vitals}; missing if the sender's release has no watchdog
+ *                     silentMillis(8); missing if the sender does not lead
+ *   type 30 LOG_TIME  millis(8)  the sender's log time; missing if it has just started
+ *   type 40 VITALS    see {@link Vitals}
  *   type 41 PRIORITY  number(2)  the sender's leader-priority; missing: 0
- *   type 42 HEARS     node(4)...  the peers whose gossip reaches the sender; missing if its release
- *                     does not say it
+ *   type 42 HEARS     node(4)...  the peers whose gossip reaches the sender
  *   type 43 HISTORY   spanBytes(8) writtenBytes(8)  see {@link HistorySpace.Offer}
  *   type 44 LISTENERS (empty)  a client of the sender listens for expiries; missing: none does
  *   type 47 HELD      (empty)  the hold of an undo keeps the sender's disk full; missing: none does
  *   type 45 CACHE     bytes(8)  the size of the cache that the sender's disk allows; missing: any
+ *   type 48 LIMITS    affordableBytes(8) raises(1)  see {@link NodeLimits}; missing: release 0.11.0
  * </pre>
  *
  * @param clockMillis the sender's wall clock
  * @param logMillis the sender's log time; 0 if it is unknown
  * @param password the last change that the sender has on disk
- * @param clusterVersion the highest cluster version that the sender accepts: see {@link
- *     ClusterVersion}
  * @param failed null if the sender does not lead
  * @param sentinelPort 0 if there is none
  * @param master null if the sender does not lead
- * @param budgetBytes 0 if the sender's release has no command budget
  * @param replicaPort 0 if there is none
- * @param progress null if the sender does not lead, or does not report it
- * @param vitals null if the sender's release has no watchdog
- * @param hears null if the sender's release does not say whom it hears
- * @param history null if the sender has not measured its disk, or its release does not
- * @param cacheBytes 0 if the sender has not measured that, or its release does not
+ * @param progress null if the sender does not lead
+ * @param history null if the sender has not measured its disk
+ * @param cacheBytes 0 if the sender has not measured that
  */
 public record PeerGossip(
     long clockMillis,
     long logMillis,
     @Nullable PasswordChange password,
-    int clusterVersion,
+    NodeLimits limits,
     @Nullable FailedMembers failed,
     int sentinelPort,
     @Nullable NamedMaster master,
-    long budgetBytes,
     int replicaPort,
     UserProgress users,
     BackupStatus backups,
     @Nullable ReplicationProgress progress,
-    @Nullable Vitals vitals,
+    Vitals vitals,
     int leaderPriority,
-    @Nullable Set<NodeId> hears,
+    Set<NodeId> hears,
     HistorySpace.@Nullable Offer history,
     boolean hasExpiryListeners,
     long cacheBytes) {
@@ -120,9 +113,11 @@ public record PeerGossip(
   private static final short LISTENERS = 44;
   private static final short HELD = 47;
   private static final short CACHE = 45;
+  private static final short LIMITS = 48;
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
+  private static final int LIMITS_BYTES = Long.BYTES + 1;
   private static final int MASTER_BYTES = Long.BYTES + Integer.BYTES;
   private static final int BACKUP_BYTES = 3 * Long.BYTES;
   private static final int POSITION_BYTES = Integer.BYTES + 2 * Long.BYTES;
@@ -138,8 +133,9 @@ public record PeerGossip(
                 + Short.BYTES
                 + CHANGE_BYTES
                 + HASH_BYTES
-                + (vitals == null ? 0 : HEAD_BYTES + Vitals.BYTES)
-                + (hears == null ? 0 : HEAD_BYTES + Integer.BYTES * hears.size())
+                + (HEAD_BYTES + LIMITS_BYTES)
+                + (HEAD_BYTES + Vitals.BYTES)
+                + (HEAD_BYTES + Integer.BYTES * hears.size())
                 + (cacheBytes == 0 ? 0 : HEAD_BYTES + Long.BYTES)
                 + (history == null ? 0 : HEAD_BYTES + 2 * Long.BYTES)
                 + (history != null && history.isBlockedByHold() ? HEAD_BYTES : 0)
@@ -154,20 +150,21 @@ public record PeerGossip(
                 + (users.revision() == 0 ? 0 : HEAD_BYTES + 2 * Long.BYTES)
                 + (master == null ? 0 : HEAD_BYTES + MASTER_BYTES));
     body.putShort(CLOCK).putShort((short) Long.BYTES).putLong(clockMillis);
-    body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) clusterVersion);
+    body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) limits.version());
+    body.putShort(BUDGET).putShort((short) Long.BYTES).putLong(limits.budgetBytes());
+    body.putShort(LIMITS).putShort((short) LIMITS_BYTES).putLong(limits.affordableBytes());
+    body.put((byte) (limits.oldData() == OldData.RAISES ? 1 : 0));
+    vitals.encode(body.putShort(VITALS).putShort((short) Vitals.BYTES));
+    body.putShort(HEARS).putShort((short) (Integer.BYTES * hears.size()));
+    hears.forEach(node -> body.putInt(node.number()));
     if (logMillis != 0) {
       body.putShort(LOG_TIME).putShort((short) Long.BYTES).putLong(logMillis);
     }
-    if (vitals != null) {
-      vitals.encode(body.putShort(VITALS).putShort((short) Vitals.BYTES));
-    }
+
     if (leaderPriority != 0) {
       body.putShort(PRIORITY).putShort((short) Short.BYTES).putShort((short) leaderPriority);
     }
-    if (hears != null) {
-      body.putShort(HEARS).putShort((short) (Integer.BYTES * hears.size()));
-      hears.forEach(node -> body.putInt(node.number()));
-    }
+
     if (history != null) {
       body.putShort(HISTORY).putShort((short) (2 * Long.BYTES));
       body.putLong(history.spanBytes()).putLong(history.writtenBytes());
@@ -181,9 +178,7 @@ public record PeerGossip(
     if (cacheBytes != 0) {
       body.putShort(CACHE).putShort((short) Long.BYTES).putLong(cacheBytes);
     }
-    if (budgetBytes != 0) {
-      body.putShort(BUDGET).putShort((short) Long.BYTES).putLong(budgetBytes);
-    }
+
     if (failed != null) {
       body.putShort(FAILED).putShort((short) failedBytes).putLong(failed.term());
       failed.nodes().forEach(node -> body.putInt(node.number()));
@@ -227,7 +222,7 @@ public record PeerGossip(
   }
 
   /**
-   * @throws MalformedException when a fact is cut short, or the clock is missing
+   * @throws MalformedException when a fact is cut short, or a required one is missing
    */
   public static PeerGossip decode(ByteBuffer body) {
     Long clockMillis = null;
@@ -237,7 +232,7 @@ public record PeerGossip(
     FailedMembers failed = null;
     ReplicationProgress progress = null;
     Vitals vitals = null;
-    Set<NodeId> hears = null;
+    Set<NodeId> hears = Set.of();
     HistorySpace.Offer history = null;
     boolean hasExpiryListeners = false;
     int sentinelPort = 0;
@@ -245,6 +240,8 @@ public record PeerGossip(
     int leaderPriority = 0;
     NamedMaster master = null;
     long budgetBytes = 0;
+    long affordableBytes = Long.MAX_VALUE;
+    OldData oldData = OldData.SERVES;
     long cacheBytes = 0;
     UserProgress users = UserProgress.NONE;
     BackupStatus backups = BackupStatus.NONE;
@@ -292,23 +289,25 @@ public record PeerGossip(
           backups = new BackupStatus(value.getLong(), value.getLong(), value.getLong());
         } else if (type == BUDGET) {
           budgetBytes = value.getLong();
+        } else if (type == LIMITS) {
+          affordableBytes = value.getLong();
+          oldData = value.get() == 1 ? OldData.RAISES : OldData.WAITS;
         }
       }
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       throw new MalformedException("news: a fact is cut short");
     }
-    if (clockMillis == null) {
-      throw new MalformedException("news without the sender's clock");
+    if (clockMillis == null || vitals == null || budgetBytes <= 0) {
+      throw new MalformedException("news without the sender's clock, vitals or budget");
     }
     return new PeerGossip(
         clockMillis,
         logMillis,
         password,
-        clusterVersion,
+        new NodeLimits(clusterVersion, budgetBytes, affordableBytes, oldData),
         failed,
         sentinelPort,
         master,
-        budgetBytes,
         replicaPort,
         users,
         backups,

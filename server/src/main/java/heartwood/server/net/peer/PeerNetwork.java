@@ -11,7 +11,6 @@ import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param self this node with its addresses, which it tells its peers
  * @param silenceMillis after this time a connection that accepts no bytes is given up
- * @param clusterVersion the version that a peer must know, see {@link ClusterVersion}
+ * @param admission decides which releases may connect
  * @param joiner joins and reads messages that came in fragments, one at a time
  * @param binder writes the binding of a peer at the first contact
  * @param faults the faults injected into the connections; null without the directive dev
@@ -30,13 +29,19 @@ public record PeerNetwork(
     PeerBindings bindings,
     Sockets sockets,
     int silenceMillis,
-    IntSupplier clusterVersion,
+    Admission admission,
     Executor joiner,
     Executor binder,
     HostResolver resolver,
     PeerAddresses addresses,
     NodeTls tls,
     @Nullable PeerFaults faults) {
+  /** Called on any event loop. */
+  public interface Admission {
+    /** The reason to refuse a peer whose release knows this cluster version, or null. */
+    @Nullable String refusalOf(NodeId peer, int knownVersion);
+  }
+
   private static final int SILENT_ELECTION_TIMEOUTS = 3;
   private static final int MIN_SILENCE_MILLIS = 1000;
   private static final int KEEPALIVES_PER_SILENCE = 5;
@@ -51,7 +56,7 @@ public record PeerNetwork(
       PeerBindings bindings,
       Sockets sockets,
       int silenceMillis,
-      IntSupplier clusterVersion,
+      Admission admission,
       NodeTls tls,
       @Nullable PeerFaults faults) {
     this(
@@ -60,7 +65,7 @@ public record PeerNetwork(
         bindings,
         sockets,
         silenceMillis,
-        clusterVersion,
+        admission,
         Sockets.idleThreads(identity.nodeId() + "-joiner", 1, 1, Integer.MAX_VALUE),
         Sockets.idleThreads(identity.nodeId() + "-binder", 1, 1, MAX_WAITING_BINDINGS),
         new HostResolver(
@@ -92,14 +97,7 @@ public record PeerNetwork(
 
   /** The reason to refuse a peer whose frames have this protocol; null if it may connect. */
   public @Nullable String refusalOf(NodeId peer, int protocol) {
-    int needed = clusterVersion.getAsInt();
-    if (ClusterVersion.knownTo(protocol) >= needed) {
-      return null;
-    }
-    return peer
-        + " runs an earlier heartwood, which does not know cluster version "
-        + needed
-        + ": install a later one there";
+    return admission.refusalOf(peer, ClusterVersion.knownTo(protocol));
   }
 
   /**

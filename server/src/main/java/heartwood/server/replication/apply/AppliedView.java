@@ -20,12 +20,13 @@ public final class AppliedView {
   private static final long UNBORN = -1;
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final LargeEntries largeEntries = new LargeEntries();
   private volatile Point present = new Point(0, 0);
   private volatile long incarnation = UNBORN;
   private volatile RevisionGaps gaps = RevisionGaps.NONE;
-  private volatile long foundedMillis;
   private volatile int clusterVersion;
-  private volatile int expectedVersion;
+  private volatile boolean isAtFloor;
+  private volatile boolean isBelowFloor;
   private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
   private volatile SharedLimit.Values sharedLimits = SharedLimit.Values.DEFAULT;
   private volatile List<Integer> subscriberNodes = List.of();
@@ -48,28 +49,26 @@ public final class AppliedView {
     return incarnation != UNBORN;
   }
 
-  /** The timestamp of the cluster's first entry, if this process has applied it; otherwise 0. */
-  public long foundedMillis() {
-    return foundedMillis;
-  }
-
-  void setFoundedMillis(long stampMillis) {
-    foundedMillis = stampMillis;
-  }
-
   /** The version by which entries are applied: see {@link ClusterVersion}. */
   public int clusterVersion() {
     return clusterVersion;
   }
 
-  /** The version that this node may find or reach in a moment, without an upgrade of any node. */
-  public int expectedVersion() {
-    return expectedVersion;
+  /**
+   * Whether the state exists, and has at least {@link ClusterVersion#FLOOR}. Only then may commands
+   * use it. The entry that founds or raises it has been applied whole.
+   */
+  public boolean isAtFloor() {
+    return isAtFloor;
   }
 
-  /** Raft loop. */
-  public void setExpectedVersion(int version) {
-    expectedVersion = version;
+  /** Whether the state exists, and still has to be raised to the floor. */
+  public boolean isBelowFloor() {
+    return isBelowFloor;
+  }
+
+  public LargeEntries largeEntries() {
+    return largeEntries;
   }
 
   public boolean has(Feature feature) {
@@ -83,9 +82,7 @@ public final class AppliedView {
 
   /** The size of the largest command that this node and all other members can take. */
   public long maxCommandBytes() {
-    return has(Feature.COMMAND_BUDGET)
-        ? Math.min(MemoryBounds.MAX_COMMAND_BYTES, budgetBytes / MemoryBounds.BUDGET_PER_COMMAND)
-        : MemoryBounds.MAX_COMMAND_BYTES;
+    return Math.min(MemoryBounds.MAX_COMMAND_BYTES, budgetBytes / MemoryBounds.BUDGET_PER_COMMAND);
   }
 
   public SharedLimit.Values sharedLimits() {
@@ -110,6 +107,8 @@ public final class AppliedView {
   }
 
   void set(long revision, long stampMillis) {
+    isAtFloor = isBorn() && clusterVersion >= ClusterVersion.FLOOR;
+    isBelowFloor = isBorn() && !isAtFloor;
     present = new Point(revision, stampMillis);
     listeners.forEach(Runnable::run);
   }

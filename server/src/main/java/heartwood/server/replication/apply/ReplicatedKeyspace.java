@@ -558,6 +558,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, storedItems, seed, lastRevision);
     applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
     cache.endEntry(state.revision());
+    applied.largeEntries().add(entry.index(), keyspace.meter().takePeakBytes());
     statistics.countWrites(executedCount, storedItems);
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,
@@ -614,7 +615,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     txn.commit();
     txn.close();
     state.loadKeyspace();
-    applied.setFoundedMillis(state.stampMillis());
+
     applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
   }
 

@@ -3,9 +3,11 @@ package heartwood.server.command.settings;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.raft.node.Proposal;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.acl.User;
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.keyspace.settings.HistorySettings;
@@ -18,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How CONFIG SET reads a list of patterns, before cluster version 11 and from it on. */
+/** How CONFIG SET reads a list of patterns, and what becomes of the lists of old entries. */
 class PatternSettingsTest {
   private DispatchRig rig;
   private ScriptedClient client;
@@ -30,24 +32,21 @@ class PatternSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "10, cache-keys, users::SimpleKey *",
-    "11, cache-keys, page: *",
-    "11, cache-keys, 'page:\t** view:*'",
-    "10, history-exclude-pattern, secret: *",
-    "11, history-exclude-pattern, \"secret: *\""
+    " cache-keys, users::SimpleKey *",
+    " cache-keys, page: *",
+    " cache-keys, 'page:\t** view:*'",
+    " history-exclude-pattern, secret: *",
+    " history-exclude-pattern, \"secret: *\""
   })
-  void loneStarIsRefusedBeforeItIsLogged(int version, String setting, String value) {
-    startAt(version);
+  void loneStarIsRefusedBeforeItIsLogged(String setting, String value) {
     long lastIndex = rig.node.core().lastIndex();
 
     assertThat(set(setting, value)).startsWith("-ERR").contains("would match every key", "\\ *'");
     assertThat(rig.node.core().lastIndex()).isEqualTo(lastIndex);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {10, 11})
-  void whiteSpaceSeparatesAndEnclosingQuotesAreDropped(int version) {
-    startAt(version);
+  @Test
+  void whiteSpaceSeparatesAndEnclosingQuotesAreDropped() {
     for (String text :
         List.of(
             "\"a:* b:*\"", "'a:*' \"b:*\"", "a:*\tb:*\r\n", "\na:*\nb:*\n", "\" 'a:* b:*' \"\r")) {
@@ -81,17 +80,6 @@ class PatternSettingsTest {
     assertThat(cache().patterns()).containsExactly("\\xac\\xed\\x00\\x05t??page:*");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"my\\ page:*", "\\xac\\xed*", "a\\x0ab"})
-  void escapesWaitForTheirClusterVersion(String value) {
-    startAt(10);
-
-    assertThat(set("cache-keys", value)).contains("needs cluster version 11");
-    assertThat(cache().isUnset()).isTrue();
-    rig.upgrade();
-    assertThat(set("cache-keys", value)).isEqualTo("+OK");
-  }
-
   @Test
   void newEntryCannotStoreALoneStar() {
     logUnchecked("page: *");
@@ -101,14 +89,11 @@ class PatternSettingsTest {
 
   @Test
   void oldEntryKeepsItsPatternsAndTheirTextSetsThemAgain() {
-    startAt(10);
-    logUnchecked("\"a:*\tb\\ \\xac* c:*\"\r");
+    logInOldRelease("\"a:*\tb\\ \\xac* c:*\"\r");
     byte[] row = cache().encode();
     assertThat(cache().rawPatterns())
         .map(each -> new String(each, ISO_8859_1))
         .containsExactly("\"a:*\tb\\", "\\xac*", "c:*\"\r");
-
-    rig.upgrade();
     set("cache-keys", String.join(" ", cache().patterns()));
 
     assertThat(cache().encode()).isEqualTo(row);
@@ -116,8 +101,7 @@ class PatternSettingsTest {
 
   @Test
   void storedLoneStarEvictsNothingUntilItIsCorrected() {
-    startAt(10);
-    logUnchecked("page: *");
+    logInOldRelease("page: *");
     set("cache-max-bytes", "20k");
 
     for (String kind : List.of("order:", "page:")) {
@@ -133,17 +117,25 @@ class PatternSettingsTest {
     assertThat(rig.ask(client, "KEYS order:*")).startsWith("*100");
   }
 
-  private void startAt(int version) {
-    rig = DispatchRig.atVersion(version).lead();
-    client = rig.proxiedClient();
-  }
-
   private String set(String setting, String value) {
     return client.runWords("CONFIG", "SET", setting, value).lastHeard();
   }
 
-  /** Logs cache-keys as a leader of release 0.10.0 does. Each character stands for a byte. */
+  /** Upgrades a cluster in which release 0.10.0 has logged cache-keys. */
+  private void logInOldRelease(String value) {
+    OldCluster old = new OldCluster(10);
+    rig = old.rig;
+    rig.followNext(entryOf(value).payload());
+    client = old.upgrade().proxiedClient();
+  }
+
   private void logUnchecked(String value) {
+    rig.node.propose(entryOf(value));
+    rig.settle();
+  }
+
+  /** An entry that sets cache-keys. Each character stands for a byte. */
+  private Proposal entryOf(String value) {
     ConfigEntry entry = new ConfigEntry(User.RESCUE.number());
     entry.add(
         SharedSetting.CACHE_KEYS.commandIn(rig.engine.table()),
@@ -151,13 +143,8 @@ class PatternSettingsTest {
             Stream.of("CONFIG", "SET", "cache-keys", value)
                 .map(each -> each.getBytes(ISO_8859_1))
                 .toArray(byte[][]::new)));
-    rig.node.propose(
-        entry.seal(
-            rig.state.applied().clusterVersion(),
-            rig.engine.logClock().millis(),
-            0,
-            isCommitted -> {}));
-    rig.settle();
+    return entry.seal(
+        rig.state.applied().clusterVersion(), rig.engine.logClock().millis(), 0, isCommitted -> {});
   }
 
   private CacheSettings cache() {

@@ -3,6 +3,7 @@ package heartwood.server.dispatch.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.version.ClusterVersion;
 import java.util.concurrent.TimeUnit;
@@ -23,24 +24,24 @@ class ClusterBudgetTest {
 
   @Test
   void leaderThatHasLoggedABudgetStillRaisesTheVersion() {
-    DispatchRig upgraded = DispatchRig.atVersion(3).lead().upgrade();
+    DispatchRig upgraded = DispatchRig.atVersion(ClusterVersion.FLOOR).lead().upgrade();
 
     assertThat(upgraded.state.applied().clusterVersion()).isEqualTo(ClusterVersion.LATEST);
   }
 
   @Test
   void theEntryThatRaisesTheVersionSetsTheBudget() {
-    DispatchRig old = DispatchRig.atVersion(2).lead();
+    DispatchRig old = new OldCluster(2).rig;
     old.budgetBytes = 8 * MB;
 
-    assertThat(old.upgrade().state.applied().budgetBytes()).isEqualTo(8 * MB);
+    assertThat(old.upgrade().lead().state.applied().budgetBytes()).isEqualTo(8 * MB);
   }
 
   @Test
   void oneMemberLowersTheBudgetWhileAnotherIsSilent() {
     letReportsExpire();
 
-    rig.engine.onGossip(DispatchRig.PEER, rig.clockMillis, ClusterVersion.LATEST, 2 * MB);
+    rig.hear(DispatchRig.PEER, 2 * MB);
     rig.tick();
 
     assertThat(budget()).isEqualTo(2 * MB);
@@ -51,11 +52,11 @@ class ClusterBudgetTest {
     letReportsExpire();
     rig.budgetBytes = 32 * MB;
 
-    rig.engine.onGossip(DispatchRig.PEER, rig.clockMillis, ClusterVersion.LATEST, 32 * MB);
+    rig.hear(DispatchRig.PEER, 32 * MB);
     rig.tick();
     assertThat(budget()).isEqualTo(8 * MB);
 
-    rig.engine.onGossip(DispatchRig.RIVAL, rig.clockMillis, ClusterVersion.LATEST, 16 * MB);
+    rig.hear(DispatchRig.RIVAL, 16 * MB);
     rig.tick();
     assertThat(budget()).isEqualTo(16 * MB);
   }

@@ -16,135 +16,101 @@ import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.UserProgress;
 import heartwood.server.users.PasswordChange;
+import heartwood.server.version.NodeLimits;
+import heartwood.server.version.NodeLimits.OldData;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PeerGossipTest {
+  private static final Vitals VITALS = new Vitals(Problem.STATE, true, 1L << 37, 800, 150);
+  private static final NodeLimits LIMITS = new NodeLimits(12, 64 << 20, 1L << 33, OldData.RAISES);
+
   private static final PeerGossip NEWS =
-      new PeerGossip(
-          1_700_000_000_000L,
-          0,
-          new PasswordChange(3, 1_600_000_000_000L, 2, hashed("secret")),
-          1,
-          null,
-          26_379,
-          null,
-          64 << 20,
-          0,
-          new UserProgress(40, 38),
-          BackupStatus.NONE,
-          null,
-          null,
-          0,
-          null,
-          null,
-          false,
-          0);
+      ofFollower(new PasswordChange(3, 1_600_000_000_000L, 2, hashed("secret")), LIMITS);
+
+  private static PeerGossip ofFollower(@Nullable PasswordChange password, NodeLimits limits) {
+    return new PeerGossip(
+        1_700_000_000_000L,
+        0,
+        password,
+        limits,
+        null,
+        26_379,
+        null,
+        0,
+        new UserProgress(40, 38),
+        BackupStatus.NONE,
+        null,
+        VITALS,
+        0,
+        Set.of(),
+        null,
+        false,
+        0);
+  }
 
   @Test
   void gossipIsDecodedAsItWasEncoded() {
-    PeerGossip withoutPassword =
-        new PeerGossip(
-            7,
-            0,
-            new PasswordChange(4, 5, 6, ""),
-            1,
-            null,
-            0,
-            null,
-            0,
-            0,
-            UserProgress.NONE,
-            BackupStatus.NONE,
-            null,
-            null,
-            0,
-            Set.of(new NodeId(2), new NodeId(5)),
-            new HistorySpace.Offer(1L << 33, 1L << 40, true),
-            true,
-            1L << 35);
-    PeerGossip neverChanged =
-        new PeerGossip(
-            8,
-            1L << 41,
-            null,
-            0,
-            null,
-            0,
-            null,
-            0,
-            0,
-            UserProgress.NONE,
-            BackupStatus.NONE,
-            null,
-            null,
-            0,
-            null,
-            null,
-            false,
-            0);
+    PeerGossip withoutPassword = ofFollower(new PasswordChange(4, 5, 6, ""), LIMITS);
+    PeerGossip waiting = ofFollower(null, new NodeLimits(11, 1 << 20, 1 << 21, OldData.WAITS));
 
-    assertThat(PeerGossip.decode(NEWS.encode())).isEqualTo(NEWS);
-    assertThat(PeerGossip.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
-    assertThat(PeerGossip.decode(neverChanged.encode())).isEqualTo(neverChanged);
+    for (PeerGossip each : List.of(NEWS, withoutPassword, waiting)) {
+      assertThat(PeerGossip.decode(each.encode())).isEqualTo(each);
+    }
   }
 
   @Test
   void aLeaderNamesTheFailedMembers() {
-    PeerGossip allWell =
-        new PeerGossip(
-            7,
-            0,
-            null,
-            1,
-            new FailedMembers(3, Set.of()),
-            0,
-            null,
-            0,
-            0,
-            UserProgress.NONE,
-            BackupStatus.NONE,
-            null,
-            null,
-            0,
-            null,
-            null,
-            false,
-            0);
-    PeerGossip twoFailed =
-        new PeerGossip(
-            7,
-            0,
-            null,
-            1,
-            new FailedMembers(1L << 40, Set.of(new NodeId(2), new NodeId(70_000))),
-            65_535,
-            new NamedMaster(1L << 40, new NodeId(70_000)),
-            1L << 33,
-            65_534,
-            UserProgress.NONE,
-            new BackupStatus(1L << 41, 1L << 42, 1L << 35),
-            new ReplicationProgress(
-                1L << 40,
-                1L << 41,
-                1L << 36,
-                Map.of(
-                    new NodeId(1),
-                    new Position(1L << 36, 0),
-                    new NodeId(70_000),
-                    new Position(0, 1L << 33))),
-            new Vitals(Problem.STATE, true, 1L << 37, 800, 150),
-            1000,
-            null,
-            null,
-            false,
-            0);
+    for (Set<NodeId> failed :
+        List.of(Set.<NodeId>of(), Set.of(new NodeId(2), new NodeId(70_000)))) {
+      PeerGossip ofLeader =
+          new PeerGossip(
+              7,
+              1L << 41,
+              null,
+              LIMITS,
+              new FailedMembers(1L << 40, failed),
+              65_535,
+              new NamedMaster(1L << 40, new NodeId(70_000)),
+              65_534,
+              UserProgress.NONE,
+              new BackupStatus(1L << 41, 1L << 42, 1L << 35),
+              new ReplicationProgress(
+                  1L << 40,
+                  1L << 41,
+                  1L << 36,
+                  Map.of(
+                      new NodeId(1),
+                      new Position(1L << 36, 0),
+                      new NodeId(70_000),
+                      new Position(0, 1L << 33))),
+              VITALS,
+              1000,
+              Set.of(new NodeId(2), new NodeId(5)),
+              new HistorySpace.Offer(1L << 33, 1L << 40, true),
+              true,
+              1L << 35);
 
-    assertThat(PeerGossip.decode(allWell.encode())).isEqualTo(allWell);
-    assertThat(PeerGossip.decode(twoFailed.encode())).isEqualTo(twoFailed);
+      assertThat(PeerGossip.decode(ofLeader.encode())).isEqualTo(ofLeader);
+    }
+  }
+
+  @Test
+  void peerWithoutTheFactOfItsLimitsRunsThePreviousRelease() {
+    ByteBuffer told = NEWS.encode();
+    for (int start : startsOfFacts(told)) {
+      if (told.getShort(start) == 48) {
+        told.putShort(start, (short) 999);
+      }
+    }
+
+    assertThat(PeerGossip.decode(told).limits())
+        .isEqualTo(new NodeLimits(12, 64 << 20, Long.MAX_VALUE, OldData.SERVES));
   }
 
   @Test
@@ -160,41 +126,23 @@ class PeerGossipTest {
 
   @Test
   void truncatedGossipIsRefused() {
-    byte[] whole = NEWS.encode().array();
-    int withoutPassword =
-        new PeerGossip(
-                7,
-                0,
-                null,
-                0,
-                null,
-                26_379,
-                null,
-                1,
-                0,
-                UserProgress.NONE,
-                BackupStatus.NONE,
-                null,
-                null,
-                0,
-                null,
-                null,
-                false,
-                0)
-            .encode()
-            .remaining();
-    int withoutSentinel = withoutPassword - 6;
-    int withoutBudget = withoutSentinel - 12;
-    int withoutVersion = withoutBudget - 6;
-    for (int length = 0; length < whole.length; length++) {
-      if (Set.of(
-              withoutPassword + 20, withoutPassword, withoutSentinel, withoutBudget, withoutVersion)
-          .contains(length)) {
-        continue; // Nothing is missing from that.
-      }
-      ByteBuffer part = ByteBuffer.wrap(Arrays.copyOf(whole, length));
+    ByteBuffer whole = NEWS.encode();
+    List<Integer> starts = startsOfFacts(whole);
+    List<Integer> complete = starts.subList(5, starts.size()); // The first five facts are required.
+    for (int length = 0; length < whole.remaining(); length++) {
+      if (!complete.contains(length)) {
+        ByteBuffer part = whole.slice(0, length);
 
-      assertThatThrownBy(() -> PeerGossip.decode(part)).isInstanceOf(MalformedException.class);
+        assertThatThrownBy(() -> PeerGossip.decode(part)).isInstanceOf(MalformedException.class);
+      }
     }
+  }
+
+  private static List<Integer> startsOfFacts(ByteBuffer body) {
+    List<Integer> starts = new ArrayList<>();
+    for (int at = 0; at < body.limit(); at += 4 + body.getShort(at + 2)) {
+      starts.add(at);
+    }
+    return starts;
   }
 }

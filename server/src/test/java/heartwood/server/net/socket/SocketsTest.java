@@ -67,7 +67,7 @@ class SocketsTest {
             new MemoryLog(identity),
             sockets,
             1500,
-            () -> 0,
+            (peer, version) -> null,
             new NodeTls("n1", ServerConfig.defaults()),
             null)
         .watch(channel);

@@ -23,7 +23,6 @@ import heartwood.raft.node.StateMachine;
 import heartwood.server.founding.Answer;
 import heartwood.server.founding.Probe;
 import heartwood.server.founding.ProbeResponder;
-import heartwood.server.version.ClusterVersion;
 import heartwood.simulation.SimulationFailure;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -67,14 +66,7 @@ final class MemberProcess implements StateMachine, NodeListener {
             new NodeExecutors(thread(50), thread(3_000), thread(200), thread(200)),
             this);
     responder =
-        new ProbeResponder(
-            node,
-            identity.clusterId(),
-            machine.address(),
-            log,
-            true,
-            () -> ClusterVersion.LATEST,
-            () -> null);
+        new ProbeResponder(node, identity.clusterId(), machine.address(), log, true, () -> null);
   }
 
   /** Runs its tasks in order, each after a delay. */

@@ -15,6 +15,7 @@ final class NodeMutants {
   private static final String READ = SERVER + "replication/read/";
   private static final String BLOCKING = SERVER + "dispatch/blocking/";
   private static final String WRITE_PATH = SERVER + "dispatch/consensus/WritePath.java";
+  private static final String UPGRADE = SERVER + "dispatch/consensus/ClusterUpgrade.java";
   private static final String PROPOSALS =
       "raft/src/main/java/heartwood/raft/node/OpenProposals.java";
   private static final String DRIVER =
@@ -24,6 +25,17 @@ final class NodeMutants {
 
   static List<Mutant> all() {
     return List.of(
+        // Versions.
+        node(
+            "founds a cluster below the floor",
+            UPGRADE,
+            "propose(entry, Math.max(FLOOR, members.maxVersion()));",
+            "propose(entry, 0);"),
+        node(
+            "sends a raise to a peer that is held back",
+            SERVER + "dispatch/consensus/PeerAdmission.java",
+            "if (version <= FLOOR) {",
+            "if (version <= 99) {"),
         // Time.
         node(
             "a restarted node ignores the hold of a clock jump",

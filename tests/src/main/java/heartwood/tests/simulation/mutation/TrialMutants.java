@@ -52,12 +52,7 @@ final class TrialMutants {
             "the end of a term forgets the writes on trial",
             "dispatch/turns/Turns",
             "waiting.putAll(parked);",
-            ""),
-        trial(
-            "an older cluster version gets caps",
-            "dispatch/TrialRunner",
-            "Feature.SCRIPT_CAPS",
-            "Feature.STEP_BUDGET"));
+            ""));
   }
 
   private static Mutant trial(String name, String file, String snippet, String replacement) {

@@ -1,7 +1,5 @@
 package heartwood.server.command.settings;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
@@ -14,9 +12,6 @@ import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.PatternList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +24,6 @@ public final class SettingText {
 
   /** A smaller limit is a number of megabytes whose unit was forgotten. */
   private static final int MIN_CACHE_BYTES = 10_000;
-
-  /** An escape in the spelling of a pattern. The group is one that is not the glob's own. */
-  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:(x\\p{XDigit}{2}| )|.)");
 
   private SettingText() {}
 
@@ -235,26 +227,5 @@ public final class SettingText {
         + ", or "
         + PatternDoubt.quoted(before + "\\ *")
         + " if the keys have a space there";
-  }
-
-  /** A text that all cluster versions read as these patterns; null if there is none. */
-  static byte @Nullable [] plain(List<String> patterns) {
-    byte[] text =
-        patterns.stream()
-            .map(each -> new String(PatternList.bytesOf(each), UTF_8))
-            .collect(Collectors.joining(" "))
-            .getBytes(UTF_8);
-    return PatternList.parseAtSpaces(text).equals(patterns)
-            && PatternList.parse(text).equals(patterns)
-        ? text
-        : null;
-  }
-
-  /** A list with {@code ?} for each byte that its spelling escapes. */
-  static String withWildcardsForEscapes(String list) {
-    return ESCAPE
-        .matcher(list)
-        .replaceAll(
-            found -> found.group(1) == null ? Matcher.quoteReplacement(found.group()) : "?");
   }
 }

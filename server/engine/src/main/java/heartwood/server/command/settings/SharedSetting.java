@@ -1,7 +1,5 @@
 package heartwood.server.command.settings;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandAction.Write;
@@ -24,7 +22,6 @@ import heartwood.server.version.Feature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -126,26 +123,6 @@ public enum SharedSetting {
     return hasPatterns() && PatternList.indexOfLoneStar(PatternList.parse(value)) >= 0;
   }
 
-  /** Whether only {@link Feature#PATTERN_LISTS} can express a value. */
-  public boolean needsEscapes(String value) {
-    return hasPatterns() && SettingText.plain(PatternList.parse(value)) == null;
-  }
-
-  /**
-   * A value for the time before {@link Feature#PATTERN_LISTS}. It may match more keys than a
-   * normalized value that {@link #needsEscapes}, so it must not name a cache.
-   */
-  public String withoutEscapes(String value) {
-    return needsEscapes(value) ? normalize(SettingText.withWildcardsForEscapes(value)) : value;
-  }
-
-  /** What the values of the cache among these wait for. They are set together. */
-  public static Feature neededByCache(Map<SharedSetting, String> values) {
-    return CACHE_KEYS.needsEscapes(values.getOrDefault(CACHE_KEYS, ""))
-        ? Feature.PATTERN_LISTS
-        : Feature.CACHE;
-  }
-
   /** The value in a form that CONFIG SET accepts. A directive shows its own value. */
   public String text(HistorySettings history, CacheSettings cache, SharedLimit.Values limits) {
     return switch (this) {
@@ -203,19 +180,15 @@ public enum SharedSetting {
   }
 
   /** Whether a cluster version has the command that the log has for this setting. */
-  public boolean isIn(int clusterVersion) {
+  private boolean isIn(int clusterVersion) {
     return isOfCache()
         ? Feature.CACHE.isIn(clusterVersion)
         : limit == null || limit.feature().isIn(clusterVersion);
   }
 
-  /**
-   * The arguments of the command that sets a value. They mean the same in every cluster version,
-   * unless the value {@link #needsEscapes}.
-   */
+  /** The arguments of the command that sets a value. */
   public Arguments request(String value) {
-    byte[] plain = hasPatterns() ? SettingText.plain(PatternList.parse(value)) : null;
-    return Arguments.of("CONFIG", "SET", setting, plain == null ? value : new String(plain, UTF_8));
+    return Arguments.of("CONFIG", "SET", setting, value);
   }
 
   /** The command that the log has in place of CONFIG SET. */

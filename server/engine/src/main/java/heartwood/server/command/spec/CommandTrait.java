@@ -27,8 +27,7 @@ public enum CommandTrait {
   NOT_AUDITED,
   /** Affects all users, although Redis shows it without the flag {@code admin}. */
   ADMINISTRATIVE,
-  /** Only describes its node, so it runs before the cluster has reached its version. */
-  ANY_VERSION,
+
   /** A logged command that is no write in Redis, so CLIENT PAUSE WRITE does not hold it. */
   NOT_PAUSED,
 

@@ -1,5 +1,7 @@
 package heartwood.server.keyspace.limit;
 
+import static heartwood.server.keyspace.limit.MemoryBounds.heapMegabytesFor;
+
 /**
  * A log entry is within the cluster's budget, but needs more memory than this node has. The node
  * must stop: if it discarded the command, its state would differ from that of the other nodes.
@@ -10,15 +12,11 @@ public final class HeapTooSmallException extends RuntimeException {
   public HeapTooSmallException(long budgetBytes, long affordableBytes) {
     super(
         "the next log entry needs more memory than this node's heap of "
-            + heapMegabytes(affordableBytes)
+            + heapMegabytesFor(affordableBytes)
             + " MB allows. Start the node with a heap of at least "
-            + heapMegabytes(budgetBytes)
+            + heapMegabytesFor(budgetBytes)
             + " MB, as in HEARTWOOD_OPTS=-Xmx"
-            + heapMegabytes(budgetBytes)
+            + heapMegabytesFor(budgetBytes)
             + "m");
-  }
-
-  private static long heapMegabytes(long budgetBytes) {
-    return (budgetBytes * MemoryBounds.HEAP_PER_BUDGET) >> 20;
   }
 }

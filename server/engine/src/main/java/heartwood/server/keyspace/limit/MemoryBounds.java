@@ -104,6 +104,11 @@ public final class MemoryBounds {
     return Math.min(MAX_BUDGET_BYTES, heapBytes / HEAP_PER_BUDGET) & -(1L << 20);
   }
 
+  /** The heap that affords a command budget. */
+  public static long heapMegabytesFor(long budgetBytes) {
+    return (budgetBytes * HEAP_PER_BUDGET) >> 20;
+  }
+
   /** The largest copy of vectors for a heap of this size. */
   public static long vectorCopyFor(long heapBytes) {
     return heapBytes / VECTOR_COPY_SHARE;

@@ -1,0 +1,73 @@
+package heartwood.server.dispatch;
+
+import heartwood.server.command.CommandAction;
+import heartwood.server.command.CommandAction.ChangeMembers;
+import heartwood.server.command.CommandAction.InTransaction;
+import heartwood.server.command.CommandAction.InTransaction.Step;
+import heartwood.server.command.CommandAction.OnConnection;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.leadership.LeadershipView;
+import heartwood.server.replication.apply.AppliedView;
+import heartwood.server.version.ClusterVersion;
+import org.jspecify.annotations.Nullable;
+
+/** The part of {@link Admission} that concerns the cluster version. Confined to an event loop. */
+final class VersionCheck {
+  private final AppliedView applied;
+  private final LeadershipView leadership;
+  private final HeldClients held;
+  private final LocalReplies localReplies;
+  private final TransactionPath transactions;
+
+  VersionCheck(
+      AppliedView applied,
+      LeadershipView leadership,
+      HeldClients held,
+      LocalReplies localReplies,
+      TransactionPath transactions) {
+    this.applied = applied;
+    this.leadership = leadership;
+    this.held = held;
+    this.localReplies = localReplies;
+    this.transactions = transactions;
+  }
+
+  /** Holds or refuses a command that the state's version does not allow, or returns null. */
+  @Nullable Outcome refuse(DispatchedClient client, CommandSpec spec) {
+    int needed = spec.facts().clusterVersion();
+    if (!applied.isAtFloor()) {
+      return needed > ClusterVersion.FLOOR || needsFloor(spec) ? awaitFloor(client, spec) : null;
+    } else if (needed <= applied.clusterVersion()) {
+      return null;
+    }
+    // A follower may learn of an upgrade before the leader does. It sends the command again.
+    return client.isForwarded()
+        ? localReplies.giveBack(client, spec)
+        : transactions.refuse(client, spec, ErrorReplies.needsVersion(spec));
+  }
+
+  /** A follower without a state passes commands on, and its leader checks them. */
+  private boolean needsFloor(CommandSpec spec) {
+    return usesData(spec.action()) && (applied.isBelowFloor() || leadership.present().isSelf());
+  }
+
+  /** As in a Redis that is loading, a transaction may begin and be discarded. */
+  private static boolean usesData(CommandAction action) {
+    if (action instanceof InTransaction transaction) {
+      return transaction.step() != Step.MULTI && transaction.step() != Step.DISCARD;
+    }
+    return !(action instanceof OnConnection || action instanceof ChangeMembers);
+  }
+
+  /**
+   * A new leader founds or raises the state at once, so a command waits as it does for a leader.
+   */
+  private Outcome awaitFloor(DispatchedClient client, CommandSpec spec) {
+    return held.mayAwaitLeader(leadership.present())
+        ? Outcome.AWAITS_PROGRESS
+        : transactions.refuseWhileLoading(client, spec);
+  }
+}
