@@ -27,7 +27,7 @@ import java.util.Map;
  * </ul>
  *
  * <p>The leader decides only after it has applied the no-op of its term, and so all earlier entries
- * (Raft §8). If the state does not exist then, the log has no command, and {@link WritePath} holds
+ * (Raft §8). If no state exists at the end of the log, the log has no command, and {@link WritePath} holds
  * all other proposals back. So a state has the values of one node from its beginning, however many
  * leaders die meanwhile, and a state that exists never gets them again.
  */
@@ -62,13 +62,16 @@ public final class ClusterUpgrade {
   /** Founds the state, raises the version or changes the budget, if that is due. */
   public void tick() {
     // Read the position first: the apply thread sets it after it has changed the state.
+    boolean isLogApplied = state.appliedIndex() == node.core().lastIndex();
     if (!node.isLeader()
         || state.appliedTerm() != node.core().currentTerm()
         || state.appliedIndex() < awaitedIndex) {
       return;
     }
     if (!applied.isBorn()) {
-      found();
+      if (isLogApplied) {
+        found();
+      }
       return;
     }
     boolean isAnySilent = members.isAnySilent();

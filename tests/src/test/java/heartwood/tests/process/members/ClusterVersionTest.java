@@ -1,5 +1,6 @@
 package heartwood.tests.process.members;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static heartwood.server.version.ClusterVersion.FLOOR;
 import static heartwood.server.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,8 +23,8 @@ class ClusterVersionTest {
       int leader = cluster.awaitLeader();
 
       assertThat(cluster.integer(1, "LPUSH", "jobs", "a")).isEqualTo(1);
-      assertThat(cluster.call(2, "EVAL", "redis.call('DEL','jobs') error('x')", "0"))
-          .isNotEqualTo(OK);
+      assertThatThrownBy(() -> cluster.call(2, "EVAL", "redis.call('DEL','jobs') error('x')", "0"))
+          .hasMessageContaining("ERR user_script");
       assertThat(cluster.integer(2, "LLEN", "jobs")).isEqualTo(1);
       assertThat(cluster.raft(leader, "raft_cluster_version")).isEqualTo(LATEST);
 
@@ -42,7 +43,7 @@ class ClusterVersionTest {
   void versionRisesOnceAllNodesAcceptItAndNeverFalls() {
     try (LocalCluster cluster = LocalCluster.of(3, "--" + MAX, Integer.toString(FLOOR))) {
       for (int node = 1; node <= 3; node++) {
-        assertThat(cluster.raft(node, "raft_cluster_version")).isEqualTo(FLOOR);
+        cluster.awaitInfo(node, "raft", "raft_cluster_version", FLOOR);
         cluster.call(node, "CONFIG", "SET", MAX, Integer.toString(LATEST));
       }
       cluster.awaitVersion();
