@@ -75,7 +75,7 @@ final class Signatures {
 
   private static void addMembers(Class<?> type, Class<?> owner, Set<String> lines) {
     for (Field field : owner.getDeclaredFields()) {
-      if (isVisible(field)) {
+      if (isVisible(field) && isVisible(field.getType())) {
         lines.add(modifiers(field) + name(field.getGenericType()) + " " + field.getName());
       }
     }
