@@ -13,10 +13,6 @@ public final class Bytes {
     this.content = content;
   }
 
-  public static Bytes copyOf(byte[] content) {
-    return new Bytes(content.clone());
-  }
-
   /** The text's UTF-8 bytes. */
   public static Bytes utf8(String text) {
     return new Bytes(text.getBytes(StandardCharsets.UTF_8));
@@ -29,10 +25,6 @@ public final class Bytes {
 
   public int length() {
     return content.length;
-  }
-
-  public byte byteAt(int position) {
-    return content[position];
   }
 
   public byte[] toArray() {

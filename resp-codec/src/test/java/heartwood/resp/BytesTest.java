@@ -7,18 +7,16 @@ import org.junit.jupiter.api.Test;
 class BytesTest {
   @Test
   void equalBytesAreEqual() {
-    assertThat(Bytes.copyOf(new byte[] {'a', 0}))
+    assertThat(Bytes.wrap(new byte[] {'a', 0}))
         .isEqualTo(Bytes.utf8("a\0"))
         .hasSameHashCodeAs(Bytes.utf8("a\0"))
         .isNotEqualTo(Bytes.utf8("a"));
   }
 
   @Test
-  void aCopyDoesNotSeeLaterChanges() {
-    byte[] content = {'a'};
-    Bytes bytes = Bytes.copyOf(content);
+  void theArrayIsACopy() {
+    Bytes bytes = Bytes.utf8("a");
 
-    content[0] = 'b';
     bytes.toArray()[0] = 'c';
 
     assertThat(bytes.utf8()).isEqualTo("a");

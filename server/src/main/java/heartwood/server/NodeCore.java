@@ -190,7 +190,6 @@ final class NodeCore {
     long seed = System.nanoTime() ^ data.identity().incarnation();
 
     state = newState(nodeClock);
-    data.log().keepInJournal(() -> state.keyspace().applied().has(Feature.JOURNAL_PAYLOADS));
     transport = newTransport(gossip);
     node = newRaftNode(nodeClock, seed);
     toRaft.connect(node);

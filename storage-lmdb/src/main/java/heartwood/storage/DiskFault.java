@@ -64,17 +64,6 @@ public final class DiskFault {
     return null;
   }
 
-  /**
-   * The former name of {@code describe}.
-   *
-   * @deprecated use {@link #describe(Path, Throwable)}
-   */
-  @Deprecated(since = "0.5.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public static @Nullable String told(Path directory, Throwable failure) {
-    return describe(directory, failure);
-  }
-
   /** Whether a lack of space is among the causes of a failure. */
   public static boolean isFull(Throwable failure) {
     Throwable cause = failure.getCause();

@@ -71,17 +71,6 @@ public final class FileFault {
     return message == null || message.isBlank() ? words(failure) : message;
   }
 
-  /**
-   * The former name of {@code describe}.
-   *
-   * @deprecated use {@link #describe(Throwable)}
-   */
-  @Deprecated(since = "0.5.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public static String told(Throwable failure) {
-    return describe(failure);
-  }
-
   private static String describe(BindException fault) {
     String message = String.valueOf(fault.getMessage());
     if (message.startsWith("Address already in use")) {

@@ -77,29 +77,20 @@ public interface Past {
    * first} to {@code last}, in their order, and at most {@code max} of them.
    *
    * @throws IllegalArgumentException when {@code first} is below the horizon
-   * @throws UnsupportedOperationException unless the implementation overrides this method
    */
-  default List<byte[]> keys(byte[] from, byte[] to, long first, long last, int max) {
-    throw new UnsupportedOperationException("this history cannot list its keys");
-  }
+  List<byte[]> keys(byte[] from, byte[] to, long first, long last, int max);
 
   /**
    * The keys {@code from <= key < to} that may have old versions, in their order and without
    * values. A key may be repeated, and nodes differ. Close it before the next write.
-   *
-   * @throws UnsupportedOperationException unless the implementation overrides this method
    */
-  default Cursor changedKeys(byte[] from, byte[] to) {
-    throw new UnsupportedOperationException("this history cannot list its keys");
-  }
+  Cursor changedKeys(byte[] from, byte[] to);
 
   /**
    * About how many rows a scan of {@code from <= key < to} at a revision passes, up to {@code max}.
    * That includes rows of other revisions, so it differs between nodes. 0 if it is unknown.
    */
-  default int scanCost(byte[] from, byte[] to, long revision, int max) {
-    return 0;
-  }
+  int scanCost(byte[] from, byte[] to, long revision, int max);
 
   /** Iterates over the versions of one row. A new iterator starts before the first version. */
   interface Versions extends AutoCloseable {
@@ -132,9 +123,7 @@ public interface Past {
      * Skips up to {@code count} changes of the range's first revision, as far as that is possible
      * without reading them, and returns how many. Only allowed before the first move.
      */
-    default long skip(long count) {
-      return 0;
-    }
+    long skip(long count);
 
     boolean next();
 
@@ -144,14 +133,10 @@ public interface Past {
     int operation();
 
     /** The author that {@link WriteTxn#author} was given for this revision. */
-    default int author() {
-      return NO_AUTHOR;
-    }
+    int author();
 
     /** The sender that {@link WriteTxn#sender} was given for this revision. */
-    default Sender sender() {
-      return Sender.UNKNOWN;
-    }
+    Sender sender();
 
     /** The row that was written or deleted; valid until the next move. */
     ByteBuffer key();
@@ -159,9 +144,7 @@ public interface Past {
     /**
      * The same, or its form from {@link RowKinds#shorten}, which saves the work of expanding it.
      */
-    default ByteBuffer listedKey() {
-      return key();
-    }
+    ByteBuffer listedKey();
 
     @Override
     void close();

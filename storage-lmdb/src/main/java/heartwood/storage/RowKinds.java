@@ -20,9 +20,7 @@ public interface RowKinds {
    * The form in which the list of changes stores a listed key, from state format 7 on. It may omit
    * bytes that the {@link #expander} can compute. Must not change the key.
    */
-  default byte[] shorten(byte[] key) {
-    return key;
-  }
+  byte[] shorten(byte[] key);
 
   /**
    * Returns the inverse of {@link #shorten}, for one thread. It must return a key that was not
@@ -30,9 +28,7 @@ public interface RowKinds {
    *
    * @param rows finds the value of a row that was written before the first listed one, or null
    */
-  default UnaryOperator<ByteBuffer> expander(Function<byte[], @Nullable ByteBuffer> rows) {
-    return UnaryOperator.identity();
-  }
+  UnaryOperator<ByteBuffer> expander(Function<byte[], @Nullable ByteBuffer> rows);
 
   /**
    * Whether writes of the row count in the digest. A row that does not count may differ between
@@ -46,9 +42,7 @@ public interface RowKinds {
    * The first byte, below FF, of a kind of rows whose new keys are mostly above all its older ones.
    * It is only a hint, which saves lookups.
    */
-  default byte rising() {
-    return 0;
-  }
+  byte rising();
 
   /**
    * The first byte of the keys of floor rows. The rest of such a key is a prefix: the floor applies

@@ -19,23 +19,20 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
 
   /**
    * Sets the author of the whole revision, at any time before the commit. {@link
-   * Past.Changes#author} returns it. A store that keeps no authors ignores it.
+   * Past.Changes#author} returns it.
    *
    * @param author up to {@link Past#MAX_AUTHOR}; its meaning is up to the caller
    */
-  default void author(int author) {}
+  void author(int author);
 
   /**
    * Sets the sender of the whole revision, at any time before the commit. {@link
-   * Past.Changes#sender} returns it. A store that keeps no senders ignores it. State formats before
-   * 14 cannot hold a known one.
+   * Past.Changes#sender} returns it. State formats before 14 cannot hold a known one.
    */
-  default void sender(Sender sender) {}
+  void sender(Sender sender);
 
   /** Whether a commit would add to {@link Past#changes} now. */
-  default boolean hasListedChanges() {
-    return bytes() > 0;
-  }
+  boolean hasListedChanges();
 
   /** The caller must not change the arrays afterwards. A second put of a key replaces the first. */
   void put(byte[] key, byte[] value);
@@ -58,9 +55,7 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
    * store need not look it up again. If there is no such row, the digest and the history are
    * undefined.
    */
-  default void deleteExisting(byte[] key, boolean isFormerKept) {
-    delete(key, isFormerKept);
-  }
+  void deleteExisting(byte[] key, boolean isFormerKept);
 
   /**
    * Deletes a row without keeping its last version: nothing that can still be read may refer to
@@ -73,7 +68,7 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
    * Adds a row of this size to {@link Past#writtenBytes} at the commit. It is for a row that was
    * put without keeping its former version, and that history will keep after all.
    */
-  default void countWritten(int keyBytes, int valueBytes) {}
+  void countWritten(int keyBytes, int valueBytes);
 
   /** About how much memory the written rows take until they are in the store. */
   long bytes();

@@ -150,7 +150,8 @@ public final class Simulation implements SeededRun {
             heartbeatTicks,
             (int) random.between(1, random.chance(0.5) ? 1 << 20 : 2_000),
             (int) random.between(1_000, 1 << 20),
-            random.between(500, 1 << 20));
+            random.between(500, 1 << 20),
+            /* maxHeldBytes= */ 0);
     // The leader holds back no entries, a few, or as many as it can, each in a third of the runs.
     int[] heldBytes = {0, 300, 1 << 20};
     return new NodeOptions(

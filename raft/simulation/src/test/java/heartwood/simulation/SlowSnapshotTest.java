@@ -30,7 +30,10 @@ class SlowSnapshotTest {
 
   private static Simulation withRate(long bytesPerTick) {
     NodeOptions options =
-        NodeOptions.DEFAULT.withSnapshotChunkBytes(179).withSnapshotBytesPerTick(bytesPerTick);
+        NodeOptions.DEFAULT.toBuilder()
+            .snapshotChunkBytes(179)
+            .snapshotBytesPerTick(bytesPerTick)
+            .build();
     return new Simulation(0, RegisterWorkload.MODE, FaultPlan.none(5, 0), options, null);
   }
 

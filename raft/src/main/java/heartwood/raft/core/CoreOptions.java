@@ -21,7 +21,8 @@ public record CoreOptions(
     int maxWindowBytes,
     long maxUncommittedBytes,
     int maxHeldBytes) {
-  public static final CoreOptions DEFAULT = new CoreOptions(30, 5, 1 << 19, 16 << 20, 256L << 20);
+  public static final CoreOptions DEFAULT =
+      new CoreOptions(30, 5, 1 << 19, 16 << 20, 256L << 20, 0);
 
   public CoreOptions {
     if (heartbeatTicks < 1 || electionTimeoutTicks < 2 * heartbeatTicks) {
@@ -32,22 +33,6 @@ public record CoreOptions(
               + heartbeatTicks
               + ")");
     }
-  }
-
-  /** Settings with which every follower gets every entry at once. */
-  public CoreOptions(
-      int electionTimeoutTicks,
-      int heartbeatTicks,
-      int maxAppendBytes,
-      int maxWindowBytes,
-      long maxUncommittedBytes) {
-    this(
-        electionTimeoutTicks,
-        heartbeatTicks,
-        maxAppendBytes,
-        maxWindowBytes,
-        maxUncommittedBytes,
-        0);
   }
 
   /**

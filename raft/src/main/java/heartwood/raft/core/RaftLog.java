@@ -44,10 +44,6 @@ public final class RaftLog {
     sizes.reset(lastIndex + 1);
   }
 
-  public static RaftLog empty() {
-    return new RaftLog(0, 0, 0, Map.of(), 0);
-  }
-
   long baseIndex() {
     return baseIndex;
   }

@@ -47,17 +47,6 @@ public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer 
   private static final int CHECKSUM_OFFSET = 24;
 
   /**
-   * A frame of protocol level 0.
-   *
-   * @deprecated use the constructor that takes the sender's protocol level
-   */
-  @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public Frame(byte kind, NodeId from, int group, ByteBuffer body) {
-    this(kind, from, group, 0, body);
-  }
-
-  /**
    * Fills in the header of a frame whose body is already in the buffer.
    *
    * @param frame the buffer; the header goes at its position, and the body ends at its limit

@@ -40,41 +40,6 @@ public record NodeOptions(
     return toBuilder().core(core).build();
   }
 
-  /** A copy with a different cache size. */
-  public NodeOptions withCacheBytes(long cacheBytes) {
-    return toBuilder().cacheBytes(cacheBytes).build();
-  }
-
-  /** A copy with a different limit for the log. */
-  public NodeOptions withMaxLogBytes(long maxLogBytes) {
-    return toBuilder().maxLogBytes(maxLogBytes).build();
-  }
-
-  /** A copy with a different time to wait for the outcome of proposals after losing leadership. */
-  public NodeOptions withUnknownAfterTicks(int unknownAfterTicks) {
-    return toBuilder().unknownAfterTicks(unknownAfterTicks).build();
-  }
-
-  /** A copy with a different snapshot chunk size. */
-  public NodeOptions withSnapshotChunkBytes(int snapshotChunkBytes) {
-    return toBuilder().snapshotChunkBytes(snapshotChunkBytes).build();
-  }
-
-  /** A copy with a different rate for snapshots; 0 for no limit. */
-  public NodeOptions withSnapshotBytesPerTick(long snapshotBytesPerTick) {
-    return toBuilder().snapshotBytesPerTick(snapshotBytesPerTick).build();
-  }
-
-  /** A copy with a different interval between digests. */
-  public NodeOptions withDigestIntervalTicks(int digestIntervalTicks) {
-    return toBuilder().digestIntervalTicks(digestIntervalTicks).build();
-  }
-
-  /** A copy with a different threshold for a stalled disk. */
-  public NodeOptions withMaxWriteTicks(int maxWriteTicks) {
-    return toBuilder().maxWriteTicks(maxWriteTicks).build();
-  }
-
   /** Changes some of the settings. The names are those of {@link NodeOptions}. Not thread-safe. */
   public static final class Builder {
     private CoreOptions core;

@@ -33,34 +33,6 @@ public record NodeStatus(
     boolean isStateLost,
     boolean isSuspect) {
 
-  /** The status of a node that is no suspect. */
-  public NodeStatus(
-      Role role,
-      long term,
-      @Nullable NodeId leader,
-      long baseIndex,
-      long commitIndex,
-      long lastIndex,
-      Configuration configuration,
-      Map<NodeId, Long> matchIndexes,
-      int diskStalledTicks,
-      int damagedEntries,
-      boolean isStateLost) {
-    this(
-        role,
-        term,
-        leader,
-        baseIndex,
-        commitIndex,
-        lastIndex,
-        configuration,
-        matchIndexes,
-        diskStalledTicks,
-        damagedEntries,
-        isStateLost,
-        false);
-  }
-
   /** The current status, from the core and from what the node knows about its disk. */
   static NodeStatus of(RaftCore core, int stalledTicks, int damagedCount, boolean isStateLost) {
     Map<NodeId, Long> matchIndexes = new TreeMap<>();

@@ -319,8 +319,8 @@ public final class RaftNode {
 
   /**
    * From now on, this node asks its followers for promises only when a lease needs them. So they
-   * can replace it at once after {@link #connectionRefused}. Call it only if all members run a
-   * release that has this method.
+   * can replace it at once after {@link #connectionRefused}. Call it only if all members run
+   * release 0.4.0 or later.
    */
   public void allowEarlyVotes() {
     step(new Input.AllowEarlyVotes());
@@ -404,11 +404,6 @@ public final class RaftNode {
    */
   public long distanceNanos() {
     return roundTrips.distanceNanos();
-  }
-
-  /** Whether saving a round trip is worth some CPU time. Any thread. */
-  public boolean isDistant() {
-    return distanceNanos() >= Pacer.DISTANT_NANOS;
   }
 
   /** The last round trip to a peer; -1 if none was measured in this role. Any thread. */

@@ -19,6 +19,7 @@ import heartwood.raft.message.Message;
 import heartwood.raft.message.Message.Heartbeat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -383,7 +384,7 @@ class ElectionTest {
             7,
             1,
             null,
-            RaftLog.empty(),
+            new RaftLog(0, 0, 0, Map.of(), 0),
             0,
             0,
             new ConfigurationLog(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RaftLogTest {
@@ -51,7 +52,7 @@ class RaftLogTest {
   void behavesLikeAPlainListUnderAnyChanges() {
     for (int run = 0; run < RUNS; run++) {
       SplitMix64 random = new SplitMix64(run);
-      RaftLog log = RaftLog.empty();
+      RaftLog log = new RaftLog(0, 0, 0, Map.of(), 0);
       List<long[]> list = new ArrayList<>(); // Term and bytes; null for compacted entries.
       list.add(new long[] {0, 0});
       long base = 0;

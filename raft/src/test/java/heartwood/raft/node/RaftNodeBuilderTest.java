@@ -36,7 +36,7 @@ class RaftNodeBuilderTest {
             .voters(List.of(SELF))
             .transport((to, message) -> {})
             .loop(loop::add)
-            .options(NodeOptions.DEFAULT.withMaxLogBytes(1))
+            .options(NodeOptions.DEFAULT.toBuilder().maxLogBytes(1).build())
             .onCommand(
                 (bytes, own) -> applied.add(bytes[0] + (own == null ? " replayed" : " proposed")))
             .build();

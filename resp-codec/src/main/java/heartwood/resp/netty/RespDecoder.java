@@ -58,7 +58,7 @@ public final class RespDecoder {
 
   private final RequestView request = new RequestView();
 
-  private FrameLimits limits;
+  private final FrameLimits limits;
   private boolean isAuthenticated;
 
   /** The limits in force, which follow from {@code limits} and {@code isAuthenticated}. */
@@ -95,12 +95,6 @@ public final class RespDecoder {
   public RespDecoder(FrameLimits limits, boolean isAuthenticated) {
     this.limits = limits;
     this.isAuthenticated = isAuthenticated;
-    applyLimits();
-  }
-
-  /** Changes the limits. Headers that were already read stay accepted. This call is cheap. */
-  public void limits(FrameLimits limits) {
-    this.limits = limits;
     applyLimits();
   }
 

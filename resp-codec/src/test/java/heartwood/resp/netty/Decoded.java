@@ -56,7 +56,7 @@ record Decoded(List<List<Bytes>> requests, @Nullable String fault, int bytesLeft
   }
 
   static List<Bytes> request(String... arguments) {
-    return Arrays.stream(arguments).map(text -> Bytes.copyOf(latin1(text))).toList();
+    return Arrays.stream(arguments).map(text -> Bytes.wrap(latin1(text))).toList();
   }
 
   static List<Bytes> arguments(Request request) {
@@ -64,7 +64,7 @@ record Decoded(List<List<Bytes>> requests, @Nullable String fault, int bytesLeft
     for (int i = 0; i < request.count(); i++) {
       byte[] copy = new byte[request.length(i) + 2];
       request.copyTo(i, copy, 1);
-      arguments.add(Bytes.copyOf(Arrays.copyOfRange(copy, 1, copy.length - 1)));
+      arguments.add(Bytes.wrap(Arrays.copyOfRange(copy, 1, copy.length - 1)));
     }
     return arguments;
   }

@@ -195,17 +195,6 @@ class RespDecoderTest {
     assertThat(decoder.decode(eleven)).isFalse();
   }
 
-  @Test
-  void theBulkLimitChangesAtRunTime() {
-    RespDecoder decoder = new RespDecoder(FrameLimits.DEFAULT.withMaxBulkBytes(5), true);
-    ByteBuf in = Unpooled.copiedBuffer(Decoded.latin1("*1\r\n$6\r\nabcdef\r\n"));
-
-    assertThatExceptionOfType(ProtocolException.class).isThrownBy(() -> decoder.decode(in));
-    decoder.limits(FrameLimits.DEFAULT.withMaxBulkBytes(1L << 40));
-
-    assertThat(decoder.decode(in)).isTrue();
-  }
-
   private static byte[] bytesOf(ByteBuf buffer) {
     byte[] bytes = new byte[buffer.readableBytes()];
     buffer.readBytes(bytes);

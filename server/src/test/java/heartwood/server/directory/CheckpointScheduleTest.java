@@ -14,7 +14,6 @@ import heartwood.storage.version.VersionedStore;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // Uses the store's test hooks.
 class CheckpointScheduleTest {
   private static final long MB = 1 << 20;
   private static final byte[] KEY = {3, 0};

@@ -79,7 +79,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Node 2 grants and confirms whatever it is asked while {@link #isPeerUp}. Node 3 says what the
  * test has it say.
  */
-@SuppressWarnings("deprecation") // Uses the store's test hooks.
 public final class DispatchRig implements NodeListener {
   public static final String CROSS_SLOT =
       "-CROSSSLOT Keys in request don't hash to the same slot. This port is for cluster clients; others use port 7101";

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** When the rows of commands are announced to the tables, over a disk that the test plays. */
-@SuppressWarnings("deprecation") // Uses the store's test hooks.
 class ColdPagesTest {
   private static final String[] READS = {"c GET a", "c GET b", "c HLEN h", "c GET missing"};
 

@@ -78,7 +78,8 @@ class ExplanationTest {
   }
 
   private static String following(@Nullable ReplicationProgress progress, Set<NodeId> failed) {
-    NodeStatus status = new NodeStatus(Role.FOLLOWER, 4, N2, 0, 9, 9, THREE, Map.of(), 0, 0, false);
+    NodeStatus status =
+        new NodeStatus(Role.FOLLOWER, 4, N2, 0, 9, 9, THREE, Map.of(), 0, 0, false, false);
     Leadership led = new Leadership(false, 4, THREE.member(N2), null, System.nanoTime());
     return new Explanation(
             Diagnosis.of(status, N1, led, N2::equals, 0, Map.of()),
@@ -103,7 +104,7 @@ class ExplanationTest {
       int leaderlessTimeouts, boolean isStateLost, Map<NodeId, Problem> problems) {
     long sinceNanos = System.nanoTime() - leaderlessTimeouts * ELECTION_TIMEOUT.toNanos();
     NodeStatus status =
-        new NodeStatus(Role.FOLLOWER, 4, null, 0, 9, 9, THREE, Map.of(), 0, 0, isStateLost);
+        new NodeStatus(Role.FOLLOWER, 4, null, 0, 9, 9, THREE, Map.of(), 0, 0, isStateLost, false);
     Leadership none = new Leadership(false, 4, null, null, sinceNanos);
     return new Explanation(
             Diagnosis.of(status, N1, none, N2::equals, 0, problems),

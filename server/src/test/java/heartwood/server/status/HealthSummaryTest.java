@@ -138,6 +138,7 @@ class HealthSummaryTest {
             Map.of(),
             0,
             0,
+            false,
             false);
     return new HealthSummary(
             Diagnosis.of(
@@ -154,7 +155,8 @@ class HealthSummaryTest {
   @Test
   void nodeThatLostItsMembersWithItsStateIsNotCalledRemoved() {
     NodeStatus status =
-        new NodeStatus(Role.FOLLOWER, 7, null, 0, 10, 10, Configuration.NONE, Map.of(), 0, 0, true);
+        new NodeStatus(
+            Role.FOLLOWER, 7, null, 0, 10, 10, Configuration.NONE, Map.of(), 0, 0, true, false);
     Leadership none = new Leadership(false, 7, null, null, 0);
 
     Health health =

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks all rows of all tables, one slice at a time. Each slice reads one commit, so that the walk
  * does not keep LMDB from reusing pages for long. The walk does not see rows that are written to a
- * table after it has passed them. A walk from {@link CheckedTables#walk} also compares each table
- * with its count and its sum.
+ * table after it has passed them. It also compares each table with its count and its sum.
  *
  * <p>Confined to one thread.
  */
@@ -32,7 +31,7 @@ public final class RowWalk {
   private static final int ROW_BYTES = 16;
 
   private final Tables tables;
-  private final @Nullable CheckedTables owner;
+  private final CheckedTables owner;
   private final Consumer<StorageException.DamagedRow> onDamage;
   private final RowChecksum checksum = new RowChecksum();
   private List<String> names;
@@ -48,19 +47,10 @@ public final class RowWalk {
   private long bytes;
 
   /**
-   * A walk that checks checksums and order only, so anyone may write meanwhile.
-   *
    * @param tables the plain tables, whose values include the checksums
    * @param onDamage called for each damaged row; if it throws, the walk stops at that row
    */
-  public RowWalk(Tables tables, Consumer<StorageException.DamagedRow> onDamage) {
-    this(tables, null, onDamage);
-  }
-
-  RowWalk(
-      Tables tables,
-      @Nullable CheckedTables owner,
-      Consumer<StorageException.DamagedRow> onDamage) {
+  RowWalk(Tables tables, CheckedTables owner, Consumer<StorageException.DamagedRow> onDamage) {
     this.owner = owner;
     this.tables = tables;
     this.onDamage = onDamage;
@@ -73,14 +63,6 @@ public final class RowWalk {
     return this;
   }
 
-  /** Checks every row of the tables. Returns the number of rows by table. */
-  public static Map<String, Long> all(
-      Tables tables, Consumer<StorageException.DamagedRow> onDamage) {
-    RowWalk walk = new RowWalk(tables, onDamage);
-    walk.finish();
-    return walk.rowsByTable();
-  }
-
   /**
    * Checks the next rows of one table. Returns false when all rows are checked.
    *
@@ -88,9 +70,6 @@ public final class RowWalk {
    * @param maxNanos approximate
    */
   public boolean step(long maxBytes, long maxNanos) {
-    if (owner == null) {
-      return stepInTable(maxBytes, maxNanos);
-    }
     owner.turn.lock();
     try {
       // Most tables are empty, and each turn may have to wait for a slice of a checkpoint.
@@ -113,7 +92,7 @@ public final class RowWalk {
       walk(reader, table, present, maxBytes, maxNanos);
       if (present.isWhole()) {
         abandon();
-        if (owner != null && !hasFoundDamage) {
+        if (!hasFoundDamage) {
           present.requireComplete(reader, table, owner.newestSumsIn(reader));
         }
         nameAt++;
@@ -130,17 +109,13 @@ public final class RowWalk {
   private TableSum begin(Table table) {
     TableSum begun = new TableSum(table.name());
     sum = begun;
-    if (owner != null) {
-      owner.walks.add(begun);
-    }
+    owner.walks.add(begun);
     return begun;
   }
 
   /** Spares writers the work for a walk that will not continue. */
   public void abandon() {
-    if (owner != null) {
-      owner.walks.remove(sum);
-    }
+    owner.walks.remove(sum);
     sum = null;
   }
 
@@ -185,11 +160,6 @@ public final class RowWalk {
   /** The approximate number of bytes checked so far. */
   public long bytes() {
     return bytes;
-  }
-
-  /** The table being checked, or the last one when the walk has ended. */
-  public String table() {
-    return names.isEmpty() ? "" : names.get(Math.min(nameAt, names.size() - 1));
   }
 
   /** The number of rows checked so far, by table. Empty tables are left out. */

@@ -101,18 +101,6 @@ public final class ChangeList {
 
     private Appender() {}
 
-    /** Adds a change without an author. */
-    public void add(TablesWriter writer, long revision, int operation, ByteBuffer key) {
-      byte[] copy = new byte[key.remaining()];
-      key.get(key.position(), copy);
-      add(writer, revision, operation, Past.NO_AUTHOR, copy);
-    }
-
-    /** Adds a change without a sender. */
-    public void add(TablesWriter writer, long revision, int operation, int author, byte[] key) {
-      add(writer, revision, operation, author, Sender.UNKNOWN, key);
-    }
-
     /**
      * Adds a change. It may stay in memory until the transaction of a later change writes it. The
      * caller must not change the key afterwards. All changes of a revision have the same sender.

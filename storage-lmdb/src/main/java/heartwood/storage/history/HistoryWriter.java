@@ -51,7 +51,6 @@ public final class HistoryWriter {
 
   private final FloorSource allFloors;
 
-  private Floors floors = Floors.NONE;
   private UrgentFloors urgentFloors = (view, key) -> null;
 
   /** Whether an urgent floor has risen since the merge in progress began. */
@@ -140,13 +139,8 @@ public final class HistoryWriter {
     return runTables.hasUnfinished(view);
   }
 
-  /** Visits the versions in the run of a checkpoint that a crash interrupted. */
-  public void forEachUnfinished(TablesView view, VersionVisitor visitor) {
-    forEachUnfinished(view, new byte[0], Integer.MAX_VALUE, visitor);
-  }
-
   /**
-   * Visits the versions of some keys in that run.
+   * Visits the versions of some keys in the run of a checkpoint that a crash interrupted.
    *
    * @param from the first key; empty: no bound
    * @return the key at which to continue, or null after the last one
@@ -324,17 +318,9 @@ public final class HistoryWriter {
     return present.readBytes() < sourceBytes * partsDue / RunPolicy.FAN_IN;
   }
 
-  /** Sets the urgent floors. Runs with versions below them are rewritten without those versions. */
-  public void setFloors(Floors now) {
-    boolean isSomeHigher = now.areHigherThan(floors);
-    floors = now;
-    if (isSomeHigher) {
-      searchRuns((view, key) -> floors.atOrAfter(key));
-    }
-  }
-
   /**
-   * Like {@link #setFloors}, for floors that are stored. Call it whenever one of them has risen.
+   * Has the runs with versions below the urgent floors rewritten without those versions. Call it
+   * whenever one of these floors has risen.
    */
   public void searchRuns(UrgentFloors stored) {
     urgentFloors = stored;
@@ -343,11 +329,6 @@ public final class HistoryWriter {
     List<Long> ids = list.runs().stream().map(Run::id).toList();
     unchecked.retainAll(ids);
     unchecked.addAll(ids.stream().filter(id -> !unchecked.contains(id)).toList());
-  }
-
-  /** The most recently set floors. */
-  public Floors floors() {
-    return floors;
   }
 
   /** Asks for merged runs of at most this size, unless there are too many runs. Any thread. */

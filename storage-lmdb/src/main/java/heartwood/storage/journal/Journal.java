@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * overwritten, and have no records for {@link #recover}.
  *
  * <p>The journal alone cannot tell a lost end from a record that was never finished. For that, the
- * caller keeps the number of a synced record elsewhere: see {@link #recoverIntact}.
+ * caller keeps the number of a synced record elsewhere: see {@link #recover}.
  *
  * <p>A power failure may garble the whole sector that is being written. So each record is written
  * to 4 KB pages of its own, and a write never touches the owner or an earlier record. Recovery
@@ -153,15 +153,6 @@ public final class Journal implements AutoCloseable {
     position = files.unitBytes();
   }
 
-  /** Like {@link #turn(Set)}, for a caller that keeps no files. */
-  public void turn() {
-    try {
-      turn(Set.of());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /**
    * Makes sure that there is a file for the next turn. Any thread, but not during a turn.
    *
@@ -171,12 +162,10 @@ public final class Journal implements AutoCloseable {
     files.free(inUse);
   }
 
-  /** Deletes most of the files that may be overwritten. Any thread, but not during a turn. */
-  public void deleteSpare(Set<Integer> inUse) throws IOException {
-    deleteSpare(inUse, false);
-  }
-
-  /** Like {@link #deleteSpare(Set)}, but keeps only two free files if the disk is nearly full. */
+  /**
+   * Deletes most of the files that may be overwritten, and all but two of them if the disk is
+   * nearly full. Any thread, but not during a turn.
+   */
   public void deleteSpare(Set<Integer> inUse, boolean isDiskLow) throws IOException {
     files.deleteSpare(inUse, isDiskLow);
   }
@@ -195,18 +184,9 @@ public final class Journal implements AutoCloseable {
   /**
    * Writes a record and waits until it is durable.
    *
-   * @param record room for the header at position 0, then the body, up to the limit; preferably a
-   *     direct buffer
+   * @param encoder gets the write buffer, leaves room for the header at position 0, puts the body
+   *     after it, and sets the limit
    * @return the sequence number of the record
-   */
-  public long append(ByteBuffer record) throws IOException {
-    return append(room -> room.put(record.position(0)).flip());
-  }
-
-  /**
-   * Like {@link #append(ByteBuffer)}, but avoids copying the record.
-   *
-   * @param encoder puts the record directly into the write buffer and sets the limit
    */
   public long append(Consumer<ByteBuffer> encoder) throws IOException {
     JournalWriter writer = Objects.requireNonNull(file);
@@ -257,30 +237,16 @@ public final class Journal implements AutoCloseable {
   // ---- Recovering ----
 
   /**
-   * Passes the bodies of the records after a sequence number to the consumer, in order. Call it
-   * once, before the first write. The number after the last record is skipped, because an
-   * unfinished record may have it.
-   *
-   * @param kept files that only have records up to the safe number
-   * @return the number up to which the caller must have saved the records before its first write
-   * @throws StorageException.Corrupt when a record that was durable is missing or damaged
-   */
-  public long recover(long safeSequence, Set<Integer> kept, Consumer<ByteBuffer> bodies) {
-    String loss = recoverIntact(safeSequence, 0, kept, bodies);
-    if (loss != null) {
-      throw new StorageException.Corrupt(loss);
-    }
-    return lastSequence;
-  }
-
-  /**
-   * Like {@link #recover(long, Set, Consumer)}, but stops at a lost record. {@link #lastSequence}
-   * is then above all records that remain, so they never return.
+   * Passes the bodies of the records after a sequence number to the consumer, in order, and stops
+   * at a lost record. Call it once, before the first write. {@link #lastSequence} is then above all
+   * records that remain, also an unfinished one, so they never return. The caller must have saved
+   * the records up to that number before its first write.
    *
    * @param syncedSequence the records up to this one are known to have been durable
+   * @param kept files that only have records up to the safe number
    * @return what is lost, or null
    */
-  public @Nullable String recoverIntact(
+  public @Nullable String recover(
       long safeSequence, long syncedSequence, Set<Integer> kept, Consumer<ByteBuffer> bodies) {
     List<Found> found = new ArrayList<>();
     for (int each : files.except(kept)) {
@@ -304,16 +270,6 @@ public final class Journal implements AutoCloseable {
             + " is missing or damaged, but the records up to "
             + last
             + " were written";
-  }
-
-  /**
-   * Like {@link #recover(long, Set, Consumer)}, for a caller that keeps no files. The caller may
-   * then write without calling {@link #turn}.
-   */
-  public long recover(long safeSequence, Consumer<ByteBuffer> bodies) {
-    long sequence = recover(safeSequence, Set.of(), bodies);
-    turn();
-    return sequence;
   }
 
   private record Found(long sequence, ByteBuffer body) {}

@@ -26,7 +26,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,9 +64,6 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   private final SyncMarker marker;
   private final List<Path> damagedMarks;
   private final ScheduledExecutorService timer;
-
-  /** Whether the journal's files may be kept. */
-  private volatile BooleanSupplier mayKeep = () -> false;
 
   private volatile JournalRetentionRule keepRule = JournalRetentionRule.USUAL;
 
@@ -221,18 +217,9 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
         });
   }
 
-  /**
-   * Lets large payloads stay in the journal instead of copying them to LMDB.
-   *
-   * @param when checked before each move. Releases without this feature cannot open such a log
-   */
-  public void keepInJournal(BooleanSupplier when) {
-    keepInJournal(when, JournalRetentionRule.USUAL);
-  }
-
-  void keepInJournal(BooleanSupplier when, JournalRetentionRule rule) {
+  /** For tests, whose payloads are too small for the usual rule. */
+  void keepInJournal(JournalRetentionRule rule) {
     keepRule = rule;
-    mayKeep = when;
   }
 
   /** Moves the entries of the journal to LMDB. */
@@ -245,7 +232,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
         };
     String loss =
         LogMeta.asLogFault(
-            () -> journal.recoverIntact(moved, mark.sequence(), table.files().numbers(), replay));
+            () -> journal.recover(moved, mark.sequence(), table.files().numbers(), replay));
     if (loss != null && !isSalvage) {
       throw new LogException.Corrupt(loss);
     }
@@ -521,7 +508,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   }
 
   private boolean wantsToKeep(LogMover.FullFile file) {
-    return keepRule.isWorthKeeping(file.entries(), journal.fileBytes()) && mayKeep.getAsBoolean();
+    return keepRule.isWorthKeeping(file.entries(), journal.fileBytes());
   }
 
   private void turnJournal() {

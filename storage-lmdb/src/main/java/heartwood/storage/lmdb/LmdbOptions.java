@@ -15,17 +15,6 @@ public record LmdbOptions(
     long mapSizeBytes, boolean growsWithDisk, int maxReaders, boolean readAhead) {
   private static final long GIB = 1L << 30;
 
-  /**
-   * With a map of exactly this size.
-   *
-   * @deprecated use the constructor that takes {@code growsWithDisk}
-   */
-  @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public LmdbOptions(long mapSizeBytes, int maxReaders, boolean readAhead) {
-    this(mapSizeBytes, false, maxReaders, readAhead);
-  }
-
   /** For a log, which compaction keeps short. */
   public static LmdbOptions forLog() {
     return new LmdbOptions(16 * GIB, true, 256, true);

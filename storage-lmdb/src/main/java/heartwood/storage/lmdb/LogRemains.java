@@ -51,7 +51,7 @@ final class LogRemains {
       ReadableRows.forEach(directory, "log-0", (key, row) -> onRow(key, row, payloads));
     }
     if (group != null) { // Otherwise nothing shows which records are newer than LMDB's rows.
-      journal.recoverIntact(
+      journal.recover(
           group.journalSequence(),
           0,
           Set.of(),

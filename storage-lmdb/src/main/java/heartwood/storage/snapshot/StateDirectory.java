@@ -282,15 +282,6 @@ public final class StateDirectory implements AutoCloseable {
   }
 
   /**
-   * @deprecated use {@link #stage(LmdbTables, NodeId)}
-   */
-  @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public StagedSnapshot stage(LmdbTables tables, int node) {
-    return stage(tables, new NodeId(node));
-  }
-
-  /**
    * Copies the last checkpoint of the state, without free pages, to offer it to peers. The copy may
    * also contain slices of the next checkpoint, which are undone when the copy is opened. Every row
    * of the copy is checked, because a damaged row must not reach a peer. Blocks until the file is
@@ -514,14 +505,6 @@ public final class StateDirectory implements AutoCloseable {
     if (receiving != null) {
       receiving.close();
     }
-  }
-
-  /**
-   * @deprecated use {@link #receive(SnapshotId)}, which takes the id of the {@code raft} module
-   */
-  @Deprecated(since = "0.2.0")
-  public IncomingSnapshot receive(heartwood.storage.snapshot.SnapshotId id) {
-    return receive(id.toRaftId());
   }
 
   /**

@@ -127,8 +127,11 @@ final class CheckpointDriver {
   }
 
   /**
-   * The checkpoint that records new rules is still written in the old way: if a crash interrupts
-   * it, an older release may have to roll it back.
+   * Writes nothing that the release of the stored format cannot read. That release still opens the
+   * tables, for example after a refused upgrade, and it would take a newer block for a plain one.
+   * The format cannot be raised in advance, because it also names the rules of the replay. So even
+   * the checkpoint that records new rules is written in the old way: if a crash interrupts it, the
+   * older release may have to roll it back.
    */
   private void onDurableRules(int rules) {
     if (rules >= WIDE_BLOCKS_RULES) {

@@ -353,10 +353,7 @@ public final class VersionedStore implements Store {
   /**
    * From now on, each lookup that misses the overlays reaches the tables, even if it repeats. This
    * is for tests that count lookups there. Apply thread.
-   *
-   * @deprecated only for Heartwood's own tests
    */
-  @Deprecated(since = "0.5.0")
   public void stopCachingRows() {
     layers.stopCachingRows();
   }
@@ -638,11 +635,8 @@ public final class VersionedStore implements Store {
   }
 
   /**
-   * The memory of all overlays, including those that are kept for reuse. Apply thread.
-   *
-   * @deprecated only for Heartwood's own tests
+   * The memory of all overlays, including those that are kept for reuse. For tests. Apply thread.
    */
-  @Deprecated(since = "0.5.0")
   public long heldOverlayBytes() {
     return layers.heldBytes();
   }
@@ -796,12 +790,9 @@ public final class VersionedStore implements Store {
 
   /**
    * How often the apply thread's scans have moved a layer, by one row or by a seek. It includes the
-   * work for tombstones, so it differs between nodes: no replicated decision may depend on it.
-   * Apply thread.
-   *
-   * @deprecated only for Heartwood's own tests
+   * work for tombstones, so it differs between nodes: no replicated decision may depend on it. For
+   * tests. Apply thread.
    */
-  @Deprecated(since = "0.5.0")
   public long scanSteps() {
     return layers.scanSteps();
   }

@@ -131,7 +131,8 @@ class CheckedTablesTest extends TablesContract {
   @Test
   void aWalkInSlicesChecksEachRowOnceAndFindsAllDamage() {
     LmdbTables tables = lmdb();
-    Tables checked = kept(new CheckedTables(tables));
+    CheckedTables checked = new CheckedTables(tables);
+    kept(checked);
     for (String name : List.of("t", "u", "v")) {
       Table table = checked.open(name);
       for (int i = 0; i < 100; i++) {
@@ -144,7 +145,7 @@ class CheckedTablesTest extends TablesContract {
     putRaw(tables, damaged, "key99", new byte[0]);
     List<String> found = new ArrayList<>();
 
-    RowWalk walk = new RowWalk(tables, damage -> found.add(String.valueOf(damage.getMessage())));
+    RowWalk walk = checked.walk(damage -> found.add(String.valueOf(damage.getMessage())));
     int steps = 1;
     while (walk.step(1000, Long.MAX_VALUE)) {
       steps++;

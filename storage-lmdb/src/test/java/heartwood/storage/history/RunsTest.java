@@ -34,7 +34,7 @@ class RunsTest {
   private final RunTables runTables = new RunTables(tables);
 
   /** The expected contents of the runs. */
-  private Floors floors = Floors.NONE;
+  private Floors floors = new Floors();
 
   private HistoryWriter writer = new HistoryWriter(tables, runTables, this::walk, STEP_BYTES);
   private final SplittableRandom random = new SplittableRandom(Long.getLong("seed", 5));
@@ -450,7 +450,7 @@ class RunsTest {
 
   private void setFloors(Floors now) {
     floors = now;
-    writer.setFloors(now);
+    writer.searchRuns(now);
   }
 
   private FloorSource.Walk walk(TablesView view) {

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +70,8 @@ class JournalTest {
     List<String> earlier = IntStream.range(0, earlierCount).mapToObj(i -> "r" + i).toList();
     int tornPage;
     try (Journal journal = Journal.open(directory, OWNER)) {
-      journal.recover(0, body -> {});
+      recover(journal, 0, body -> {});
+      journal.turn(Set.of());
       for (String text : earlier) {
         journal.append(record(text));
       }
@@ -98,7 +100,7 @@ class JournalTest {
   @Test
   void recordsOfBothFilesAreOneSequence() throws IOException {
     try (Journal journal = Journal.open(directory, OWNER)) {
-      journal.recover(0, Set.of(), body -> {});
+      recover(journal, 0, body -> {});
       journal.turn(Set.of());
       journal.append(record("a"));
       journal.turn(Set.of());
@@ -111,7 +113,7 @@ class JournalTest {
   @Test
   void fileCapacityIsCountedInBlocks() throws IOException {
     try (Journal journal = Journal.open(directory, OWNER)) {
-      journal.recover(0, Set.of(), body -> {});
+      recover(journal, 0, body -> {});
       journal.turn(Set.of());
       int most = 7 * 512 - Journal.HEADER_BYTES;
 
@@ -147,7 +149,7 @@ class JournalTest {
 
     long safe; // Do what the log does at a start: save "a" elsewhere, then write on.
     try (Journal journal = Journal.open(directory, OWNER)) {
-      safe = journal.recover(1, Set.of(), body -> {});
+      safe = recover(journal, 1, body -> {});
       journal.turn(Set.of());
       journal.append(record("new"));
     }
@@ -186,7 +188,7 @@ class JournalTest {
     Path other = Files.createDirectory(directory.resolve("other"));
     Journal.create(other, OWNER + 1, FILE_BYTES);
     try (Journal journal = Journal.open(other, OWNER + 1)) {
-      journal.recover(2, Set.of(), body -> {});
+      recover(journal, 2, body -> {});
       journal.turn(Set.of());
       journal.append(record("forged")); // Record 4.
     }
@@ -211,7 +213,7 @@ class JournalTest {
       long safe;
       Journal.create(directory, OWNER, FILE_BYTES);
       Journal journal = Journal.open(directory, OWNER);
-      safe = journal.recover(0, Set.of(), body -> {});
+      safe = recover(journal, 0, body -> {});
       journal.turn(Set.of());
       int inOther = 0;
       for (int step = 0; step < 40; step++) {
@@ -229,7 +231,7 @@ class JournalTest {
           journal.close();
           journal = Journal.open(directory, OWNER);
           List<String> found = new ArrayList<>();
-          safe = journal.recover(safe, Set.of(), body -> found.add(text(body)));
+          safe = recover(journal, safe, body -> found.add(text(body)));
           journal.turn(Set.of());
           assertThat(found).as("seed %d step %d", seed, step).isEqualTo(unsafe);
           unsafe.clear();
@@ -244,7 +246,7 @@ class JournalTest {
   void retainedFileIsKeptUntilItIsReleased() throws IOException {
     try (Journal journal = Journal.open(directory, OWNER);
         JournalReader reader = journal.reader()) {
-      journal.recover(0, Set.of(), body -> {});
+      recover(journal, 0, body -> {});
       journal.turn(Set.of());
       journal.append(record("a payload"));
       int kept = journal.number();
@@ -267,7 +269,7 @@ class JournalTest {
   @Test
   void unneededFilesAreDeleted() throws IOException {
     try (Journal journal = Journal.open(directory, OWNER)) {
-      journal.recover(0, Set.of(), body -> {});
+      recover(journal, 0, body -> {});
       Set<Integer> kept = new HashSet<>();
       for (int i = 0; i < 6; i++) {
         journal.turn(kept);
@@ -275,7 +277,7 @@ class JournalTest {
       }
       assertThat(file(5)).exists();
 
-      journal.deleteSpare(Set.of(journal.number()));
+      journal.deleteSpare(Set.of(journal.number()), false);
 
       assertThat(directory.toFile().list())
           .containsExactlyInAnyOrder("journal-0", "journal-1", "journal-" + journal.number());
@@ -284,7 +286,7 @@ class JournalTest {
 
   private void write(long safe, String... texts) throws IOException {
     try (Journal journal = Journal.open(directory, OWNER)) {
-      journal.recover(safe, Set.of(), body -> {});
+      recover(journal, safe, body -> {});
       journal.turn(Set.of());
       for (String text : texts) {
         journal.append(record(text));
@@ -295,14 +297,23 @@ class JournalTest {
   private List<String> recovered(long safe) {
     List<String> found = new ArrayList<>();
     try (Journal journal = Journal.open(directory, OWNER)) {
-      journal.recover(safe, Set.of(), body -> found.add(text(body)));
+      recover(journal, safe, body -> found.add(text(body)));
     }
     return found;
   }
 
-  private static ByteBuffer record(String text) {
+  /** Throws if a record is lost. Returns the number that the recovery has skipped. */
+  private static long recover(Journal journal, long safe, Consumer<ByteBuffer> bodies) {
+    String loss = journal.recover(safe, 0, Set.of(), bodies);
+    if (loss != null) {
+      throw new StorageException.Corrupt(loss);
+    }
+    return journal.lastSequence();
+  }
+
+  private static Consumer<ByteBuffer> record(String text) {
     byte[] body = text.getBytes(StandardCharsets.US_ASCII);
-    return ByteBuffer.allocate(Journal.HEADER_BYTES + body.length).put(Journal.HEADER_BYTES, body);
+    return room -> room.position(Journal.HEADER_BYTES).put(body).flip();
   }
 
   private static String text(ByteBuffer body) {

@@ -29,7 +29,7 @@ class KeptJournalTest extends SmallJournalTest {
 
   @Override
   void setUp(LmdbLogStore log) {
-    log.keepInJournal(() -> true, EVERYTHING);
+    log.keepInJournal(EVERYTHING);
   }
 
   /** Its last rows may still fit. */

@@ -65,7 +65,6 @@ class SkippedRowsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @SuppressWarnings("deprecation") // The count is for tests like this one.
   void aLongStrideTakesFewSteps(boolean isInFile) {
     commit(3 * KEYS, true);
     if (isInFile) {

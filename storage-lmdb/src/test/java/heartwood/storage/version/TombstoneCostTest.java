@@ -21,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A scan takes a few steps for a run of tombstones, however long the run is. */
-@SuppressWarnings("deprecation") // Uses the store's test hooks.
 @Tag("long")
 class TombstoneCostTest {
   private static final int ROWS = 10_000;

@@ -106,7 +106,7 @@ class NewerVersionsTest extends MigrationRig {
                   }
                   byte[] payload = NewerServer.payload(Words.bytes(reply), version);
                   return new Reply.BulkString(
-                      Bytes.copyOf(command.contains("user") ? withUnknownType(payload) : payload));
+                      Bytes.wrap(command.contains("user") ? withUnknownType(payload) : payload));
                 })) {
       writeAllTypes(redis);
 

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sweeps cost few entries and checkpoints, and stay prompt for clients that listen. */
-@SuppressWarnings("deprecation") // Uses the store's test hooks.
 class SweepCostTest {
   /** The entries of a trickle in which no sweep has an entry of its own. */
   private static final int WRITES = 10;

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Examples of REWIND with a policy for conflicts or an author, and of the reads beside it. */
-@SuppressWarnings("deprecation") // Uses the store's test hooks.
 class MergingRewindTest extends UndoExamples {
   /** More elements than a packed collection has. */
   private static final int SIZE = 130;

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What commands cost over the real store after many elements came and went, counted in steps. */
-@SuppressWarnings("deprecation") // Uses the store's test hooks.
 @Tag("long")
 class ChurnCostTest {
   private static final int ITEMS = 1000;
