@@ -4,7 +4,7 @@ package heartwood.raft.core;
 public final class InvariantViolation extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
-  public InvariantViolation(String message) {
+  InvariantViolation(String message) {
     super(message);
   }
 }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer body) {
   public static final int HEADER_BYTES = 28;
   public static final int MAX_BODY_BYTES = 1 << 20;
-  public static final int MAX_FRAME_BYTES = HEADER_BYTES - 4 + MAX_BODY_BYTES;
+  static final int MAX_FRAME_BYTES = HEADER_BYTES - 4 + MAX_BODY_BYTES;
 
   /**
    * The protocol level of this release. Level 0 has the original kinds of frames. Level 1 adds news

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplyDecoder {
   /** Deeper than any command's reply. */
-  public static final int DEFAULT_MAX_DEPTH = 128;
+  static final int DEFAULT_MAX_DEPTH = 128;
 
-  public static final int DEFAULT_MAX_REPLY_BYTES = 1 << 30;
+  static final int DEFAULT_MAX_REPLY_BYTES = 1 << 30;
 
   private static final Pattern BIG_NUMBER = Pattern.compile("[+-]?[0-9]+");
   private static final Pattern DOUBLE =

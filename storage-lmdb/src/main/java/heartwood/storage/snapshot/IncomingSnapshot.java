@@ -83,7 +83,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     return receivedBytes;
   }
 
-  public boolean isComplete() {
+  boolean isComplete() {
     return receivedBytes == id.byteCount();
   }
 
@@ -123,7 +123,7 @@ public final class IncomingSnapshot implements AutoCloseable {
    * @throws StorageException.Corrupt when the file differs from the one that was offered, or the
    *     disk failed to store it
    */
-  public void verify() {
+  void verify() {
     requireNotCondemned();
     if (!isComplete()) {
       throw new StorageException.Corrupt(
