@@ -54,7 +54,7 @@ class CheckedTablesTest extends TablesContract {
         new CheckedTables(LmdbTables.open(temp.resolve("t" + created), LmdbOptions.forState())));
   }
 
-  private Tables kept(Tables tables) {
+  private <T extends Tables> T kept(T tables) {
     open.add(tables);
     return tables;
   }
@@ -131,8 +131,7 @@ class CheckedTablesTest extends TablesContract {
   @Test
   void aWalkInSlicesChecksEachRowOnceAndFindsAllDamage() {
     LmdbTables tables = lmdb();
-    CheckedTables checked = new CheckedTables(tables);
-    kept(checked);
+    CheckedTables checked = kept(new CheckedTables(tables));
     for (String name : List.of("t", "u", "v")) {
       Table table = checked.open(name);
       for (int i = 0; i < 100; i++) {

@@ -11,6 +11,7 @@ import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.NodeId;
 import heartwood.storage.Table;
 import heartwood.storage.TablesWriter;
+import heartwood.storage.journal.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -59,6 +60,20 @@ class LmdbLogStoreTest extends LogStoreContract {
   @AfterEach
   void close() {
     opened.forEach(LmdbLogStore::close);
+  }
+
+  @Test
+  void aNewLogDoesNotCopyLargePayloadsToLmdb() throws IOException {
+    LmdbLogStore log = log();
+    byte[] payload = new byte[Journal.DEFAULT_FILE_BYTES / 4];
+    for (int index = 1; index <= 4; index++) {
+      log.write(batch(TERM_9, List.of(new LogEntry(index, 1, EntryKind.COMMANDS, payload))));
+    }
+
+    log.awaitMover();
+
+    assertThat(Files.size(directory().resolve("data.mdb"))).isLessThan(payload.length);
+    assertThat(reopen(log).read(1, 1, 0).get(0).payload()).isEqualTo(payload);
   }
 
   @Test
