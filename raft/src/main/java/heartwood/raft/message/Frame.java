@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer body) {
   public static final int HEADER_BYTES = 28;
   public static final int MAX_BODY_BYTES = 1 << 20;
-  public static final int MAX_FRAME_BYTES = HEADER_BYTES - 4 + MAX_BODY_BYTES;
+  static final int MAX_FRAME_BYTES = HEADER_BYTES - 4 + MAX_BODY_BYTES;
 
   /**
    * The protocol level of this release. Level 0 has the original kinds of frames. Level 1 adds news
@@ -45,17 +45,6 @@ public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer 
   private static final short MAGIC = 0x4857;
   private static final byte VERSION = 1;
   private static final int CHECKSUM_OFFSET = 24;
-
-  /**
-   * A frame of protocol level 0.
-   *
-   * @deprecated use the constructor that takes the sender's protocol level
-   */
-  @Deprecated(since = "0.2.0")
-  @SuppressWarnings("InlineMeSuggester") // The annotation would be a new dependency.
-  public Frame(byte kind, NodeId from, int group, ByteBuffer body) {
-    this(kind, from, group, 0, body);
-  }
 
   /**
    * Fills in the header of a frame whose body is already in the buffer.
