@@ -53,7 +53,6 @@ import heartwood.server.report.NodeStatistics.CacheQueue;
 import heartwood.server.threads.IdleRounds;
 import heartwood.server.threads.Relay;
 import heartwood.server.tracking.TrackingTable;
-import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
@@ -257,7 +256,7 @@ public final class CommandEngine {
                 local.table,
                 step -> raftLoop.execute(() -> writes.submit(step)),
                 freeSpace::refusal,
-                () -> state.applied().has(Feature.UNDO_HOLDS) ? state.diskLimiter().use() : null),
+                state.diskLimiter()::use),
             new MembershipRequests(node, self, apply, completion),
             completion,
             state.applied());

@@ -15,7 +15,6 @@ import heartwood.server.keyspace.RecentScripts;
 import heartwood.server.keyspace.ScriptText;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -44,7 +43,7 @@ final class ScriptPath {
   /** The texts that a write must carry; null if that depends on unanswered commands. */
   @Nullable Collection<ScriptText> textsFor(
       DispatchedClient client, CommandSpec spec, Request write) {
-    if (!ScriptMentions.arePossibleIn(spec) || !applied.has(Feature.SCRIPT_LRU)) {
+    if (!ScriptMentions.arePossibleIn(spec)) {
       return List.of();
     }
     Needs needs = new Needs(client, applied.maxCommandBytes() - CommandBatch.commandBytes(write));
@@ -79,7 +78,7 @@ final class ScriptPath {
 
   /** Clients such as ioredis send a text once for each connection, even if it was refused. */
   void onRefused(CommandSpec spec, Request request) {
-    if (!ScriptMentions.arePossibleIn(spec) || !applied.has(Feature.SCRIPT_LRU)) {
+    if (!ScriptMentions.arePossibleIn(spec)) {
       return;
     }
     ScriptMentions.forEachText(spec, request, eval -> ScriptMentions.cacheText(eval, recent));

@@ -13,7 +13,6 @@ import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.SlicedWrite;
-import heartwood.server.version.Feature;
 import java.util.function.Supplier;
 
 /**
@@ -41,7 +40,7 @@ final class SlicedPath {
       // A token must commit with its whole command.
       return SlicedDrop.deletesDocuments(request) && OnceRequest.tokenOf(request) == null;
     }
-    return spec.has(CommandTrait.SLICED) && routes.applied().has(Feature.SLICED_REWIND);
+    return spec.has(CommandTrait.SLICED);
   }
 
   /**
@@ -49,9 +48,7 @@ final class SlicedPath {
    * its moment, and a dry run adds no data.
    */
   boolean takesOverQuota(CommandSpec spec, Request request) {
-    return spec.id() == SlicedRewind.REWIND
-        && routes.applied().has(Feature.UNDO_HOLDS)
-        && SlicedRewind.momentOfPages(request) != 0;
+    return spec.id() == SlicedRewind.REWIND && SlicedRewind.momentOfPages(request) != 0;
   }
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request, boolean isOverQuota) {

@@ -9,7 +9,6 @@ import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.read.Trial;
 import heartwood.server.threads.Relay;
-import heartwood.server.version.Feature;
 
 /** Runs the trials of a leader's queue on its threads. Confined to the raft loop. */
 final class TrialRunner implements TrialHost {
@@ -44,8 +43,7 @@ final class TrialRunner implements TrialHost {
 
   @Override
   public boolean isOn() {
-    return local.keyspace().applied().has(Feature.SCRIPT_CAPS)
-        && local.settings.triesScripts().getAsBoolean();
+    return local.settings.triesScripts().getAsBoolean();
   }
 
   @Override

@@ -119,9 +119,7 @@ final class ConnectionCommands {
         user, logins.check(user, password), tilde < 0 ? null : name.substring(tilde + 1));
   }
 
-  /**
-   * Until the users are changed, the default user has all rights, and older nodes know no other.
-   */
+  /** Until the users are changed, the default user has all rights. */
   private @Nullable Login checkRescue(byte[] password) {
     Login login = logins.checkRescue(password);
     return login == null || logins.users().table().revision() > 0 ? login : Login.DEFAULT;

@@ -42,7 +42,6 @@ import heartwood.server.report.Refusal;
 import heartwood.server.report.Refusals;
 import heartwood.server.threads.NodeThreads;
 import heartwood.server.trace.Tracer;
-import heartwood.server.version.Feature;
 import heartwood.storage.FileFault;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -170,9 +169,7 @@ public final class NodeNetwork {
     clientServer = newServer(clientLoops, clients);
     sentinelServer = newServer(clientLoops, sentinelClients);
     LongScripts scripts = engine.observer().incidents().scripts();
-    scripts.attachTo(
-        new ScriptRequests(
-            transport.pubSub(), () -> engine.state().applied().has(Feature.SCRIPT_CAPS)));
+    scripts.attachTo(new ScriptRequests(transport.pubSub()));
     peerServer =
         new PeerServer(
             peers,

@@ -59,9 +59,7 @@ public final class PeerTransport {
     EventLoop raftLoop = threads.raft().next();
     compressor =
         new FrameCompressor(
-            identity,
-            () -> config.get(Directives.PEER_COMPRESSION).equals(Directives.LZ4),
-            clusterVersion);
+            identity, () -> config.get(Directives.PEER_COMPRESSION).equals(Directives.LZ4));
     links =
         new NettyTransport(
             peers,

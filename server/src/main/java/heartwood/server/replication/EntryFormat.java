@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
  * The payload of a log entry: a batch of client commands under one stamp. Big endian. Stateless.
  *
  * <pre>
- *    0  format     1   1, or 2 if the version is above 0, or 3 if the entry has a kind
+ *    0  format     1   2, or 3 if the entry has a kind. Format 1 is 2 with version 0
  *    1  flags      1   1: delete expired keys after the commands; 2: set the budget;
  *                      4: take a new incarnation and a gap of revisions from the seed;
  *                      8: the names of clients follow the commands; 16: resume after a cut;
@@ -58,7 +58,7 @@ public final class EntryFormat {
 
   private static final int STEP_BUDGET_SHIFT = 5;
 
-  /** The format of entries that the first releases can apply. */
+  /** The format of stored entries from before the first raise of the version. */
   private static final byte FIRST_FORMAT = 1;
 
   private static final byte FORMAT = 2;
@@ -79,7 +79,7 @@ public final class EntryFormat {
   /** Writes the header of a payload that already has its commands. */
   public static void seal(
       byte[] payload, int flags, int version, long stampMillis, long seed, int commandCount) {
-    payload[0] = version == 0 ? FIRST_FORMAT : FORMAT;
+    payload[0] = FORMAT;
     payload[1] = (byte) flags;
     Bytes.putShort(payload, VERSION_OFFSET, version);
     Bytes.putLong(payload, STAMP_OFFSET, stampMillis);

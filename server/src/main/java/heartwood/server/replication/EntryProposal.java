@@ -3,7 +3,6 @@ package heartwood.server.replication;
 import heartwood.raft.node.Proposal;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.history.DiskLimit;
-import heartwood.server.version.Feature;
 import heartwood.storage.Sender;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -107,19 +106,16 @@ public final class EntryProposal implements Proposal {
     for (CommandBatch batch : batches) {
       bytes += batch.writeLength();
       count += batch.writeCount();
-      if (Feature.LOGGED_PROTOCOL.isIn(version)) {
-        batch.putProtocols();
-      }
+      batch.putProtocols();
     }
     for (Tries each : tries) {
       count += each.clients().size();
     }
-    byte[] names =
-        Feature.AUTHORS.isIn(version) ? namesOf(batches, tries, version, logsAddresses) : NO_NAMES;
+    byte[] names = namesOf(batches, tries, logsAddresses);
     payload =
         tries.isEmpty()
             ? payloadOf(batches, Math.toIntExact(bytes + names.length))
-            : payloadOf(batches, tries, names.length, version);
+            : payloadOf(batches, tries, names.length);
     System.arraycopy(names, 0, payload, payload.length - names.length, names.length);
     int allFlags = names.length == 0 ? flags : flags | EntryFormat.NAMES;
     EntryFormat.seal(payload, allFlags, version, stampMillis, seed, count);
@@ -182,7 +178,7 @@ public final class EntryProposal implements Proposal {
 
   /** The names and senders, in the order of the entry's commands. Empty if there are none. */
   private static byte[] namesOf(
-      List<CommandBatch> batches, List<Tries> tries, int version, boolean logsAddresses) {
+      List<CommandBatch> batches, List<Tries> tries, boolean logsAddresses) {
     boolean hasNames = false;
     boolean hasSenders = false;
     List<String> names = new ArrayList<>();
@@ -203,7 +199,7 @@ public final class EntryProposal implements Proposal {
         senders.addAll(position, retry.batch().senders());
       }
     }
-    if (!hasSenders || !Feature.SENDERS.isIn(version)) {
+    if (!hasSenders) {
       senders.clear();
     } else if (!logsAddresses) {
       senders.replaceAll(Sender::withoutAddress);
@@ -234,18 +230,17 @@ public final class EntryProposal implements Proposal {
   }
 
   /** Joins the writes of all batches, and inserts the commands of blocked clients between them. */
-  private static byte[] payloadOf(
-      List<CommandBatch> batches, List<Tries> tries, int nameBytes, int version) {
+  private static byte[] payloadOf(List<CommandBatch> batches, List<Tries> tries, int nameBytes) {
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     joined.write(new byte[EntryFormat.HEADER_BYTES], 0, EntryFormat.HEADER_BYTES);
     int writeCount = 0;
-    put(after(tries, writeCount), version, joined);
+    put(after(tries, writeCount), joined);
     for (CommandBatch batch : batches) {
       for (int i = 0; i < batch.count(); i++) {
         if (batch.isWrite(i)) {
           int offset = batch.sideOffset(i);
           joined.write(batch.writeBytes(), offset, batch.writeEnd(i) - offset);
-          put(after(tries, ++writeCount), version, joined);
+          put(after(tries, ++writeCount), joined);
         }
       }
     }
@@ -253,11 +248,9 @@ public final class EntryProposal implements Proposal {
     return joined.toByteArray();
   }
 
-  private static void put(Tries tries, int version, ByteArrayOutputStream target) {
+  private static void put(Tries tries, ByteArrayOutputStream target) {
     for (int i = 0; i < tries.clients().size(); i++) {
-      int keyIndex =
-          Feature.KEYED_RETRIES.isIn(version) ? tries.keyIndexes().get(i) : BlockedRetry.ANY_KEY;
-      byte[] command = tries.clients().get(i).logCommand(keyIndex);
+      byte[] command = tries.clients().get(i).logCommand(tries.keyIndexes().get(i));
       target.write(command, 0, command.length);
     }
   }

@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  *   <li>If a wall clock differs by more, a majority of the voters decides: log time jumps forward
  *       only to a time that the clocks of a majority have reached, and slows down only if the
  *       clocks of a majority are behind it. A single wrong clock has no effect.
- *   <li>While the node knows the clocks of fewer than a majority (it has just started, or peers run
- *       an older version), log time follows its own clock forward. When the node learns the other
- *       clocks, it gives up that time, unless an entry was stamped with it.
+ *   <li>While the node knows the clocks of fewer than a majority (it has just started, or peers are
+ *       silent), log time follows its own clock forward. When the node learns the other clocks, it
+ *       gives up that time, unless an entry was stamped with it.
  *   <li>A jump of more than a day is held, unless the machine was suspended: see {@link JumpHold}.
  *       It is measured from the latest log time of any node. So a restarted node joins the hold of
  *       its peers, and all nodes follow when one has. If no node has a log time yet, the cluster is

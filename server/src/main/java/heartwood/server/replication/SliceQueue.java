@@ -16,7 +16,7 @@ public final class SliceQueue {
   private final CommandTable table;
   private final Consumer<CommandBatch> submit;
   private final Supplier<@Nullable String> refusalOfData;
-  private final Supplier<@Nullable SpaceUse> space;
+  private final Supplier<SpaceUse> space;
 
   /** Invariant: at most {@code Jobs.MAX_JOBS} writes of each term, because each has a job. */
   private final ArrayDeque<SlicedWrite> waiting = new ArrayDeque<>();
@@ -26,13 +26,13 @@ public final class SliceQueue {
   /**
    * @param submit hands a batch to the write path
    * @param refusalOfData the error for commands that may add data; null while there is room for it
-   * @param space how full the state is; null before cluster version 11. Any thread calls it
+   * @param space how full the state is. Any thread calls it
    */
   public SliceQueue(
       CommandTable table,
       Consumer<CommandBatch> submit,
       Supplier<@Nullable String> refusalOfData,
-      Supplier<@Nullable SpaceUse> space) {
+      Supplier<SpaceUse> space) {
     this.space = space;
     this.table = table;
     this.submit = submit;
@@ -45,7 +45,7 @@ public final class SliceQueue {
   }
 
   /** Any thread. */
-  @Nullable SpaceUse space() {
+  SpaceUse space() {
     return space.get();
   }
 

@@ -68,9 +68,7 @@ public final class SlicedWrite {
 
   private Arguments withSpace(Arguments step) {
     SpaceUse space = queue.space();
-    return space == null
-        ? step
-        : SlicedRewind.withSpace(step, isOverQuota ? space.overQuota() : space);
+    return SlicedRewind.withSpace(step, isOverQuota ? space.overQuota() : space);
   }
 
   private CommandBatch step(CommandSpec spec, Request step) {

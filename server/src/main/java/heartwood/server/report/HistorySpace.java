@@ -26,7 +26,6 @@ public record HistorySpace(
   public static final String DISK = "disk";
   public static final String PIN = "pin";
   public static final String QUOTA = "max-data-bytes";
-  public static final String VERSION = "cluster-version";
 
   public static final HistorySpace UNKNOWN =
       new HistorySpace(RETENTION, 0, 0, "", 0, "", List.of());

@@ -13,13 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param atMillis the time of the report
  * @param node the node that reports
  * @param cluster the cluster's configured name; empty if it has none
- * @param replicationId the same on all members of one cluster, as {@code master_replid} in INFO;
- *     null from nodes up to release 0.9.0
+ * @param replicationId the same on all members of one cluster, as {@code master_replid} in INFO
  * @param members all members in the order of their numbers, including the node itself
  * @param cache null unless the settings name cache keys
- * @param upkeep null from nodes before release 0.3.0
- * @param warnings what an operator should do, the most urgent first. Null means unknown: in the
- *     first second of a node, and from nodes before release 0.3.0
+ * @param warnings what an operator should do, the most urgent first. Null in the first second of a
+ *     node
  * @param entries a sample of the newest entries of the log, the newest last
  * @param events the recent events, the newest last
  * @param faults the failures that the node can cause on request; null without the directive dev
@@ -28,7 +26,7 @@ public record NodeReport(
     long atMillis,
     String node,
     String cluster,
-    @Nullable String replicationId,
+    String replicationId,
     String version,
     Health health,
     Raft raft,
@@ -38,7 +36,7 @@ public record NodeReport(
     History history,
     Data data,
     @Nullable Cache cache,
-    @Nullable Upkeep upkeep,
+    Upkeep upkeep,
     @Nullable List<Warning> warnings,
     List<Entry> entries,
     List<Event> events,
@@ -225,7 +223,7 @@ public record NodeReport(
    * @param horizonMillis the time of the oldest revision; 0 if the whole history is kept
    * @param retentionMillis how long history is kept
    * @param oldestMillis the time of the oldest write that can be read; 0 if there is none
-   * @param limitedBy a constant of {@link HistorySpace}; null before release 0.7.0
+   * @param limitedBy a constant of {@link HistorySpace}
    */
   public record History(
       long revision,
@@ -233,7 +231,7 @@ public record NodeReport(
       long horizonMillis,
       long retentionMillis,
       long oldestMillis,
-      @Nullable String limitedBy) {}
+      String limitedBy) {}
 
   /**
    * The node's data and the space for it.

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import heartwood.server.config.Deployment;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Member;
-import heartwood.server.report.NodeReport.Upkeep;
 
 /**
  * The commands that back up this cluster. They name its ports, because a tool would otherwise ask
@@ -25,8 +24,7 @@ final class BackupAdvice {
             .filter(member -> !isBeside || member.node().equals(report.node()))
             .map(member -> (isBeside ? "" : hostOf(member)) + portOf(member))
             .collect(joining(","));
-    Upkeep upkeep = report.upkeep();
-    boolean hasTls = upkeep != null && upkeep.certificateExpiresMillis() > 0;
+    boolean hasTls = report.upkeep().certificateExpiresMillis() > 0;
     return deployment.backupAdvice(
             ports.isEmpty() || ports.equals(DEFAULT_PORT) ? "" : " -p " + ports)
         + (hasTls && !isBeside

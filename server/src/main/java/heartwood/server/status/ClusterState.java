@@ -153,7 +153,7 @@ public final class ClusterState implements ClusterView {
 
   /**
    * How far the members are according to the leader. A follower has that from the last second. Null
-   * if there is no leader, or it has not reported yet, or it runs release 0.2.0.
+   * if there is no leader, or it has not reported yet.
    */
   @Nullable ReplicationProgress progress() {
     Leadership present = leadership.present();

@@ -3,7 +3,6 @@ package heartwood.server.status;
 import static heartwood.server.report.NodeReport.Warning.Severity.CRITICAL;
 import static heartwood.server.report.NodeReport.Warning.Severity.NOTICE;
 import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.DAYS;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MINUTES;
@@ -144,7 +143,7 @@ final class Warnings {
 
   /** Must be called once a second. Returns the warnings, the most urgent first. */
   List<Warning> check(NodeReport report, Facts facts) {
-    Upkeep upkeep = requireNonNull(report.upkeep());
+    Upkeep upkeep = report.upkeep();
     found.clear();
     checkSpace(report, upkeep, facts.history());
     checkHeldHistory(report.node(), facts.history());
@@ -618,9 +617,7 @@ final class Warnings {
       case HistorySpace.PIN -> "Remove old pins, which TIMELINE PINS lists.";
       case HistorySpace.RETENTION ->
           "Lower history-retention. History shrinks by itself only at its default of 24h.";
-      case HistorySpace.MAX_BYTES ->
-          "Lower history-max-bytes, or set it to auto so that history can shrink.";
-      default -> "Lower history-max-bytes. History shrinks by itself from cluster version 10 on.";
+      default -> "Lower history-max-bytes, or set it to auto so that history can shrink.";
     };
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.raft.message.Message.Heartbeat;
 import heartwood.raft.message.NodeId;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.pubsub.Subscriptions;
 import heartwood.server.replication.NoResult;
@@ -263,46 +262,22 @@ class FailoverTest {
   }
 
   @Test
-  void logShowsThatAnOldLeaderHasRunAScriptThatReturnsNotExecuted() {
-    sendForgingScript();
-    leader.replyUnmarked(NOT_EXECUTED);
+  void writesThatTheLastReleaseRefusesWithoutAMarkAreSentAgain() {
+    send("INCR n", "EVAL return(1) 0");
 
-    leader.commit(0);
-    tick();
+    leader.replyUnmarked(NOT_EXECUTED, NOT_EXECUTED);
 
-    assertThat(client.heard).containsExactly(NOT_EXECUTED);
-    assertThat(leader.received()).containsExactly("eval");
+    assertThat(client.heard).isEmpty();
+    assertThat(leader.received()).containsExactly("incr", "eval", "incr", "eval");
   }
 
   @Test
-  void scriptThatAnOldLeaderHasNotExecutedIsSentAgainInTheNextTerm() {
-    sendForgingScript();
-    leader.replyUnmarked(NOT_EXECUTED);
-    tick();
-    assertThat(leader.received()).containsExactly("eval");
-
-    beginNextTerm();
-
-    assertThat(leader.received()).containsExactly("eval", "eval");
-  }
-
-  @Test
-  void otherWriteThatAnOldLeaderHasNotExecutedIsSentAgainAtOnce() {
+  void otherRefusalWithoutAMarkReachesTheClient() {
     send("INCR n");
 
-    leader.replyUnmarked(NOT_EXECUTED);
+    leader.replyUnmarked("-LOADING not yet");
 
-    assertThat(leader.received()).containsExactly("incr", "incr");
-  }
-
-  @Test
-  void leaderDoesNotShowAnOldFollowerAResultThatReadsAsNotExecuted() {
-    byte[] results = (":1\r\n" + NOT_EXECUTED + "\r\n:2\r\n").getBytes(UTF_8);
-
-    ReplyRecord sent = ReplyRecord.results(3, 1, 3, results, 0, results.length);
-
-    assertThat(UTF_8.decode(sent.bytes()).toString().lines())
-        .containsExactly(":1", UNCERTAIN, ":2");
+    assertThat(client.heard).containsExactly("-LOADING not yet");
   }
 
   @Test

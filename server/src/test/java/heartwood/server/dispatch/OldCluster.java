@@ -68,7 +68,6 @@ public final class OldCluster {
 
   /** The follower has these values in its configuration. */
   public OldCluster(int version, Map<SharedSetting, String> firstValues) {
-    assertThat(version).isLessThan(ClusterVersion.FLOOR);
     this.version = version;
     rig = DispatchRig.atVersion(version, firstValues).follow();
     table = rig.engine.table();
@@ -197,6 +196,9 @@ public final class OldCluster {
         }
         return write(
             table.get(InternalCommand.SET_USER), Arguments.of(words.toArray(String[]::new)));
+      } else if (spec.name().equals("timeline|watch")) { // It checks the moment, and keeps nothing.
+        String marks = read(table.get(InternalCommand.WATCH_VERSIONS_SINCE), command);
+        return marks.startsWith("-") ? marks : "+OK";
       } else if (spec.id() == SlicedRewind.REWIND && version >= SLICES_SINCE) {
         return rewind(command);
       }

@@ -16,7 +16,6 @@ import heartwood.server.replication.NoResult;
 import heartwood.server.replication.TestClient;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.Span;
-import heartwood.server.version.Feature;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
@@ -100,20 +99,18 @@ public final class PlayedLeader implements ForwardTransport, ForwardTransport.Li
   public ByteBuf replyLarge(String line) {
     CompositeByteBuf large = Unpooled.compositeBuffer();
     large.writeCharSequence(line + "\r\n", StandardCharsets.UTF_8);
-    requireNonNull(listener)
-        .onReply(
-            ReplyRecord.headOfResult(Feature.REPLY_KINDS.since(), received.get(0).client()), large);
+    requireNonNull(listener).onReply(ReplyRecord.headOfResult(received.get(0).client()), large);
     rig.settle();
     return large;
   }
 
-  /** Replies as a leader of release 0.2.0 does. */
+  /** Refuses as a node of release 0.11.0 does while it has applied no entry. */
   public void replyUnmarked(String... lines) {
     send(Kind.UNMARKED, lines);
   }
 
   public void reply(NoResult why) {
-    send(ReplyRecord.noResult(Feature.REPLY_KINDS.since(), received.get(0).client(), 1, why));
+    send(ReplyRecord.noResult(received.get(0).client(), 1, why));
   }
 
   private void send(Kind kind, String... lines) {
@@ -172,11 +169,6 @@ public final class PlayedLeader implements ForwardTransport, ForwardTransport.Li
 
   @Override
   public boolean isConnected() {
-    return isConnected;
-  }
-
-  @Override
-  public boolean speaks(int protocol) {
     return isConnected;
   }
 

@@ -60,12 +60,13 @@ class DroppedVersionsTest {
   }
 
   private static void compare(OldCluster cluster, long checkpointIndex) {
-    new Twins(cluster.rig).requireEqual(
-        twin -> {
-          if (twin.nextIndex() == checkpointIndex) {
-            twin.store.checkpoint();
-          }
-        });
+    new Twins(cluster.rig)
+        .requireEqual(
+            twin -> {
+              if (twin.nextIndex() == checkpointIndex) {
+                twin.store.checkpoint();
+              }
+            });
   }
 
   /** Returns the last reply. */

@@ -3,9 +3,9 @@ package heartwood.server.keyspace;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.UndoExamples;
+import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
 import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
@@ -44,9 +44,11 @@ class RewritesModelTest {
     TRIMS
   }
 
-  private final OldCluster old = new OldCluster(Feature.STRING_DIFFERENCES.since() - 1);
-  private final DispatchRig older = old.rig;
-  private final DispatchRig newer = new DispatchRig().lead();
+  private final OldCluster older = new OldCluster(Feature.STRING_DIFFERENCES.since() - 1);
+
+  /** It gets the same entries and seeds, which a real leader would choose differently. */
+  private final OldCluster newer = new OldCluster(ClusterVersion.LATEST);
+
   private final List<Long> revisions = new ArrayList<>();
   private final Set<String> seen = new HashSet<>();
   private SplittableRandom random = new SplittableRandom(1);
@@ -68,18 +70,18 @@ class RewritesModelTest {
     ask("FT.CREATE index ON JSON PREFIX 1 k: SCHEMA $.n AS n NUMERIC");
 
     for (int step = 0; step < STEPS; step++) {
-      revisions.add(newer.state.revision());
+      revisions.add(newer.rig.state.revision());
       show("CLIENT SETNAME " + pick(List.of("good", "good", "bad")) + "|" + anyWrite(loss));
       ask(anyRead());
       if (random.nextInt(10) == 0) {
-        older.advance(400);
-        newer.advance(400);
+        older.rig.advance(400);
+        newer.rig.advance(400);
         // Here only an entry with many rows sweeps expired keys, and a rewrite has fewer rows.
         show("SELECT 9|MSET a 1 b 1 c 1 d 1 e 1 f 1 g 1 h 1 i 1 j 1");
       }
       if (random.nextInt(20) == 0) {
-        newer.state.store().checkpoint();
-        older.state.store().checkpoint();
+        newer.rig.state.store().checkpoint();
+        older.rig.state.store().checkpoint();
       }
     }
 
@@ -111,13 +113,13 @@ class RewritesModelTest {
   void theOldValueStaysInHistoryIfATransactionDropsItsRewrite(String drop) {
     length = 10_000;
     ask("SET k:a " + text() + "|JSON.SET k:j $ " + document());
-    long before = newer.state.revision();
+    long before = newer.rig.state.revision();
 
     show("MULTI|SET k:a " + text() + "|APPEND k:a end|" + drop.formatted("k:a") + "|EXEC");
     ask("GET kept");
     show("MULTI|JSON.SET k:j $ " + document() + "|" + drop.formatted("k:j") + "|EXEC");
     ask("JSON.GET kept");
-    newer.state.store().checkpoint();
+    newer.rig.state.store().checkpoint();
 
     ask("AT @%1$d GET k:a|AT @%1$d JSON.GET k:j".formatted(before));
     assertThat(ask("REWIND k:a TO @%1$d|REWIND k:j TO @%1$d".formatted(before)))
@@ -128,21 +130,21 @@ class RewritesModelTest {
   @Test
   void historyHasOnlyTheDifferences() {
     length = 10_000;
-    newer.state.store().checkpoint(); // It makes the format durable.
+    newer.rig.state.store().checkpoint(); // It makes the format durable.
 
     for (int i = 0; i < 60; i++) {
       ask("SET k:a " + text() + "|JSON.SET k:j $ " + document());
     }
-    older.state.store().checkpoint();
-    newer.state.store().checkpoint();
+    older.rig.state.store().checkpoint();
+    newer.rig.state.store().checkpoint();
 
     for (String key : List.of("k:a", "k:j")) {
       assertThat(historyBytes(newer, key)).as(key).isLessThan(historyBytes(older, key) / 4);
     }
   }
 
-  private long historyBytes(DispatchRig rig, String key) {
-    String[] words = call(rig, "TIMELINE USAGE " + key).split(" ", -1);
+  private static long historyBytes(OldCluster cluster, String key) {
+    String[] words = call(cluster, "TIMELINE USAGE " + key).split(" ", -1);
     return Long.parseLong(words[words.length - 2]);
   }
 
@@ -258,7 +260,7 @@ class RewritesModelTest {
 
   /** Sends writes to both versions, and returns their diffs. */
   private String show(String commands) {
-    long before = newer.state.revision();
+    long before = newer.rig.state.revision();
     ask(commands);
     String expected = diffsSince(older, before);
     assertThat(diffsSince(newer, before)).as(shortened(commands)).isEqualTo(expected);
@@ -266,9 +268,9 @@ class RewritesModelTest {
     return expected;
   }
 
-  private String diffsSince(DispatchRig rig, long before) {
-    return LongStream.rangeClosed(before + 1, rig.state.revision())
-        .mapToObj(revision -> call(rig, "TIMELINE SHOW @" + revision))
+  private static String diffsSince(OldCluster cluster, long before) {
+    return LongStream.rangeClosed(before + 1, cluster.rig.state.revision())
+        .mapToObj(revision -> call(cluster, "TIMELINE SHOW @" + revision))
         .filter(diff -> diff.contains(" k:"))
         .collect(joining(" "));
   }
@@ -279,11 +281,13 @@ class RewritesModelTest {
     assertThat(call(newer, commands)).as(shortened(commands)).isEqualTo(expected);
     EXPECTED.stream().filter(expected::contains).forEach(seen::add);
     // The sweeps of replaced objects take revisions.
-    for (int turn = 0; older.state.revision() != newer.state.revision(); turn++) {
+    for (int turn = 0; older.rig.state.revision() != newer.rig.state.revision(); turn++) {
       assertThat(turn).as("turns of padding").isLessThan(1000);
       // With equal steps, the two could pass each other forever.
       String pads = "|SET pad 1".repeat(1 + turn / 21 % 3);
-      call(older.state.revision() < newer.state.revision() ? older : newer, "SELECT 9" + pads);
+      call(
+          older.rig.state.revision() < newer.rig.state.revision() ? older : newer,
+          "SELECT 9" + pads);
     }
     return expected;
   }
@@ -292,9 +296,8 @@ class RewritesModelTest {
     return commands.replaceAll("[^ |]{60,}", "…");
   }
 
-  private String call(DispatchRig rig, String commands) {
-    String[] each = commands.split("\\|", -1);
-    List<String> replies = rig == older ? old.run(each) : rig.proxiedClient().run(each).heard;
+  private static String call(OldCluster cluster, String commands) {
+    List<String> replies = cluster.run(commands.split("\\|", -1));
     String words = UndoExamples.plain(String.join(" ", replies));
     assertThat(words).doesNotContain("syntax error", "ERR unknown", "internal error");
     // Version 10 also counts the loss of an expired value differently: see ExpiredUndoTest.

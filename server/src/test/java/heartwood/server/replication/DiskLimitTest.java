@@ -16,6 +16,7 @@ import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.server.report.HistorySpace.Offer;
 import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.Feature;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -294,12 +295,10 @@ class DiskLimitTest {
     "TIMELINE SET history-retention 25h, history-retention",
     "TIMELINE SET history-max-bytes 10gb, history-max-bytes",
     "TIMELINE PIN p now, pin",
-    "tenant, pin",
-    "version 9, cluster-version"
+    "tenant, pin"
   })
   void settingsAndPinsKeepHistoryBeyondTheQuota(String holder, String keptBy) {
     maxBytes = 100 * DISK;
-    version = holder.equals("version 9") ? 9 : version;
     setQuota(DISK / 2);
     overwrite(10);
     if (holder.equals("tenant")) {
@@ -466,7 +465,7 @@ class DiskLimitTest {
           new StateSpace(tableBytes, maxBytes, marginBytes, hasReserve, dumps, missingBytes);
       limiter.measure(() -> space, hasRefused, isOverQuota, MILLISECONDS.toNanos(nowMillis));
       DiskLimit limit = limiter.wanted(otherVoters, isConfigured);
-      if (limit != null) {
+      if (limit != null && Feature.DISK_LIMIT.isIn(version)) {
         lead(EntryProposal.ofDiskLimit(limit, version, nowMillis, 42, fate -> {}));
       } else if (replica.state.sweeper().wantsSweep()) {
         lead(new EntryProposal(List.of(), EntryFormat.SWEEP, version, nowMillis, 42, fate -> {}));

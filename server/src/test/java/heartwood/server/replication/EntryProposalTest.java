@@ -57,29 +57,23 @@ class EntryProposalTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "11, true, '', 7, 10.0.0.5",
-    "11, true, a, 7, 10.0.0.5",
-    "11, false, a, 7,",
-    "10, true, '', 0,",
-    "10, true, a, 0,"
-  })
+  @CsvSource({"true, '', 10.0.0.5", "true, a, 10.0.0.5", "false, a,"})
   void entryHasOnlyTheAllowedPartsOfASenderAndNeedsNoCopy(
-      int version, boolean logsAddresses, String name, long connection, @Nullable String address) {
+      boolean logsAddresses, String name, @Nullable String address) {
     TestClient client = new TestClient(name);
     client.sender = new Sender(7, "10.0.0.5");
     for (int length : new int[] {1, 1 << 20}) {
       CommandBatch batch = batchOf(client, "SET", "k", "v".repeat(length));
 
       byte[] payload =
-          new EntryProposal(List.of(batch), List.of(), 0, version, logsAddresses, 1, 2, ended -> {})
+          new EntryProposal(List.of(batch), List.of(), 0, LATEST, logsAddresses, 1, 2, ended -> {})
               .payload();
 
       EntryNames names = new EntryNames();
       assertThat(names.beginEntry(payload))
           .isEqualTo(CommandBatch.FIRST_WRITE + batch.writeLength());
       assertThat(names.next()).isEqualTo(name);
-      assertThat(names.sender()).isEqualTo(new Sender(connection, address));
+      assertThat(names.sender()).isEqualTo(new Sender(7, address));
       assertThat(new String(payload, ISO_8859_1).contains("10.0.0.5")).isEqualTo(address != null);
       assertThat(payload == batch.writeBytes()).isEqualTo(length > 1);
     }

@@ -33,13 +33,9 @@ class ReplicaAuthorsTest {
   }
 
   @Test
-  void entryOfVersion3HasNoNamesAndStoresNoAuthor() {
-    EntryProposal named = entry(3, NOON, leader.batch("alice SET k 1"));
-    EntryProposal unnamed = entry(3, NOON, leader.batch(" SET k 1"));
+  void entryOfVersion3StoresNoAuthor() {
+    leader.lead(entry(3, NOON, leader.batch(" SET k 1"))); // No such entry has names.
 
-    leader.lead(named);
-
-    assertThat(named.payload()).isEqualTo(unnamed.payload());
     assertThat(leader.state.statistics().authorCount()).isZero();
   }
 
@@ -47,7 +43,7 @@ class ReplicaAuthorsTest {
   void entryThatWasProposedBeforeTheUpgradeHasUnknownNames() {
     applyToBoth(entry(LATEST, NOON));
 
-    applyToBoth(entry(3, NOON, leader.batch("alice SET k 1")));
+    applyToBoth(entry(3, NOON, leader.batch(" SET k 1")));
 
     assertThat(lastOf("k")).endsWith("$7 default $-1");
   }

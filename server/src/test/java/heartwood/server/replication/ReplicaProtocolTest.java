@@ -17,7 +17,6 @@ class ReplicaProtocolTest {
     leader.client("new").version = RespVersion.RESP3;
     EntryProposal entry =
         entry(
-            LATEST,
             "old JSON.SET k $ [1,2,3]",
             "old JSON.ARRPOP k FORMAT EXPAND $ 0",
             "new JSON.ARRPOP k FORMAT EXPAND $");
@@ -29,16 +28,7 @@ class ReplicaProtocolTest {
     assertThat(follower.takeAnswers().get(0)).endsWith("[1,2]");
   }
 
-  @Test
-  void anEntryOfVersion3HasNoProtocol() {
-    byte[] ofResp2 = entry(3, "client SET k 1").payload();
-
-    leader.client("client").version = RespVersion.RESP3;
-
-    assertThat(entry(3, "client SET k 1").payload()).isEqualTo(ofResp2);
-  }
-
-  private EntryProposal entry(int version, String... operations) {
-    return new EntryProposal(List.of(leader.batch(operations)), 0, version, 0, 42, outcome -> {});
+  private EntryProposal entry(String... operations) {
+    return new EntryProposal(List.of(leader.batch(operations)), 0, LATEST, 0, 42, outcome -> {});
   }
 }

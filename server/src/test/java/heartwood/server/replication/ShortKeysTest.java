@@ -29,14 +29,14 @@ class ShortKeysTest {
   @Test
   void everyKindOfNameIsReadBackFromBothForms() {
     String[] writes = {
-      "a SET  empty",
-      "a MSET {tag}a 1 {tag}b 2 {}c 3 \0 4 a\0\0b\0 5 \u00e9 6",
-      "a SET " + "w".repeat(KeyLayout.MAX_WHOLE_BYTES) + " 1",
-      "a SET " + "h".repeat(KeyLayout.MAX_WHOLE_BYTES + 1) + " 1",
-      "a SET " + "\0".repeat(KeyLayout.MAX_WHOLE_BYTES / 2) + " 1",
-      "a SET " + "\0".repeat(KeyLayout.MAX_WHOLE_BYTES / 2 + 1) + " 1",
-      "a MOVE {tag}a 3",
-      "a FLUSHALL"
+      " SET  empty",
+      " MSET {tag}a 1 {tag}b 2 {}c 3 \0 4 a\0\0b\0 5 \u00e9 6",
+      " SET " + "w".repeat(KeyLayout.MAX_WHOLE_BYTES) + " 1",
+      " SET " + "h".repeat(KeyLayout.MAX_WHOLE_BYTES + 1) + " 1",
+      " SET " + "\0".repeat(KeyLayout.MAX_WHOLE_BYTES / 2) + " 1",
+      " SET " + "\0".repeat(KeyLayout.MAX_WHOLE_BYTES / 2 + 1) + " 1",
+      " MOVE {tag}a 3",
+      " FLUSHALL"
     };
 
     for (int version : new int[] {3, 4, 4, 4}) {
@@ -72,12 +72,13 @@ class ShortKeysTest {
     write(
         version,
         IntStream.range(0, KEYS)
-            .mapToObj(i -> "a SET a:common:beginning:" + i + " v")
+            .mapToObj(i -> " SET a:common:beginning:" + i + " v")
             .toArray(String[]::new));
     replica.store.checkpoint();
     return (storedBytes() - before) / KEYS;
   }
 
+  /** The clients have no names, because version 3 logged none. */
   private void write(int version, String... operations) {
     EntryProposal entry =
         new EntryProposal(

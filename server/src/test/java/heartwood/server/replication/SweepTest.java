@@ -280,7 +280,8 @@ class SweepTest {
   /** Stores new keys, which expire before the next round. */
   private EntryProposal sessions(int version, int round, int count) {
     String[] writes = new String[count];
-    Arrays.setAll(writes, i -> "a SET " + round + ":" + i + " 1 PX 100");
+    Arrays.setAll(
+        writes, i -> " SET " + round + ":" + i + " 1 PX 100"); // Version 3 logged no names.
     return entryOf(version, NOON + 100L * round, writes);
   }
 

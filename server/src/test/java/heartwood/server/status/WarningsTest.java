@@ -71,7 +71,7 @@ class WarningsTest {
               NOW,
               name,
               "",
-              null,
+              "",
               "0.3.0",
               new Health(Health.State.HEALTHY, "", "", "", 0),
               new NodeReport.Raft("leader", 1, "n1", "n1", 0, 0, electionTimeoutMillis, "none"),
@@ -108,7 +108,7 @@ class WarningsTest {
                   -1,
                   -1,
                   -1),
-              new NodeReport.History(9, 5, NOW - HOUR, DAY, NOW - HOUR, null),
+              new NodeReport.History(9, 5, NOW - HOUR, DAY, NOW - HOUR, ""),
               new NodeReport.Data(0, 200, isDiskLow, 0, 0, 0, missingCopyBytes),
               null,
               new NodeReport.Upkeep(

@@ -202,11 +202,6 @@ final class SimLinks implements ForwardTransport {
     }
 
     @Override
-    public boolean speaks(int protocol) {
-      return isWelcomed;
-    }
-
-    @Override
     public void sendCommands(ByteBuffer body) {
       SimWire open = wire;
       if (open == null || !isWelcomed || isClosed) {

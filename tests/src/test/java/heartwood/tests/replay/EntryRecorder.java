@@ -2,13 +2,13 @@ package heartwood.tests.replay;
 
 import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.Objects.requireNonNull;
 
 import heartwood.raft.message.LogEntry;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
+import heartwood.server.version.ClusterVersion;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.docs.DocPages;
@@ -29,21 +29,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Makes a {@link Recording}: sends the {@link Workload} to a node of any release, asks for the
- * digest after each command, and then reads the node's log. docs/internals/testing.md has the
- * command.
+ * Makes the {@link Recording} of the latest cluster version: sends the {@link Workload} to a node
+ * of this build, asks for the digest after each command, and then reads the node's log. The node
+ * begins at the floor. docs/internals/testing.md has the command.
  *
- * <p>Record a released version only from its own release: add {@code -Drecord.from=} with the path
- * of that release's {@code heartwood}. {@code -Drecord.kind=undos} makes a version's second
- * recording, of undos. {@code -Drecord.kind=loads} records {@code loads.txt}, which has the
- * commands that were tuned after their release.
+ * <p>{@code -Drecord.kind=undos} makes a version's second recording, of undos. {@code
+ * -Drecord.kind=loads} records {@code loads.txt}, which has the commands that were tuned after
+ * their release. Record a released version only in a checkout of its own release.
  */
 class EntryRecorder {
+  private static final int VERSION = ClusterVersion.LATEST;
   private static final long MAX_PAUSE_MILLIS = 300;
 
   private record Result(String command, String reply, long appliedIndex, long digest) {}
 
-  private final int version = requireNonNull(Integer.getInteger("record.version"), "no version");
   private final String kind = System.getProperty("record.kind", "version");
   private final int port = FreePorts.find(1).get(0);
   private final List<Result> results = new ArrayList<>();
@@ -54,31 +53,27 @@ class EntryRecorder {
     Path data = directory.resolve("data");
     ProcessBuilder server = heartwood("server", "--port", "" + port, "--dir", data.toString());
     server.command().addAll(List.of(SteadyFlags.with("--cluster-allow-cross-slot", "yes")));
-    if (version >= 1) {
-      server.command().addAll(List.of("--cluster-version-max", "0"));
-    }
-    if (version >= 3) {
-      Path users = Files.createFile(directory.resolve("users.acl"));
-      server.command().addAll(List.of("--aclfile", users.toString(), "--command-budget", "32mb"));
-    }
+    server.command().addAll(List.of("--cluster-version-max", "" + ClusterVersion.FLOOR));
+    Path users = Files.createFile(directory.resolve("users.acl"));
+    server.command().addAll(List.of("--aclfile", users.toString(), "--command-budget", "32mb"));
     Process node = server.inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE).start();
     try {
-      awaitInfo("raft_role:leader");
+      awaitInfo("raft_cluster_version:" + ClusterVersion.FLOOR);
       send(
           switch (kind) {
-            case "undos" -> Workload.ofUndos(version);
-            case "loads" -> Workload.ofLoads(version);
-            default -> Workload.of(version);
+            case "undos" -> Workload.ofUndos();
+            case "loads" -> Workload.ofLoads();
+            default -> Workload.ofVersion();
           });
     } finally {
       node.destroyForcibly().waitFor();
     }
-    new Recording(build, steps(data.resolve("log"))).write(kind, version);
-    Replayer.requireSameResults(kind, version);
+    new Recording(build, steps(data.resolve("log"))).write(kind, VERSION);
+    Replayer.requireSameResults(kind, VERSION);
   }
 
   private static ProcessBuilder heartwood(String... arguments) {
-    Path launcher = DocPages.root().resolve(System.getProperty("record.from", "heartwood"));
+    Path launcher = DocPages.root().resolve("heartwood");
     ProcessBuilder builder = new ProcessBuilder(launcher.toString());
     builder.command().addAll(List.of(arguments));
     builder.environment().put("HEARTWOOD_START_ARCHIVE", "no");
@@ -98,8 +93,8 @@ class EntryRecorder {
         switch (words.get(0)) {
           case "ADVANCE" -> Thread.sleep(Math.min(Long.parseLong(words.get(1)), MAX_PAUSE_MILLIS));
           case "UPGRADE" -> {
-            other.call(List.of("CONFIG", "SET", "cluster-version-max", words.get(1)));
-            awaitInfo("raft_cluster_version:" + words.get(1));
+            other.call(List.of("CONFIG", "SET", "cluster-version-max", "" + VERSION));
+            awaitInfo("raft_cluster_version:" + VERSION);
           }
           case "BLOCKED" -> {
             other.send(words.subList(1, words.size()));
@@ -138,7 +133,7 @@ class EntryRecorder {
         });
   }
 
-  /** Leaves out the commands that logged nothing, such as those that the version lacks. */
+  /** Leaves out the commands that logged nothing. */
   private List<Recording.Step> steps(Path logDirectory) {
     List<Recording.Step> steps = new ArrayList<>();
     try (LmdbLogStore log =

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Pins the version of each feature, also of those that no replay shows, such as peer frames. */
+/** Pins the version of each feature, also of those that no recording shows. */
 class FeatureVersionsTest {
-  /** The features of each released cluster version, from version 1 on. These never change. */
+  /** The features of each released cluster version, from version 1 on. None ever moves. */
   private static final List<String> RELEASED =
       List.of(
           """

@@ -43,42 +43,39 @@ public final class Workload {
 
   private Workload() {}
 
-  static List<List<String>> of(int version) throws IOException {
+  static List<List<String>> ofVersion() throws IOException {
     Workload workload = new Workload();
-    for (int reached = 0; reached <= version; reached++) {
-      if (reached > 0) {
-        workload.add("UPGRADE " + reached);
-      }
-      workload.addFile("each-version.txt", reached);
-    }
-    workload.addFile("workload.txt", version);
+    workload.addFile("each-version.txt");
+    workload.add("UPGRADE");
+    workload.addFile("each-version.txt");
+    workload.addFile("workload.txt");
     workload.addExamples();
     workload.addScripts();
-    workload.addRandomCommands(version);
+    workload.addRandomCommands(ClusterVersion.LATEST);
     return workload.commands;
   }
 
-  static List<List<String>> ofUndos(int version) throws IOException {
+  static List<List<String>> ofUndos() throws IOException {
     Workload workload = new Workload();
-    workload.add("UPGRADE " + version);
-    workload.addFile("undos.txt", version);
+    workload.add("UPGRADE");
+    workload.addFile("undos.txt");
     SeededUndos.lines().forEach(workload::add);
     return workload.commands;
   }
 
-  static List<List<String>> ofLoads(int version) throws IOException {
+  static List<List<String>> ofLoads() throws IOException {
     Workload workload = new Workload();
-    workload.add("UPGRADE " + version);
-    workload.addFile("loads.txt", version);
+    workload.add("UPGRADE");
+    workload.addFile("loads.txt");
     return workload.commands;
   }
 
-  /** For the latest version, in both protocols, and with each way in which a read can run. */
+  /** In both protocols, and with each way in which a read can run. */
   static List<List<String>> ofSteps() throws IOException {
     Workload workload = new Workload();
     workload.repeatsReads = true;
-    workload.addFile("steps.txt", ClusterVersion.LATEST);
-    workload.addFile("workload.txt", ClusterVersion.LATEST);
+    workload.addFile("steps.txt");
+    workload.addFile("workload.txt");
     workload.addExamples();
     workload.addRandomCommands(1);
     workload.add("HELLO 3; CLIENT TRACKING ON");
@@ -87,13 +84,10 @@ public final class Workload {
     return workload.commands;
   }
 
-  private void addFile(String name, int version) throws IOException {
+  private void addFile(String name) throws IOException {
     String now = Long.toString(System.currentTimeMillis());
-    int since = 0;
     for (String line : Files.readAllLines(Recording.FOLDER.resolve(name), ISO_8859_1)) {
-      if (line.startsWith("since ")) {
-        since = Integer.parseInt(words(line).get(1));
-      } else if (since <= version && !line.startsWith("//")) {
+      if (!line.startsWith("//")) {
         add(REPEAT.matcher(line.replace("$NOW", now)).replaceAll(Workload::repeated));
       }
     }

@@ -44,7 +44,7 @@ class FrameTest {
         NOW,
         node,
         "shop",
-        null,
+        "",
         "1",
         new Health(State.HEALTHY, "Healthy. n1 leads.", "One node may fail.", "", 1),
         new Raft(role, 3, "n1", "n1", NOW, role.equals("leader") ? 0 : 12, 200, "none"),
@@ -74,10 +74,10 @@ class FrameTest {
             -1,
             -1,
             -1),
-        new History(1, 1, 0, 0, 0, null),
+        new History(1, 1, 0, 0, 0, ""),
         new NodeReport.Data(0, 0, false, 0, 0, 0, 0),
         null,
-        null,
+        new NodeReport.Upkeep(0, null, 0, 0, 0),
         null,
         List.of(),
         events,
@@ -130,7 +130,8 @@ class FrameTest {
   @Test
   void hostIsBesideEachNodeIfTheHostsDiffer() {
     String json = JsonText.of(report("n1", "leader", 1, 1)).replaceFirst("127.0.0.1", "redis-3");
-    ClusterReports sight = new ClusterReports(NOW, List.of(StatusSource.parse("", "n1", json)));
+    ClusterReports sight =
+        new ClusterReports(NOW, List.of(StatusSource.parse("127.0.0.1:7301", "n1", json)));
 
     assertThat(frame.lines(sight, 100, 30)).anyMatch(line -> line.matches("n1 +leader .* redis-3"));
   }

@@ -13,7 +13,6 @@ import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.apply.StateSpace;
-import heartwood.server.version.Feature;
 import heartwood.storage.version.HistorySize;
 import heartwood.storage.version.VersionedStore;
 import java.util.ArrayDeque;
@@ -207,9 +206,6 @@ public final class CacheLimiter {
   private SpaceLimit leastOfPeers() {
     long nowNanos = nanoClock.getAsLong();
     reports.values().removeIf(each -> nowNanos - each.heardNanos > REPORT_NANOS);
-    if (!Feature.CACHE_FITS_FOLLOWERS.isIn(state.applied().clusterVersion())) {
-      return SpaceLimit.NONE;
-    }
     return reports.entrySet().stream()
         .map(each -> new SpaceLimit(each.getValue().limitBytes, each.getKey().toString()))
         .reduce(SpaceLimit.NONE, SpaceLimit::min);

@@ -10,7 +10,7 @@ import heartwood.server.pubsub.SubscriberReport;
 import heartwood.server.pubsub.SubscriberReporter;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.version.Feature;
+import heartwood.server.version.ClusterVersion;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -112,7 +112,7 @@ public final class SubscriberSync {
 
   private void report(boolean isHeartbeat) {
     NodeId leader = node.core().leader();
-    if (leader == null || !applied.has(Feature.SCRIPTS_SEE_SUBSCRIBERS)) {
+    if (leader == null) {
       isWholeWanted |= reporter.next(false, false) != null;
       return;
     }
@@ -139,9 +139,7 @@ public final class SubscriberSync {
   public void onMessage(NodeId from, ByteBuffer message) {
     if (!message.hasRemaining()) {
       isWholeWanted = true;
-    } else if (node.isLeader()
-        && node.core().configuration().isMember(from)
-        && applied.has(Feature.SCRIPTS_SEE_SUBSCRIBERS)) {
+    } else if (node.isLeader() && node.core().configuration().isMember(from)) {
       try {
         onReport(
             from,
@@ -196,7 +194,8 @@ public final class SubscriberSync {
   }
 
   private void maybeLog() {
-    if (pending.size() > 0) {
+    // Clients may subscribe while the state is below the floor. Their reports wait for the raise.
+    if (pending.size() > 0 && applied.clusterVersion() >= ClusterVersion.FLOOR) {
       ByteArrayOutputStream reports = pending;
       pending = new ByteArrayOutputStream(); // A proposal may call this method again.
       if (!writes.tryProposeSubscribers(reports.toByteArray(), this::forgetReports)) {

@@ -2,7 +2,6 @@ package heartwood.server.dispatch.consensus;
 
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.apply.Sweeper;
-import heartwood.server.version.Feature;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -58,9 +57,6 @@ public final class SweepThrottle {
       sweepCount = sweeper.sweepCount();
       sweptNanos = nowNanos;
     }
-    return sweepCount > 0
-        && nowNanos - sweptNanos < PAUSE_NANOS
-        && Feature.CARRIED_SWEEPS.isIn(state.applied().clusterVersion())
-        && !sweeper.hasBacklog();
+    return sweepCount > 0 && nowNanos - sweptNanos < PAUSE_NANOS && !sweeper.hasBacklog();
   }
 }

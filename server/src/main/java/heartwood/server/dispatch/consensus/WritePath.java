@@ -159,12 +159,7 @@ public final class WritePath {
 
   /** Sets the step budget of this node's entries. No command may be pending. */
   public void limitSteps(StepBudget budget) {
-    queue =
-        new WriteQueue(
-            budget,
-            () -> Feature.STEP_BUDGET.isIn(clusterVersion.getAsInt()),
-            trialHost,
-            this::drop);
+    queue = new WriteQueue(budget, trialHost, this::drop);
   }
 
   /** Takes a batch of an event loop: writes, and commands that must stay behind them. */

@@ -6,7 +6,6 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.StepBudget;
-import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 
 /**
@@ -21,7 +20,6 @@ final class CostEstimates {
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
   private final StepBudget budget;
-  private final BooleanSupplier canCut;
   private final long[] kinds = new long[1 << SLOT_BITS];
   private final int[] steps = new int[1 << SLOT_BITS];
   private final Arguments arguments = new Arguments();
@@ -32,12 +30,8 @@ final class CostEstimates {
   private long kind;
   private boolean hasScript;
 
-  /**
-   * @param canCut whether entries have a step budget. Without one, an unknown script must go alone
-   */
-  CostEstimates(StepBudget budget, BooleanSupplier canCut) {
+  CostEstimates(StepBudget budget) {
     this.budget = budget;
-    this.canCut = canCut;
   }
 
   long of(CommandBatch batch, int operation) {
@@ -47,10 +41,8 @@ final class CostEstimates {
     int slot = classify(batch, operation);
     if (kinds[slot] == kind) {
       return Math.max(budget.quickSteps(), steps[slot]);
-    } else if (hasScript) {
-      return canCut.getAsBoolean() ? budget.newScriptSteps() : budget.admittedSteps();
     }
-    return budget.quickSteps();
+    return hasScript ? budget.newScriptSteps() : budget.quickSteps();
   }
 
   boolean runsScript(CommandBatch batch, int operation) {

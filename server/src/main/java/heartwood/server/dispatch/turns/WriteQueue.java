@@ -13,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -63,16 +62,12 @@ public final class WriteQueue {
   private boolean mustResume;
 
   /**
-   * @param canCut whether entries have a step budget
    * @param onDropped gets operations that will never run, because their clients have left
    */
   public WriteQueue(
-      StepBudget budget,
-      BooleanSupplier canCut,
-      TrialHost trialHost,
-      Consumer<List<CommandBatch>> onDropped) {
+      StepBudget budget, TrialHost trialHost, Consumer<List<CommandBatch>> onDropped) {
     this.budget = budget;
-    this.estimates = new CostEstimates(budget, canCut);
+    this.estimates = new CostEstimates(budget);
     this.turns = new Turns(budget, estimates);
     this.caps = new ScriptCaps(budget, trialHost::monotonicNanos);
     this.trials = new Trials(budget, turns, caps, trialHost);

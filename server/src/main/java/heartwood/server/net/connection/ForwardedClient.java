@@ -17,7 +17,6 @@ import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.SpanIds;
-import heartwood.server.version.Feature;
 import heartwood.storage.Sender;
 import io.netty.buffer.CompositeByteBuf;
 import java.util.ArrayDeque;
@@ -147,7 +146,7 @@ final class ForwardedClient extends LoopClient {
   /** Only the client's node can see whether the client has closed its sending side. */
   @Override
   public void onPaused() {
-    if (!isPauseReported && unansweredCount() == 0 && Feature.REPLY_KINDS.isIn(clusterVersion())) {
+    if (!isPauseReported && unansweredCount() == 0) {
       isPauseReported = true;
       server.send(ReplyRecord.paused(id));
     }
@@ -172,13 +171,13 @@ final class ForwardedClient extends LoopClient {
   @Override
   void send(byte[] bytes, int offset, int length, int count) {
     server.onReplyBytes(this, length); // First, so that the bytes are accounted for in any case.
-    server.send(ReplyRecord.results(clusterVersion(), id, count, bytes, offset, length));
+    server.send(ReplyRecord.results(id, count, bytes, offset, length));
   }
 
   @Override
   void send(CompositeByteBuf large) {
     server.onReplyBytes(this, large.readableBytes());
-    server.send(ReplyRecord.headOfResult(clusterVersion(), id), large);
+    server.send(ReplyRecord.headOfResult(id), large);
   }
 
   @Override
@@ -198,11 +197,7 @@ final class ForwardedClient extends LoopClient {
 
   @Override
   public void write(NoResult why, int count) {
-    server.send(ReplyRecord.noResult(clusterVersion(), id, count, why));
-  }
-
-  private int clusterVersion() {
-    return context().dispatcher().clusterVersion();
+    server.send(ReplyRecord.noResult(id, count, why));
   }
 
   /** The link has no way to close one client. Its other clients carry on as after any break. */
@@ -262,7 +257,7 @@ final class ForwardedClient extends LoopClient {
     return sender;
   }
 
-  /** Before cluster version 3, only the address of the other node is known. */
+  /** That of the other node, if it has not introduced the client: see {@link ForwardFormat}. */
   @Override
   public String address() {
     String own = address;

@@ -18,16 +18,17 @@ import java.nio.charset.StandardCharsets;
  *   command = length(4) client(8) flags(1) [ticket(8) term(8)] command id(2) 0(1) database(2) arguments
  *   gone    = length(4) client(8) flags(1)                       the client has left; with an error: killed
  *   unblock = length(4) client(8) flags(1)                       its command must not wait any more
- *   trace   = length(4) client(8) flags(1) trace id(16) span id(8)   of its next command; version 3
- *   caller  = length(4) client(8) flags(1) [connection(8) 0(8)] name, a space, address   version 3
- *   script  = length(4) 0(8) flags(1) a ScriptText                  for the cache; version 8
+ *   trace   = length(4) client(8) flags(1) trace id(16) span id(8)   of its next command
+ *   caller  = length(4) client(8) flags(1) connection(8) 0(8) name, a space, address
+ *   script  = length(4) 0(8) flags(1) a ScriptText                  for the cache
  *
  *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error, or a lone write · 16 with a ticket
  *          · 32 trace · 64 caller · 128 script
  * </pre>
  *
- * From cluster version 3 on, every command has a ticket. Before that, only blocking writes have
- * one. A caller's connection stands in the place of a ticket, where releases before 0.11.0 skip it.
+ * A caller's connection stands in the place of a ticket. A fence has no ticket. Until a node of
+ * release 0.11.0 has applied the first entries of its log, it sends no callers, and tickets only
+ * with blocking writes.
  */
 public final class ForwardFormat {
   static final int COMMAND_HEAD_BYTES = 4 + 8 + 1;
@@ -37,8 +38,7 @@ public final class ForwardFormat {
 
   /**
    * On a command: its node has no other unanswered command of the client, and sends no further
-   * write before the reply. So it may be answered without an entry. Releases before 0.11.0 neither
-   * set nor read this.
+   * write before the reply. So it may be answered without an entry.
    */
   public static final int LONE = WITH_ERROR;
 
@@ -50,9 +50,6 @@ public final class ForwardFormat {
 
   /** Stands for the forwarding node itself. No client has this id. */
   static final long NO_CLIENT = 0;
-
-  /** Peers with an older protocol close the connection when they are asked to unblock a client. */
-  static final int UNBLOCK_PROTOCOL = 3;
 
   private static final int RESP3 = 1;
   private static final int CALLER = 64;
@@ -71,7 +68,7 @@ public final class ForwardFormat {
     /**
      * The client's own address and name. They precede its first command, and follow a new name.
      *
-     * @param connection its number for history; 0 if its node has an older release
+     * @param connection its number for history
      */
     default void onCaller(long clientId, long connection, String address, String name) {}
 

@@ -28,9 +28,6 @@ public interface ForwardTransport {
       return false;
     }
 
-    /** Whether the peer is connected, and its protocol is this one or a later one. */
-    boolean speaks(int protocol);
-
     /** Sends a frame of {@link ForwardFormat} records. The caller may reuse the buffer. */
     void sendCommands(ByteBuffer body);
 

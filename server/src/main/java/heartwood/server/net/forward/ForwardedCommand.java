@@ -13,7 +13,6 @@ import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.UnexecutedCommand;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
-import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import heartwood.server.replication.apply.WatchedCommand;
 import heartwood.server.report.CommandObserver;
@@ -63,9 +62,6 @@ final class ForwardedCommand {
   /** Whether it is a message whose lost reply is replaced by 0. */
   boolean isLostMessage;
 
-  /** An old leader's reply that is either a {@link NoResult} or the script's own error. */
-  byte @Nullable [] ambiguousReply;
-
   /** Null unless this node makes a reply too. */
   @Nullable WatchedCommand watched;
 
@@ -111,11 +107,6 @@ final class ForwardedCommand {
 
   boolean isMessage() {
     return spec.publishes();
-  }
-
-  /** Whether the command may write and then return any error. Only scripts have a bare carrier. */
-  boolean isWritingScript() {
-    return spec.isWrite() && (spec.has(CommandTrait.RUNS_SCRIPT) || spec.isOnlyCarrier());
   }
 
   /** Whether this node derives something from the command that its client may notice. */

@@ -7,7 +7,6 @@ import heartwood.server.command.script.ScriptMentions.Use;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.RecentScripts;
 import heartwood.server.keyspace.ScriptText;
-import heartwood.server.version.Feature;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -39,9 +38,6 @@ final class ForwardedScripts implements ScriptMentions.Visitor {
 
   /** Called before a command is written to the frame. */
   void before(ForwardedCommand command) {
-    if (!engine.state().applied().has(Feature.SCRIPT_LRU)) {
-      return;
-    }
     if (command.spec == engine.table().at()) {
       HistoryRead read = HistoryRead.parse(engine.table(), command.spec, command.arguments());
       ScriptMentions.forEach(read.spec(), read.request(), this);

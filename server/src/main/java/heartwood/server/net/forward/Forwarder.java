@@ -17,7 +17,6 @@ import heartwood.server.replication.Client;
 import heartwood.server.replication.Ticket;
 import heartwood.server.replication.apply.Origin;
 import heartwood.server.trace.SpanIds;
-import heartwood.server.version.Feature;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
@@ -155,7 +154,7 @@ public final class Forwarder implements Forwarding {
     if (blocked == null || blocked.tryUnblockUnsent(flags)) {
       return;
     }
-    if (open != null && blocked.isOn(open) && open.wire.speaks(ForwardFormat.UNBLOCK_PROTOCOL)) {
+    if (open != null && blocked.isOn(open) && open.wire.isConnected()) {
       ForwardFormat.writeFlags(frame, client.id(), flags);
       writeFrame(open);
     }
@@ -330,7 +329,6 @@ public final class Forwarder implements Forwarding {
         || (present.isKnown() && !open.leader.equals(present.leader()))) {
       return; // This runs again when a link is ready.
     }
-    boolean sendsOrigins = engine.state().applied().has(Feature.FORWARDED_ORIGINS);
     unsentBytes = 0;
     for (int left = unsent.size(); left > 0; left--) {
       Unsent next = unsent.removeFirst();
@@ -344,14 +342,12 @@ public final class Forwarder implements Forwarding {
         continue;
       }
       open.scripts.before(command);
-      if (sendsOrigins) {
-        open.maybeIntroduce(from.id(), from.caller());
-      }
-      if (command.span != null && sendsOrigins) {
+      open.maybeIntroduce(from.id(), from.caller());
+      if (command.span != null) {
         ForwardFormat.writeTrace(frame, from.id(), command.span.ids());
       }
-      command.writeTo(frame, from.id(), from.send(command, open, present.term(), sendsOrigins));
-      if (command.unblockFlags != 0 && open.wire.speaks(ForwardFormat.UNBLOCK_PROTOCOL)) {
+      command.writeTo(frame, from.id(), from.send(command, open, present.term()));
+      if (command.unblockFlags != 0) {
         ForwardFormat.writeFlags(frame, from.id(), command.unblockFlags);
       }
       maybeWriteFrame(open);

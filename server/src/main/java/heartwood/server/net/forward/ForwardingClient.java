@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,14 +186,8 @@ final class ForwardingClient {
     return sentCount == 0 || (link == over && term == currentTerm);
   }
 
-  /**
-   * Marks a command as sent, and returns its ticket.
-   *
-   * @param logsOrigins whether the leader logs the ticket of every write, and not only of blocking
-   *     ones
-   */
-  Ticket send(
-      ForwardedCommand command, Forwarder.LeaderLink over, long currentTerm, boolean logsOrigins) {
+  /** Marks a command as sent, and returns its ticket. */
+  Ticket send(ForwardedCommand command, Forwarder.LeaderLink over, long currentTerm) {
     move(command, State.SENT);
     link = over;
     term = currentTerm;
@@ -200,11 +195,7 @@ final class ForwardingClient {
       if (command.spec.isRead() && !command.hasEffects()) {
         lastReads.addLast(command);
       }
-      return logsOrigins ? new Ticket(0, currentTerm) : Ticket.NONE;
-    }
-    if (!logsOrigins && !client.isWaitingForElements()) {
-      lastReads.clear();
-      return Ticket.NONE;
+      return new Ticket(0, currentTerm);
     }
     if (client.unpromisedWrites > 0) {
       client.unpromisedWrites--;
@@ -310,8 +301,19 @@ final class ForwardingClient {
       case RESULTS, PAUSED -> null;
       case NOT_EXECUTED -> NoResult.NOT_EXECUTED;
       case UNCERTAIN -> NoResult.UNCERTAIN;
-      case UNMARKED -> UnmarkedReplies.claimOf(bytes, start, end);
+      case UNMARKED -> noResultWithText(Arrays.copyOfRange(bytes, start, end));
     };
+  }
+
+  /**
+   * No script can have returned this text. This node forwards a script only after the entry that
+   * raised the version to the floor, and a leader that has applied that entry marks its replies.
+   */
+  private static @Nullable NoResult noResultWithText(byte[] reply) {
+    return Stream.of(NoResult.values())
+        .filter(why -> Arrays.equals(why.reply(), reply))
+        .findAny()
+        .orElse(null);
   }
 
   /** Of a message, this is how a deposed leader says that some nodes have dropped it. */
@@ -342,10 +344,6 @@ final class ForwardingClient {
         onMessageLost(command, Arrays.copyOfRange(bytes, start, ends[i]));
       } else if (why == null) {
         answer(command, Arrays.copyOfRange(bytes, start, ends[i]));
-      } else if (kind == Kind.UNMARKED && command.isWritingScript()) {
-        // The script may have returned this error itself. Only the log can tell.
-        command.ambiguousReply = why.reply();
-        onReplyLost(command, shared.leaderWait().nowNanos());
       } else if (why == NoResult.NOT_EXECUTED) {
         move(command, State.REFUSED);
       } else {
@@ -523,10 +521,9 @@ final class ForwardingClient {
     move(command, State.ANSWERED);
   }
 
-  /** An ambiguous reply is right for the client whether the script has run or not. */
   private void fail(ForwardedCommand command, NoResult why) {
     command.hasNoResult = true;
-    answer(command, command.ambiguousReply != null ? command.ambiguousReply : why.reply());
+    answer(command, why.reply());
   }
 
   private ForwardedCommand takeFirst(EncodedReply reply) {

@@ -2,7 +2,6 @@ package heartwood.server.net.forward;
 
 import heartwood.raft.message.MalformedException;
 import heartwood.server.replication.NoResult;
-import heartwood.server.version.Feature;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 
@@ -13,8 +12,6 @@ import java.nio.ByteBuffer;
  *   length(4) client(8) kind(1) count(3) bytes        the length counts what follows it
  * </pre>
  *
- * Each record names its own kind, so the two nodes need not reach cluster version 4 together.
- *
  * @param count how many commands it answers
  * @param bytes from position to limit
  */
@@ -23,8 +20,9 @@ public record ReplyRecord(long clientId, Kind kind, int count, ByteBuffer bytes)
   /** What a record says. Invariant: the codes count up from 0. */
   public enum Kind {
     /**
-     * Replies before cluster version 4: see {@link UnmarkedReplies}. With a count of 0, in any
-     * version, the bytes are the client's blocking read with ids for {@code $}.
+     * With a count of 0, the bytes are the client's blocking read with ids for {@code $}. With
+     * another count they are refusals, and a {@link NoResult} is among them as its text. A node of
+     * release 0.11.0 sends those until it has applied the first entries of its log.
      */
     UNMARKED(0),
     /** Replies for the client, whatever they say. */
@@ -53,16 +51,13 @@ public record ReplyRecord(long clientId, Kind kind, int count, ByteBuffer bytes)
 
   /** The replies to {@code count} commands. */
   public static ReplyRecord results(
-      int clusterVersion, long clientId, int count, byte[] bytes, int offset, int length) {
-    return Feature.REPLY_KINDS.isIn(clusterVersion)
-        ? new ReplyRecord(clientId, Kind.RESULTS, count, ByteBuffer.wrap(bytes, offset, length))
-        : new ReplyRecord(
-            clientId, Kind.UNMARKED, count, UnmarkedReplies.ofResults(bytes, offset, length));
+      long clientId, int count, byte[] bytes, int offset, int length) {
+    return new ReplyRecord(clientId, Kind.RESULTS, count, ByteBuffer.wrap(bytes, offset, length));
   }
 
   /** The record of one reply, without its bytes. */
-  public static ReplyRecord headOfResult(int clusterVersion, long clientId) {
-    return results(clusterVersion, clientId, 1, new byte[0], 0, 0);
+  public static ReplyRecord headOfResult(long clientId) {
+    return new ReplyRecord(clientId, Kind.RESULTS, 1, NO_BYTES);
   }
 
   public ReplyRecord withBytes(byte[] whole) {
@@ -70,10 +65,7 @@ public record ReplyRecord(long clientId, Kind kind, int count, ByteBuffer bytes)
   }
 
   /** Says that {@code count} commands have no result. */
-  public static ReplyRecord noResult(int clusterVersion, long clientId, int count, NoResult why) {
-    if (!Feature.REPLY_KINDS.isIn(clusterVersion)) {
-      return new ReplyRecord(clientId, Kind.UNMARKED, count, UnmarkedReplies.of(why, count));
-    }
+  public static ReplyRecord noResult(long clientId, int count, NoResult why) {
     Kind kind = why == NoResult.UNCERTAIN ? Kind.UNCERTAIN : Kind.NOT_EXECUTED;
     return new ReplyRecord(clientId, kind, count, NO_BYTES);
   }

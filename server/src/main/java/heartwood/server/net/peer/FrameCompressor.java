@@ -2,7 +2,6 @@ package heartwood.server.net.peer;
 
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Frame;
-import heartwood.server.version.Feature;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -14,7 +13,6 @@ import io.netty.channel.ChannelPromise;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 
 /**
  * Counts the frames of entries and snapshots that a node sends, and replaces the larger ones by
@@ -28,14 +26,12 @@ public final class FrameCompressor extends ChannelOutboundHandlerAdapter {
 
   private final NodeIdentity self;
   private final BooleanSupplier isWanted;
-  private final IntSupplier clusterVersion;
   private final LongAdder plainBytes = new LongAdder();
   private final LongAdder sentBytes = new LongAdder();
 
-  public FrameCompressor(NodeIdentity self, BooleanSupplier isWanted, IntSupplier clusterVersion) {
+  public FrameCompressor(NodeIdentity self, BooleanSupplier isWanted) {
     this.self = self;
     this.isWanted = isWanted;
-    this.clusterVersion = clusterVersion;
   }
 
   /** Joins a connection between its {@link FragmentWriter} and its socket or its encryption. */
@@ -48,9 +44,7 @@ public final class FrameCompressor extends ChannelOutboundHandlerAdapter {
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
     ByteBuf frame = (ByteBuf) message;
     int length = frame.readableBytes();
-    if (length > Frame.HEADER_BYTES + MIN_BODY_BYTES
-        && isWanted.getAsBoolean()
-        && Feature.COMPRESSED_FRAMES.isIn(clusterVersion.getAsInt())) {
+    if (length > Frame.HEADER_BYTES + MIN_BODY_BYTES && isWanted.getAsBoolean()) {
       frame = compressed(ctx, frame);
     }
     plainBytes.add(length);

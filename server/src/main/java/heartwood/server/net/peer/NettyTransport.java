@@ -223,15 +223,13 @@ public final class NettyTransport implements Transport {
       @Override
       protected void onReady() {
         wasReady = true;
-        Channel connection = speaks(PeerFrames.COMPRESSED_PROTOCOL) ? ready() : null;
+        Channel connection = ready();
         if (purpose == PeerFrames.Purpose.ENTRIES && connection != null) {
           compressor.addTo(connection);
         }
         if (purpose == PeerFrames.Purpose.CONTROL) {
-          tell(
-              gossip
-                  .get()); // This comes before any vote, so that an elected leader knows the clocks
-          // of its voters.
+          // This comes before any vote, so that an elected leader knows the clocks of its voters.
+          tell(gossip.get());
         }
         Peer peer = peers.get(member.id());
         if (peer != null && peer.isReady() && peer.former != null) {

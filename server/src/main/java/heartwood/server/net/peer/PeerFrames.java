@@ -26,13 +26,12 @@ import java.util.List;
  *   MESSAGE  one Raft message                              see {@code MessageCodec}
  *   FORWARD, REPLIES                                       see {@code ForwardFormat}, {@code ReplyRecord}
  *   FRAGMENT kind(1) isLast(1) bytes                       a body that is longer than a frame
- *   NEWS     facts about the sender, see {@link PeerGossip}      control connections, from protocol 1 on
- *   PUBSUB_REQUEST, PUBSUB_ANSWER                          see {@link PubSubRequestFormat}; on a control
- *                                                          connection, from protocol 2 on
+ *   NEWS     facts about the sender, see {@link PeerGossip}  on a control connection
+ *   PUBSUB_REQUEST, PUBSUB_ANSWER                          see {@link PubSubRequestFormat}; likewise
  *   PROBE    a probe or its answer, see {@code ProbeFormat} the only frame of a connection of its own
- *   SUBSCRIBERS see {@code SubscriberSync}                 on a control connection, from protocol 7 on
- *   COMPRESSED a MESSAGE or FRAGMENT                      see {@link CompressedFrames}; from protocol 4 on
- *   KEEPALIVE  no body                                    from who connects, on a quiet connection; from protocol 8 on
+ *   SUBSCRIBERS see {@code SubscriberSync}                 on a control connection
+ *   COMPRESSED a MESSAGE or FRAGMENT                      see {@link CompressedFrames}
+ *   KEEPALIVE  no body                                    from who connects, on a quiet connection
  * </pre>
  */
 public final class PeerFrames {
@@ -53,21 +52,6 @@ public final class PeerFrames {
 
   /** The cluster in the header of a probe, whose sender belongs to none yet. */
   public static final long NO_CLUSTER = 0;
-
-  /** Peers with an older protocol close the connection when they get news. */
-  static final int NEWS_PROTOCOL = 1;
-
-  /** Peers with an older protocol close the connection when they get a request of pub/sub. */
-  static final int PUBSUB_PROTOCOL = 2;
-
-  /** Peers with an older protocol close the connection when they get a compressed frame. */
-  static final int COMPRESSED_PROTOCOL = 4;
-
-  /** Peers with an older protocol close the connection when they get a report of subscribers. */
-  static final int SUBSCRIBERS_PROTOCOL = 7;
-
-  /** Peers with an older protocol close the connection when they get a keepalive frame. */
-  static final int KEEPALIVE_PROTOCOL = 8;
 
   private static final int FRAGMENT_HEAD_BYTES = 2;
 

@@ -53,9 +53,6 @@ public abstract class PeerLink {
   private @Nullable Channel channel;
   private boolean isReady;
 
-  /** The protocol of the peer's version, from its welcome: see {@link Frame#PROTOCOL}. */
-  private int peerProtocol;
-
   /** Set from the start of a drain until the new connection is welcomed or lost. */
   private @Nullable CompletableFuture<Void> renewal;
 
@@ -222,13 +219,10 @@ public abstract class PeerLink {
     return true;
   }
 
-  /**
-   * Sends a body soon. Returns false, and drops it, if the peer cannot take it now or does not know
-   * its kind.
-   */
-  boolean tryPost(byte kind, int sinceProtocol, ByteBuffer body) {
+  /** Sends a body soon. Returns false, and drops it, if the peer cannot take it now. */
+  boolean tryPost(byte kind, ByteBuffer body) {
     Channel open = channel;
-    if (!isReady || open == null || !open.isWritable() || peerProtocol < sinceProtocol) {
+    if (!isReady || open == null || !open.isWritable()) {
       return false;
     }
     PeerFrames.writeBody(open, network.identity(), kind, body);
@@ -236,14 +230,8 @@ public abstract class PeerLink {
     return true;
   }
 
-  /** Whether the peer is connected, and its protocol is this one or a later one. */
-  public boolean speaks(int protocol) {
-    return isReady && peerProtocol >= protocol;
-  }
-
-  /** Sends news, if the peer's protocol supports it. */
   void tell(PeerGossip gossip) {
-    tryPost(PeerFrames.NEWS, PeerFrames.NEWS_PROTOCOL, gossip.encode());
+    tryPost(PeerFrames.NEWS, gossip.encode());
   }
 
   /** Sends a frame whenever a connection has been quiet: see {@link PeerNetwork#watch}. */
@@ -416,7 +404,6 @@ public abstract class PeerLink {
       }
       isReady = true;
       isQuickRetry = false;
-      peerProtocol = protocol;
       hasComplained = false;
       closedHandshakes = 0;
       failures = 0;
@@ -424,10 +411,8 @@ public abstract class PeerLink {
       if (ctx.channel().remoteAddress() instanceof InetSocketAddress address) {
         network.addresses().onWelcome(peer.id(), address.getAddress());
       }
-      if (protocol >= PeerFrames.KEEPALIVE_PROTOCOL) {
-        isQuiet = false;
-        keepAlive(ctx.channel());
-      }
+      isQuiet = false;
+      keepAlive(ctx.channel());
       logger.debug("peer connected peer={} purpose={}", peer.id(), purpose);
       endRenewal();
       onReady();

@@ -90,7 +90,7 @@ final class PubSubRequestLink extends PeerLink {
       deferred.addLast(() -> send(id, request, waiting));
       return;
     }
-    if (isRenewing() || !tryPost(PeerFrames.PUBSUB_REQUEST, PeerFrames.PUBSUB_PROTOCOL, request)) {
+    if (isRenewing() || !tryPost(PeerFrames.PUBSUB_REQUEST, request)) {
       waiting.onDropped();
       if (isReady() && !isLosing) {
         isLosing = true;

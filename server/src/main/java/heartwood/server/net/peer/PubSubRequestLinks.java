@@ -61,7 +61,7 @@ public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
   public void send(NodeId to, ByteBuffer message) {
     for (PubSubRequestLink link : links) {
       if (link.peer().id().equals(to)) {
-        link.tryPost(PeerFrames.SUBSCRIBERS, PeerFrames.SUBSCRIBERS_PROTOCOL, message);
+        link.tryPost(PeerFrames.SUBSCRIBERS, message);
       }
     }
   }

@@ -11,7 +11,6 @@ import heartwood.server.report.LongScripts;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,18 +23,12 @@ import org.jspecify.annotations.Nullable;
  *   answer     a name for each script, which holds these words as encoded {@link Arguments}:
  *              id, state, age in ms, user, "true" for a function, its name, its request…
  * </pre>
- *
- * @param isUnderstood whether all nodes know the request
  */
-public record ScriptRequests(PubSubRequestLinks links, BooleanSupplier isUnderstood)
-    implements LongScripts.Peers {
+public record ScriptRequests(PubSubRequestLinks links) implements LongScripts.Peers {
   private static final int FIRST_OF_REQUEST = 6;
 
   @Override
   public CompletableFuture<List<LongScript>> ask(@Nullable String victim) {
-    if (!isUnderstood.getAsBoolean()) {
-      return CompletableFuture.completedFuture(List.of());
-    }
     List<byte[]> words = victim == null ? List.of() : List.of(victim.getBytes(UTF_8));
     CompletableFuture<SubscriberCounts> answers = new CompletableFuture<>();
     links.broadcastWithoutApply(

@@ -29,9 +29,7 @@ import javax.net.ssl.SSLException;
 public final class ProbeClient {
   /** The peer has closed the connection, and has probably logged a warning. */
   public static final Answer NOT_UNDERSTOOD =
-      new Answer.Failed(
-          "no valid answer: not a peer port, a release before 0.2.0, or one that requires TLS",
-          Port.OPEN);
+      new Answer.Failed("no valid answer: not a peer port, or one that requires TLS", Port.OPEN);
 
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;
   private static final int ANSWER_TIMEOUT_MILLIS = 3000;

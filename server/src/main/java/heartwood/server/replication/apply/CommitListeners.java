@@ -13,7 +13,6 @@ import heartwood.server.keyspace.event.KeyspaceEvent;
 import heartwood.server.keyspace.event.WriteListener;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.report.SlowLog;
-import heartwood.server.version.Feature;
 import heartwood.storage.Sender;
 import java.util.List;
 import java.util.function.Consumer;
@@ -219,10 +218,7 @@ public final class CommitListeners {
   }
 
   private void purgeSlowLog() {
-    boolean knowsSlots = state.keyspace().has(Feature.PURGED_COPIES);
-    slowLog.purge(
-        slot ->
-            !knowsSlots || PurgedSlots.isPurgedAfter(state.store().read(), slot, purgedRevision));
+    slowLog.purge(slot -> PurgedSlots.isPurgedAfter(state.store().read(), slot, purgedRevision));
     purgedRevision = state.revision();
   }
 

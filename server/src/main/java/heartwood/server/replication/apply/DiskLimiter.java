@@ -7,7 +7,6 @@ import heartwood.server.history.SpaceUse;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.report.HistorySpace;
 import heartwood.server.report.HistorySpace.Offer;
-import heartwood.server.version.Feature;
 import heartwood.storage.version.HistorySize;
 import java.util.Collection;
 import java.util.HashMap;
@@ -169,11 +168,11 @@ public final class DiskLimiter {
    * The limit that this node would log as the leader; null if the present one should stay.
    *
    * @param isConfigured whether the node's configuration sets history-max-bytes to its default. A
-   *     cluster's first entry cannot record that, because it has version 0
+   *     cluster that was founded at version 0 could not record that in its first entry
    */
   public @Nullable DiskLimit wanted(Collection<NodeId> otherVoters, boolean isConfigured) {
     Offer own = offer;
-    if (own == null || !state.keyspace().has(Feature.DISK_LIMIT)) {
+    if (own == null) {
       return null;
     }
     if (holdRelease.isDue(otherVoters)) {

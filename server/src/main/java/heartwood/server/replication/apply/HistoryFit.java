@@ -133,7 +133,7 @@ final class HistoryFit {
     long missingBytes = space.missingBytes();
     boolean isForCopy = missingBytes != StateSpace.NO_COPY && missingBytes <= share.freeableBytes();
     long allowedBytes = Math.min(ceilingBytes, quotaCeilingBytes);
-    if (!isUrgent && !isForCopy && Feature.CACHE_FITS_FOLLOWERS.isIn(store.rules())) {
+    if (!isUrgent && !isForCopy) {
       // While the cache has more than half of what lasting data leaves, it gives way first.
       allowedBytes += Math.max(0, (cacheBytes - historyBytes - (allowedBytes - usedBytes)) / 2);
     } else if (isForCopy) { // A quarter of what would fit is for the writes until the copy begins.

@@ -7,7 +7,6 @@ import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.HistorySpace;
-import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.Store;
 import java.util.List;
@@ -86,12 +85,11 @@ final class Retention {
         && (settings.maxBytes() == 0 || settings.maxBytes() > capacityBytes)) {
       heldBy = HistorySpace.MAX_BYTES;
     }
-    boolean givesWay = Feature.DISK_LIMIT.isIn(store.rules()) && !isForbidden;
     String keptBy = keptInQuotaBy();
     return new HistorySpace(
         limitedBy,
         capacityBytes,
-        givesWay ? storedBytes - pinnedBytes : 0,
+        isForbidden ? 0 : storedBytes - pinnedBytes,
         heldBy,
         storedBytes,
         keptBy.isEmpty() && pinnedBytes > storedBytes / 2 ? HistorySpace.PIN : keptBy,
@@ -110,8 +108,6 @@ final class Retention {
       return HistorySpace.RETENTION;
     } else if (DiskLimit.read(store.read()).isForbidden()) {
       return HistorySpace.MAX_BYTES;
-    } else if (!Feature.QUOTA_LIMIT.isIn(store.rules())) {
-      return HistorySpace.VERSION;
     }
     return isUsersPinNearHorizon() ? HistorySpace.PIN : "";
   }

@@ -52,6 +52,9 @@ class SubscribersInScriptsTest {
     assertThat(old.ask(CALL + "PUBSUB NUMPAT")).contains("not possible");
     assertThat(old.ask(CALL + "INFO")).startsWith("-ERR");
 
+    rig.lead(); // An entry of version 5 cannot hold the report, so that must wait.
+    passTicks();
+
     client = old.upgrade().proxiedClient();
     passTicks();
 

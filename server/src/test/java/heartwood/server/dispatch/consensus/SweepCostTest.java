@@ -101,6 +101,7 @@ class SweepCostTest {
   @ParameterizedTest
   @ValueSource(strings = {"SET big % PX 50", "HSET big f % g v;HPEXPIRE big 50 FIELDS 1 f"})
   void tightDiskNeedsACheckpointOnlyAfterSweepsHaveRemovedMuch(String commands) {
+    rig.proxiedClient().track(Mode.READ, false); // Then no sweep waits for a write.
     rig.state.store().checkpoint();
     rig.headroomBytes = 1 << 20;
     assertThat(entriesOfTrickle()).isEqualTo(A_SWEEP_FOR_EACH_WRITE);

@@ -37,8 +37,8 @@ class TrialsTest {
 
   private static final String STARVED = "-ERR Script not run";
 
-  private final DispatchRig rig = start();
-  private final ScriptedClient client = rig.proxiedClient();
+  private DispatchRig rig = start();
+  private ScriptedClient client = rig.proxiedClient();
   private final ScriptedClient other = rig.proxiedClient();
 
   private static DispatchRig start() {

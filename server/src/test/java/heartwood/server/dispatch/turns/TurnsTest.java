@@ -7,6 +7,7 @@ import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.replication.StepBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ class TurnsTest {
   private final ScriptedClient other = rig.proxiedClient();
 
   private void start() {
+    rig.triesScripts = false; // A trial would take a heavy script out of the turns.
     rig.engine.limitSteps(BUDGET);
     rig.ask(other, "ACL SETUSER hog on nopass ~* +@all");
     other.heard.clear();
@@ -179,14 +181,18 @@ class TurnsTest {
   @Test
   void abandonedWritesOfSeveralRoundsAllRunBeforeALaterOne() {
     start();
+    rig.engine.limitSteps(new StepBudget(5)); // With less, even the shortest script is costly.
+    IntStream.range(0, 2 * CLIENTS).forEach(i -> crowd.add(rig.loggedIn("hog")));
     crowd.forEach(client -> eval(client, "10").send("DEL runs"));
     rig.settle();
     rig.isApplyStuck = true;
+    long index = rig.log.lastIndex();
     crowd.forEach(client -> eval(eval(eval(eval(client, "1"), "1"), "1"), "1"));
     rig.settle();
     crowd.forEach(ScriptedClient::disconnect);
 
-    assertThat(countRuns()).isEqualTo(4 * CLIENTS);
+    assertThat(countRuns()).isEqualTo(4 * crowd.size());
+    assertThat(rig.log.lastIndex() - index).as("entries").isGreaterThan(3);
   }
 
   @Test

@@ -23,7 +23,7 @@ class UndoHoldTest {
   private static final long MB = 1 << 20;
 
   private final DispatchRig rig = new DispatchRig().lead();
-  private ScriptedClient client = rig.proxiedClient();
+  private final ScriptedClient client = rig.proxiedClient();
   private String moment = "";
   private String interval = "";
 

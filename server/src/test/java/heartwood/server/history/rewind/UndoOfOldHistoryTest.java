@@ -7,39 +7,37 @@ import heartwood.server.dispatch.UndoExamples;
 import org.junit.jupiter.api.Test;
 
 /** An undo of writes from before cluster version 5, which have no marks. */
-class UndoOfOldHistoryTest extends UndoExamples {
-  private final OldCluster old;
+class UndoOfOldHistoryTest {
+  private static final String BAD = "CLIENT SETNAME bad-1|";
 
-  UndoOfOldHistoryTest() {
-    this(new OldCluster(4));
-  }
-
-  private UndoOfOldHistoryTest(OldCluster old) {
-    super(old.rig);
-    this.old = old;
-  }
+  private final OldCluster old = new OldCluster(4);
 
   @Test
   void anOverwriteWithoutAMarkIsAConflict() {
-    damageAndUpgrade(BAD + "SET k 1|SET own 1", "SET k 2", BAD + "SET k 3");
+    String interval = damage(BAD + "SET k 1|SET own 1", "SET k 2", BAD + "SET k 3");
 
-    assertThat(rewind("k own", "CLIENT bad*")).matches("k skipped .* own deleted .*");
+    assertThat(upgradeAndUndo("k own", interval)).matches("k skipped .* own deleted .*");
   }
 
   @Test
   void theTargetOfAMoveWithoutAMarkStays() {
     old.ask("RPUSH a job");
-    damageAndUpgrade(BAD + "RPOPLPUSH a b", "RPUSH a next");
+    String interval = damage(BAD + "RPOPLPUSH a b", "RPUSH a next");
 
-    assertThat(rewind("b", "CLIENT bad*")).startsWith("b skipped");
+    assertThat(upgradeAndUndo("b", interval)).startsWith("b skipped");
   }
 
-  private void damageAndUpgrade(String... connections) {
-    to = "@" + rig.state.revision();
+  /** Sends each connection's commands, and returns the options that undo them. */
+  private String damage(String... connections) {
+    long before = old.rig.state.revision();
     for (String commands : connections) {
       old.run(commands.split("\\|", -1));
     }
-    until = "@" + rig.state.revision();
-    old.upgrade();
+    return "TO @" + before + " UNTIL @" + old.rig.state.revision();
+  }
+
+  private String upgradeAndUndo(String keys, String interval) {
+    String rewind = "REWIND " + keys + " " + interval + " CLIENT bad*";
+    return UndoExamples.plain(old.upgrade().proxiedClient().ask(rewind));
   }
 }

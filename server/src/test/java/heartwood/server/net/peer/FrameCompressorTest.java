@@ -24,9 +24,7 @@ class FrameCompressorTest {
   private static final NodeIdentity PEER = new NodeIdentity(7, new NodeId(2), 1);
 
   private boolean isWanted = true;
-  private int clusterVersion = 3;
-  private final FrameCompressor compressor =
-      new FrameCompressor(PEER, () -> isWanted, () -> clusterVersion);
+  private final FrameCompressor compressor = new FrameCompressor(PEER, () -> isWanted);
 
   private static byte[] text(int bytes) {
     return "{\"a\":123},".repeat(bytes / 10).getBytes(US_ASCII);
@@ -89,12 +87,8 @@ class FrameCompressorTest {
   }
 
   @Test
-  void nothingIsCompressedWhileItIsOffOrBelowClusterVersion3() {
+  void nothingIsCompressedWhileItIsOff() {
     isWanted = false;
-    assertThat(send(text(5000))).containsExactly(PeerFrames.MESSAGE);
-
-    isWanted = true;
-    clusterVersion = 2;
     assertThat(send(text(5000))).containsExactly(PeerFrames.MESSAGE);
   }
 
