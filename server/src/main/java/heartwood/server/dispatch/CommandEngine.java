@@ -249,7 +249,7 @@ public final class CommandEngine {
                 local.table,
                 step -> raftLoop.execute(() -> writes.submit(step)),
                 freeSpace::refusal,
-                () -> state.diskLimiter().use()),
+                state.diskLimiter()::use),
             new MembershipRequests(node, self, apply, completion),
             completion,
             state.applied());
