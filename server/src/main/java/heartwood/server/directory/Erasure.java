@@ -9,7 +9,6 @@ import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.StateView;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.server.threads.Daemons;
-import heartwood.server.version.Feature;
 import heartwood.storage.DiskAccount;
 import heartwood.storage.StorageException;
 import heartwood.storage.snapshot.DefragProgress;
@@ -179,8 +178,7 @@ public final class Erasure {
       if (request.shortensHistory) {
         defrag.shortenHistory(progress); // Early, so that the next steps find free pages.
       }
-      if (request.takesOrphans
-          && Feature.PURGED_ORPHANS.isIn(keyspace.applied().clusterVersion())) {
+      if (request.takesOrphans) {
         step = "orphans";
         offerOrphans(OrphanSearch::findKeys, progress);
         offerOrphans(search -> search.findObjects(OBJECTS_A_ROUND), progress);

@@ -23,8 +23,7 @@ public final class MeteredMark {
   /** Whether the node may have a heap below 1 GB. A new node may. */
   public static boolean isMetered(ServerConfig config) {
     Path directory = Path.of(config.get(Directives.DIR));
-    return Feature.COMMAND_BUDGET.isIn(config.get(Directives.CLUSTER_VERSION_MAX))
-        && (NodeFile.METERED.isIn(directory) || !NodeFile.LOG.isIn(directory));
+    return NodeFile.METERED.isIn(directory) || !NodeFile.LOG.isIn(directory);
   }
 
   /** A failure is only logged, because the node works without the file. */

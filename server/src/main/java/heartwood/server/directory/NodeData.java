@@ -20,10 +20,8 @@ import heartwood.server.config.MemberAddress;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.founding.ClusterIds;
-import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.StandingWarnings;
-import heartwood.server.version.Feature;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
@@ -40,6 +38,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -336,17 +335,14 @@ public final class NodeData {
    * revisions from its leader instead. Durable on return.
    */
   public void maybeSkipRevisions(ServerConfig config) {
-    if (!Feature.COPY_GAPS.isIn(config.get(Directives.CLUSTER_VERSION_MAX))) {
-      logger.warn(
-          "revisions of earlier data may repeat, because cluster-version-max is too low to skip them dir={}",
-          directory);
-    } else if (isAlone()) {
+    if (isAlone()) {
       long term = Math.max(log.hardState().currentTerm(), store().applied().term()) + 1;
-      byte[] gap = EntryFormat.revisionGap(System.currentTimeMillis());
-      log.write(
-          new LogBatch(
-              List.of(new LogEntry(log.lastIndex() + 1, term, EntryKind.COMMANDS, gap)),
-              new HardState(term, null, log.hardState().commitIndex())));
+      List<LogEntry> entries = new ArrayList<>();
+      for (byte[] payload : new OfflineEntries(config, store().rules()).revisionGap()) {
+        long index = log.lastIndex() + 1 + entries.size();
+        entries.add(new LogEntry(index, term, EntryKind.COMMANDS, payload));
+      }
+      log.write(new LogBatch(entries, new HardState(term, null, log.hardState().commitIndex())));
       logger.info("skipping the revisions that earlier data may have used dir={}", directory);
     }
   }

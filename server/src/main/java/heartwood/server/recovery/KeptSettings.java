@@ -10,7 +10,6 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Moment;
-import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
@@ -22,7 +21,6 @@ import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SettingRow;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
 import heartwood.storage.lmdb.LmdbTables;
@@ -145,13 +143,16 @@ public final class KeptSettings {
         VersionedStore.initialize(
             tables, new Applied(index, old.term(), 0, 0, 0, ConfigurationCodec.encode(members)));
       }
-      RestoredState state = new RestoredState(directory.openTables(), new Moment.Now(), Set.of());
+      RestoredState state =
+          new RestoredState(config, directory.openTables(), new Moment.Now(), Set.of());
       try (VersionedStore store = state.store()) {
-        int version = config.get(Directives.CLUSTER_VERSION_MAX);
+        // The first entry creates the state. Each replayed entry then brings its own version.
         byte[] first = new byte[EntryFormat.HEADER_BYTES];
-        EntryFormat.seal(first, 0, version, 0, random.nextLong(), 0);
+        EntryFormat.seal(first, 0, 0, 0, random.nextLong(), 0);
         state.append(old.term() + 1, EntryKind.COMMANDS, first);
-        state.write(keyspace -> rows.forEach(keyspace.writer()::putRow));
+        state.putOldRows(rows);
+        CommandTable table = ReplayCommands.table();
+        source.log.forEach(entry -> replaySettings(entry, table, state));
         // This derives the exclusions, whose old row refers to revisions and objects.
         state.write(
             keyspace ->
@@ -161,18 +162,13 @@ public final class KeptSettings {
               keyspace ->
                   keyspace.history().change(CacheSettings.read(keyspace.reads()), keyspace));
         }
-        CommandTable table = ReplayCommands.table();
-        source.log.forEach(entry -> replaySettings(entry, table, state));
         // A gap ends at the clock's number. Only earlier gaps of a wrong clock can be above that.
         while (skipsRevisions
-            && Feature.NEW_INCARNATION.isIn(version)
             && store.applied().revision() <= Math.max(old.revision(), Integer.MAX_VALUE)) {
-          state.append(
-              store.applied().term(), EntryKind.COMMANDS, RestoredState.newIncarnation(version));
+          state.renewIncarnation(store.applied().term());
         }
         NodeIdentity fresh = NodeData.newIdentity(config, members.members().iterator().next().id());
-        state.writeWithLog(
-            folder, Objects.requireNonNullElse(source.log.identity(), fresh), config);
+        state.writeWithLog(folder, Objects.requireNonNullElse(source.log.identity(), fresh));
       }
       Directories.sync(directory.current());
     }

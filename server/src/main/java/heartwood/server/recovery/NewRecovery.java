@@ -9,13 +9,13 @@ import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
-import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.OfflineEntries;
 import heartwood.server.directory.RecoveryMark;
 import heartwood.server.directory.Replacement;
 import heartwood.server.directory.SalvageAdvice;
@@ -23,7 +23,7 @@ import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.recovery.Recovery.Options;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.version.Feature;
+import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Applied;
 import heartwood.storage.DiskAccount;
 import heartwood.storage.StorageException;
@@ -47,6 +47,7 @@ final class NewRecovery {
   private final ServerConfig config;
   private final NodeIdentity identity;
   private final Applied applied;
+  private final OfflineEntries offline;
   private Configuration before;
   private final HardState hardState;
 
@@ -74,15 +75,19 @@ final class NewRecovery {
   /** See {@link Recovery#dropAddress}. */
   private boolean dropsAddress;
 
+  /** The last checkpoint of the node. */
+  private record FoundState(Applied applied, int clusterVersion) {}
+
   private NewRecovery(
-      ServerConfig config, Applied applied, SurvivingLog survivor, Options options) {
+      ServerConfig config, FoundState state, SurvivingLog survivor, Options options) {
     LmdbLogStore log = survivor.store();
     this.options = options;
     this.skipped = new SkippedEntries(options.skippedIndexes());
     this.directory = NodeData.directoryOf(config);
     this.config = config;
     this.identity = log.identity();
-    this.applied = applied;
+    this.applied = state.applied();
+    this.offline = new OfflineEntries(config, state.clusterVersion());
     this.hardState = log.hardState();
     this.foundLastIndex = log.lastIndex();
     this.verdict = LogVerdict.judge(applied, log);
@@ -116,14 +121,14 @@ final class NewRecovery {
    */
   static NewRecovery of(ServerConfig config, Options options) {
     Path directory = NodeData.directoryOf(config);
-    Applied applied = appliedOf(config);
-    if (applied.isLost()) {
+    FoundState state = stateOf(config);
+    if (state.applied().isLost()) {
       throw new UnusableDirectoryException(
           directory,
           "the state is lost, and the node was waiting for a snapshot from its leader. Recover from another surviving node, or restore a backup.");
     }
-    try (SurvivingLog log = SurvivingLog.open(config, applied, options.maySalvage())) {
-      return new NewRecovery(config, applied, log, options);
+    try (SurvivingLog log = SurvivingLog.open(config, state.applied(), options.maySalvage())) {
+      return new NewRecovery(config, state, log, options);
     } catch (LogException.Corrupt e) {
       throw new UnusableDirectoryException(
           directory,
@@ -146,7 +151,7 @@ final class NewRecovery {
   }
 
   /** A state that was marked as damaged, or put aside, is used if it passes a full check. */
-  private static Applied appliedOf(ServerConfig config) {
+  private static FoundState stateOf(ServerConfig config) {
     Path path = NodeFile.STATE.in(NodeData.directoryOf(config));
     if (NodeData.exists(config) && LostState.isMissing(path)) {
       throw unusable(config, new StorageException.Corrupt(path + " holds no state"));
@@ -155,7 +160,7 @@ final class NewRecovery {
       state.recheck();
       state.tryTakeBack(0);
       try (LmdbTables tables = state.openTables()) {
-        return VersionedStore.appliedOf(tables);
+        return new FoundState(VersionedStore.appliedOf(tables), VersionedStore.rulesOf(tables));
       }
     } catch (StorageException.Corrupt damage) {
       throw unusable(config, damage);
@@ -222,19 +227,11 @@ final class NewRecovery {
   }
 
   private String planOfTheIncarnation() {
-    boolean isOrdered = Feature.ORDERED_RESTORES.isIn(config.get(Directives.CLUSTER_VERSION_MAX));
-    return renewsIncarnation()
-        ? "The cluster gets a new incarnation, so it refuses revisions that name the old one. That"
-            + " raises the cluster's version to at least "
-            + (isOrdered ? Feature.ORDERED_RESTORES : Feature.NEW_INCARNATION).since()
-            + "."
-        : "The cluster keeps its incarnation, because cluster-version-max is below "
-            + Feature.NEW_INCARNATION.since()
-            + ". Revisions that clients saved earlier may name other data afterwards.";
-  }
-
-  private boolean renewsIncarnation() {
-    return Feature.NEW_INCARNATION.isIn(config.get(Directives.CLUSTER_VERSION_MAX));
+    return "The cluster gets a new incarnation, so it refuses revisions that name the old one."
+        + (offline.isBelowFloor()
+            ? " Its cluster version rises to at least %d, which older releases cannot open."
+                .formatted(ClusterVersion.FLOOR)
+            : "");
   }
 
   private String planOfTheLog() {
@@ -307,17 +304,17 @@ final class NewRecovery {
   }
 
   /**
-   * The new cluster's first entries. The incarnation changes through the log, so nodes that join
-   * later get the same one.
+   * The new cluster's first entries. The incarnation and the version change through the log, so
+   * nodes that join later get the same ones.
    */
   private List<LogEntry> foundingEntries(long index, long term) {
     byte[] alone = ConfigurationCodec.encode(Configuration.of(List.of(self())));
-    LogEntry members = new LogEntry(index, term, EntryKind.CONFIGURATION, alone);
-    if (!renewsIncarnation()) {
-      return List.of(members);
+    List<LogEntry> entries = new ArrayList<>();
+    entries.add(new LogEntry(index, term, EntryKind.CONFIGURATION, alone));
+    for (byte[] payload : offline.newIncarnation()) {
+      entries.add(new LogEntry(index + entries.size(), term, EntryKind.COMMANDS, payload));
     }
-    byte[] renewal = RestoredState.newIncarnation(config.get(Directives.CLUSTER_VERSION_MAX));
-    return List.of(members, new LogEntry(index + 1, term, EntryKind.COMMANDS, renewal));
+    return entries;
   }
 
   /**

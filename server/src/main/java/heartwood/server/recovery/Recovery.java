@@ -252,7 +252,7 @@ public final class Recovery {
 
   private void apply(LmdbLogStore log, StateDirectory files, List<String> report) {
     long nowMillis = System.currentTimeMillis();
-    RestoredState state = new RestoredState(files.openTables(), new Moment.Now(), Set.of());
+    RestoredState state = new RestoredState(config, files.openTables(), new Moment.Now(), Set.of());
     try (VersionedStore store = state.store()) {
       MovedCuts cuts = new MovedCuts(options.skippedIndexes());
       NodeData.forEachEntry(

@@ -6,7 +6,6 @@ import heartwood.server.auth.PasswordFile;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.acl.UserTable;
-import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.MeteredMark;
 import heartwood.server.directory.NodeData;
@@ -159,7 +158,7 @@ public final class Restore implements AutoCloseable {
     try (LmdbTables tables = directory.openTablesAsTheyAre()) {
       StateCheck.requireComplete(tables); // Earlier releases did not, when they made the backup.
     }
-    state = new RestoredState(directory.openTables(), moment, skippedIndexes);
+    state = new RestoredState(config, directory.openTables(), moment, skippedIndexes);
     return state;
   }
 
@@ -231,7 +230,7 @@ public final class Restore implements AutoCloseable {
               + moment.revision()
               + ".");
     }
-    restored.writeWithLog(files.folder(), cluster.identity(), config);
+    restored.writeWithLog(files.folder(), cluster.identity());
     MeteredMark.update(files.folder(), restored.store());
     closeStore();
     Directories.sync(directory.dataFile());
@@ -253,8 +252,7 @@ public final class Restore implements AutoCloseable {
     long term = restored.applied().term() + 1;
     restored.append(
         term, EntryKind.CONFIGURATION, ConfigurationCodec.encode(cluster.configuration()));
-    int maxVersion = config.get(Directives.CLUSTER_VERSION_MAX);
-    restored.append(term, EntryKind.COMMANDS, RestoredState.newIncarnation(maxVersion));
+    restored.renewIncarnation(term);
   }
 
   private static Result result(

@@ -11,6 +11,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.OfflineEntries;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
@@ -28,16 +29,19 @@ import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a backup, while the log is replayed on it up to a moment. Confined to one thread.
+ * A state outside a node, while the log is replayed on it up to a moment. Confined to one thread.
+ *
+ * <p>Old entries replay by their own rules. Each method that changes the state in another way first
+ * raises it, by the {@link OfflineEntries}.
  */
 public final class RestoredState {
   /**
@@ -48,6 +52,7 @@ public final class RestoredState {
    */
   record Settled(Timeline.Point moment, long expiredKeys, List<String> omissions) {}
 
+  private final ServerConfig config;
   private final VersionedStore store;
   private final Replay replay;
   private final Moment moment;
@@ -62,10 +67,12 @@ public final class RestoredState {
   private final boolean beginsTooLate;
 
   /**
+   * @param config of the node that will run the state
    * @param tables owned by this object from now on
    * @param moment a revision, a time, or now for the end of the log
    */
-  RestoredState(LmdbTables tables, Moment moment, Set<Long> skippedIndexes) {
+  RestoredState(ServerConfig config, LmdbTables tables, Moment moment, Set<Long> skippedIndexes) {
+    this.config = config;
     long overlayBytes =
         Math.min(VersionedStore.DEFAULT_OVERLAY_BYTES, MemoryBounds.MAX_OVERLAY_BYTES);
     try {
@@ -198,6 +205,7 @@ public final class RestoredState {
     }
     StateRewind rewind = new StateRewind(store, moment, mayMissKeys);
     beginCluster.run();
+    raise();
     long expiredKeys = rewind.run();
     replay.reload();
     return new Settled(rewind.point(), expiredKeys, rewind.omissions());
@@ -220,10 +228,28 @@ public final class RestoredState {
     return store;
   }
 
-  /** The payload of an entry that renews the incarnation, and skips revisions. */
-  static byte[] newIncarnation(int maxVersion) {
-    return EntryFormat.newIncarnation(
-        maxVersion, System.currentTimeMillis(), new SecureRandom().nextLong());
+  /** Appends the entries that renew the incarnation, and skip revisions. */
+  void renewIncarnation(long term) {
+    offline().newIncarnation().forEach(payload -> append(term, EntryKind.COMMANDS, payload));
+  }
+
+  /** Ends the replay of older entries. Does nothing to a state that a node can serve. */
+  private void raise() {
+    offline().raise().forEach(payload -> append(applied().term(), EntryKind.COMMANDS, payload));
+  }
+
+  private OfflineEntries offline() {
+    return new OfflineEntries(config, store.rules());
+  }
+
+  /** Deletes what has expired at the state's time. */
+  void sweep() {
+    raise();
+    byte[] payload = new byte[EntryFormat.HEADER_BYTES];
+    EntryFormat.seal(payload, EntryFormat.SWEEP, store.rules(), 0, 0, 0);
+    do {
+      append(applied().term(), EntryKind.COMMANDS, payload);
+    } while (replay.wantsSweep());
   }
 
   /** The keys of a store, for reading at a time. At the time 0, nothing has expired. */
@@ -235,7 +261,7 @@ public final class RestoredState {
   }
 
   /** Writes a checkpoint, and a log that begins after it, so nodes that join get a snapshot. */
-  void writeWithLog(Path folder, NodeIdentity identity, ServerConfig config) {
+  void writeWithLog(Path folder, NodeIdentity identity) {
     store.checkpoint();
     Applied applied = applied();
     try (LmdbLogStore log =
@@ -247,6 +273,16 @@ public final class RestoredState {
 
   /** Writes one revision, as an entry of its own. */
   void write(Consumer<Keyspace> change) {
+    raise();
+    writeRevision(change);
+  }
+
+  /** Puts back rows of an old state, on which its entries are still to be replayed. */
+  void putOldRows(Map<byte[], byte[]> rows) {
+    writeRevision(keyspace -> rows.forEach(keyspace.writer()::putRow));
+  }
+
+  private void writeRevision(Consumer<Keyspace> change) {
     Applied at = store.applied();
     long revision = at.revision() + 1;
     Keyspace keyspace = new Keyspace(DataTypes.ALL);

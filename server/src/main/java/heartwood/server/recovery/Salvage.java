@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
-import heartwood.raft.message.EntryKind;
 import heartwood.server.command.Moment;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.Directives;
@@ -113,7 +112,7 @@ public final class Salvage implements AutoCloseable {
     SalvagedState salvaged = new SalvagedState(source, report, progress);
     salvaged.writeBase(target, members);
     RestoredState state =
-        new RestoredState(target.openTables(), new Moment.Now(), options.skippedIndexes());
+        new RestoredState(config, target.openTables(), new Moment.Now(), options.skippedIndexes());
     try (VersionedStore store = state.store()) {
       salvaged.replay(state);
       state.skipped().requireAllFound(source.stateIndex(), state.applied().index());
@@ -128,8 +127,7 @@ public final class Salvage implements AutoCloseable {
         return List.of("Nothing is lost: the state is rebuilt, and the log stays.");
       }
       salvaged.reportLostEnd(state.applied());
-      byte[] renewal = RestoredState.newIncarnation(store.rules());
-      state.append(state.applied().term() + 1, EntryKind.COMMANDS, renewal);
+      state.renewIncarnation(state.applied().term() + 1);
       salvaged.protectUsers(state);
       if (KeptDumps.link(directory, work.resolveSibling("dumps"))) {
         report.onOtherLoss(
@@ -140,7 +138,7 @@ public final class Salvage implements AutoCloseable {
         new TimeReset(state, lines).tryPrepare(System.currentTimeMillis());
         lines.forEach(report::onOtherLoss);
       }
-      state.writeWithLog(work, newIdentity(members, report), config);
+      state.writeWithLog(work, newIdentity(members, report));
       Keyspace result = RestoredState.keyspaceAt(store, state.applied().stamp());
       return report.write(work.resolveSibling(Replacement.REPORT), result);
     } catch (IOException e) {

@@ -147,6 +147,7 @@ final class SalvagedState {
       new KeyspaceRepair(store.read(), lost, editor, report).run(changes, hasStaleRows);
     }
     Backfill.restartAll(store, editor);
+    // This precedes the replay. A head in a state without users would renumber those of the log.
     if (lost.mayInclude(KeyLayout.USER) && Feature.USERS.isIn(store.rules())) {
       UserRepair.restoreHead(store.read(), revision, editor);
       report.onOtherLoss("Users may be missing: see ACL LIST.");
@@ -236,8 +237,7 @@ final class SalvagedState {
 
   /** Closes the access that lost data may have opened. */
   void protectUsers(RestoredState state) {
-    if ((areUsersInDoubt || UserRepair.mayLackDefault(lost))
-        && Feature.USERS.isIn(state.store().rules())) {
+    if (areUsersInDoubt || UserRepair.mayLackDefault(lost)) {
       state.write(keyspace -> UserRepair.turnOff(keyspace, areUsersInDoubt));
       report.onOtherLoss(
           (areUsersInDoubt ? "All users are" : "The default user is")

@@ -1,6 +1,5 @@
 package heartwood.server.recovery;
 
-import heartwood.raft.message.EntryKind;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.once.OnceExecutor;
 import heartwood.server.command.once.OnceTokens;
@@ -8,8 +7,6 @@ import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.history.Pins;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.job.Jobs;
-import heartwood.server.replication.EntryFormat;
-import heartwood.server.version.Feature;
 import heartwood.storage.version.StampReset;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
@@ -60,7 +57,7 @@ final class TimeReset {
       report.add(notAhead(store.applied().stamp(), nowMillis));
       return false;
     }
-    sweep(); // A key that has expired but is still stored would come back.
+    state.sweep(); // A key that has expired but is still stored would come back.
     while (Jobs.hasAbandoned(store.read(), Long.MAX_VALUE)) {
       state.write(keyspace -> Jobs.sweep(keyspace.writes(), Long.MAX_VALUE));
     }
@@ -71,17 +68,9 @@ final class TimeReset {
           keyspace.scriptClock().clear();
         });
     store.raiseHorizon(Long.MAX_VALUE);
-    sweep(); // The authors of the dropped history have leases in the old time.
+    state.sweep(); // The authors of the dropped history have leases in the old time.
     report.addAll(new FutureTimestamps(store, nowMillis).find());
     return true;
-  }
-
-  private void sweep() {
-    byte[] payload = new byte[EntryFormat.HEADER_BYTES];
-    EntryFormat.seal(payload, EntryFormat.SWEEP, store.rules(), 0, 0, 0);
-    do {
-      state.append(store.applied().term(), EntryKind.COMMANDS, payload);
-    } while (state.replay().wantsSweep());
   }
 
   private void dropPins(Keyspace keyspace) {
@@ -95,15 +84,13 @@ final class TimeReset {
 
   /** The floor stays above every token that a client with a correct clock can have used. */
   private void lowerTokenFloor(Keyspace keyspace, long nowMillis) {
-    if (keyspace.has(Feature.ONCE)) {
-      long floorMillis =
-          Math.min(OnceTokens.floorMillis(keyspace), nowMillis + OnceExecutor.MAX_AHEAD_MILLIS);
-      OnceTokens.resetFloor(keyspace, floorMillis);
-      report.add(
-          "ONCE refuses tokens from before "
-              + Timeline.iso(floorMillis)
-              + ". Later tokens that stay stored: "
-              + OnceTokens.count(keyspace.reads()));
-    }
+    long floorMillis =
+        Math.min(OnceTokens.floorMillis(keyspace), nowMillis + OnceExecutor.MAX_AHEAD_MILLIS);
+    OnceTokens.resetFloor(keyspace, floorMillis);
+    report.add(
+        "ONCE refuses tokens from before "
+            + Timeline.iso(floorMillis)
+            + ". Later tokens that stay stored: "
+            + OnceTokens.count(keyspace.reads()));
   }
 }

@@ -67,6 +67,7 @@ public final class EntryFormat {
   private static final byte KIND_FORMAT = 3;
 
   private static final byte REVISION_GAP = 1;
+  private static final int REVISION_GAP_VERSION = 9;
   private static final byte EVICTION = 2;
   private static final int VERSION_OFFSET = 2;
   private static final int STAMP_OFFSET = 4;
@@ -119,18 +120,25 @@ public final class EntryFormat {
    * The payload of an entry that gives the cluster a new incarnation, drawn from the seed. It has
    * no commands and does not move the log's time.
    *
-   * @param maxVersion if it allows that, the seed is the clock in microseconds
    * @param clockMillis of this machine, because log time may be old or wrong
    */
-  public static byte[] newIncarnation(int maxVersion, long clockMillis, long random) {
-    return Feature.ORDERED_RESTORES.isIn(maxVersion)
-        ? newIncarnation(Feature.ORDERED_RESTORES, clockMillis * 1000 + Math.floorMod(random, 1000))
-        : newIncarnation(Feature.NEW_INCARNATION, random);
+  public static byte[] newIncarnation(long clockMillis, long random) {
+    byte[] payload = new byte[HEADER_BYTES];
+    long clockMicros = clockMillis * 1000 + Math.floorMod(random, 1000);
+    seal(payload, NEW_INCARNATION, Feature.ORDERED_RESTORES.since(), 0, clockMicros, 0);
+    return payload;
   }
 
   /** The payload of an entry that skips revisions as a new incarnation does, but keeps the old. */
   public static byte[] revisionGap(long clockMillis) {
-    return ofKind(REVISION_GAP, new byte[0], Feature.COPY_GAPS.since(), 0, clockMillis * 1000);
+    return ofKind(REVISION_GAP, new byte[0], REVISION_GAP_VERSION, 0, clockMillis * 1000);
+  }
+
+  /** The payload of an entry that raises the version and sets the budget, but not the time. */
+  public static byte[] raise(int version, long budgetBytes, long seed) {
+    byte[] payload = withBudget(budgetBytes);
+    seal(payload, BUDGET, version, 0, seed, 0);
+    return payload;
   }
 
   /** The payload of an entry that evicts cache keys. */
@@ -154,12 +162,6 @@ public final class EntryFormat {
 
   public static boolean skipsRevisions(byte[] payload) {
     return payload[0] == KIND_FORMAT && payload[HEADER_BYTES] == REVISION_GAP;
-  }
-
-  private static byte[] newIncarnation(Feature rule, long seed) {
-    byte[] payload = new byte[HEADER_BYTES];
-    seal(payload, NEW_INCARNATION, rule.since(), 0, seed, 0);
-    return payload;
   }
 
   /**

@@ -2,12 +2,22 @@ package heartwood.server.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.raft.log.HardState;
+import heartwood.raft.log.LogBatch;
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.LogEntry;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.config.Directives;
+import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.recovery.ReplayCommands;
+import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.apply.Replay;
+import heartwood.server.report.CommandObserver;
+import heartwood.server.report.SlowLog;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,28 +30,26 @@ class MeteredMarkTest {
   }
 
   @Test
-  void aNewNodeMayHaveASmallHeapUnlessItIsHeldAtAnOldVersion() {
+  void aNewNodeMayHaveASmallHeap() {
     assertThat(MeteredMark.isMetered(config)).isTrue();
-    assertThat(MeteredMark.isMetered(config.with(Directives.CLUSTER_VERSION_MAX, 2))).isFalse();
   }
 
   @Test
   void oldDataNeedsTheLargeHeapUntilItIsUpgraded() {
-    assertThat(isMeteredAfterRunningAt(2, false)).isFalse();
-    assertThat(isMeteredAfterRunningAt(3, true)).isTrue();
-  }
+    NodeData old = NodeData.open(config);
+    byte[] payload = new byte[EntryFormat.HEADER_BYTES];
+    EntryFormat.seal(payload, 0, 2, 0, 0, 0);
+    LogEntry entry = new LogEntry(1, 1, EntryKind.COMMANDS, payload);
+    old.log().write(new LogBatch(List.of(entry), new HardState(1, null, 1)));
+    SlowLog unused = new SlowLog(new LiveConfig(config, null), Clock.systemUTC());
+    new Replay(old.store(), ReplayCommands.table(), new CommandObserver(unused))
+        .apply(entry, Long.MAX_VALUE);
+    old.store().checkpoint();
+    old.close();
+    assertThat(MeteredMark.isMetered(config)).isFalse();
 
-  /**
-   * Runs a node up to a cluster version, and returns whether its data is then metered. On a slow
-   * machine the node may stop before it has reached the version, so it gets several attempts.
-   */
-  private boolean isMeteredAfterRunningAt(int version, boolean expected) {
-    for (int attempt = 1; ; attempt++) {
-      ServerNode.start(config.with(Directives.CLUSTER_VERSION_MAX, version), null).close();
-      boolean isMetered = MeteredMark.isMetered(config);
-      if (isMetered == expected || attempt == 20) {
-        return isMetered;
-      }
-    }
+    ServerNode.start(config, null).close();
+
+    assertThat(MeteredMark.isMetered(config)).isTrue();
   }
 }

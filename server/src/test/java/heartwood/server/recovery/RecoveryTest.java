@@ -15,10 +15,12 @@ import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.StateFiles;
 import heartwood.server.directory.UnusableDirectoryException;
+import heartwood.server.replication.EntryFormat;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
@@ -53,14 +55,8 @@ class RecoveryTest {
   }
 
   private ServerConfig configOf(String clusterId) throws Exception {
-    return configOf(clusterId, ClusterVersion.LATEST);
-  }
-
-  private ServerConfig configOf(String clusterId, int maxVersion) throws Exception {
     return ConfigReader.read(
         List.of(
-            "--cluster-version-max",
-            "" + maxVersion,
             "--dir",
             directory.toString(),
             "--node-id",
@@ -94,7 +90,7 @@ class RecoveryTest {
     recovery.carryOut("new");
 
     try (LmdbLogStore log = openLog("log")) {
-      assertThat(log.lastIndex()).isEqualTo(keptIndex + 2);
+      assertThat(log.lastIndex()).isEqualTo(keptIndex + 3);
       assertThat(log.suspectTerm()).isZero();
     }
     assertThat(names()).containsExactly("log", "log-before-recovery", "recoveries.txt", "state");
@@ -162,25 +158,25 @@ class RecoveryTest {
     try (LmdbLogStore log = openLog("log")) {
       assertThat(log.baseIndex()).isEqualTo(5);
       assertThat(textOf(log, 9)).isEqualTo("entry 9 of term 1");
-      assertThat(log.lastIndex()).isEqualTo(11);
-      assertThat(log.hardState().commitIndex()).isEqualTo(11);
+      assertThat(log.lastIndex()).isEqualTo(12);
+      assertThat(log.hardState().commitIndex()).isEqualTo(12);
     }
     NodeData.open(configOf("new")).close();
   }
 
   @Test
-  void belowClusterVersion3NoEntryIsAddedThatTheLastReleaseCannotApply() throws Exception {
+  void oldStateIsRaisedWithABudgetAfterItsRevisionsAreSkipped() {
     state(5, 1);
     log(0, 0, 1, 9);
 
-    Recovery recovery = Recovery.of(configOf("old", 2));
-    assertThat(recovery.plan("new")).anyMatch(line -> line.contains("keeps its incarnation"));
+    Recovery recovery = Recovery.of(config.with(Directives.COMMAND_BUDGET, 3L << 20));
+    assertThat(recovery.plan("new")).anyMatch(line -> line.contains("version rises"));
     recovery.carryOut("new");
 
     try (LmdbLogStore log = openLog("log")) {
-      assertThat(log.read(10, Long.MAX_VALUE, 1 << 20))
-          .extracting(LogEntry::kind)
-          .containsExactly(EntryKind.CONFIGURATION);
+      assertThat(EntryFormat.renewsIncarnation(payloadOf(log, 11))).isTrue();
+      assertThat(EntryFormat.version(payloadOf(log, 12))).isEqualTo(ClusterVersion.FLOOR);
+      assertThat(EntryFormat.budgetBytes(payloadOf(log, 12))).isEqualTo(3L << 20);
     }
   }
 
@@ -217,7 +213,7 @@ class RecoveryTest {
     try (LmdbLogStore log = openLog("log")) {
       assertThat(log.baseIndex()).isEqualTo(index);
       assertThat(log.baseTerm()).isEqualTo(term);
-      assertThat(log.lastIndex()).isEqualTo(index + 2);
+      assertThat(log.lastIndex()).isEqualTo(index + 3);
       assertThat(log.termAt(index + 1)).isGreaterThan(term);
       Configuration alone =
           ConfigurationCodec.decode(log.read(index + 1, index + 1, 1 << 20).get(0).payload());
@@ -508,7 +504,11 @@ class RecoveryTest {
   }
 
   private static String textOf(LmdbLogStore log, long index) {
-    return new String(log.read(index, index, 1 << 20).get(0).payload(), UTF_8);
+    return new String(payloadOf(log, index), UTF_8);
+  }
+
+  private static byte[] payloadOf(LmdbLogStore log, long index) {
+    return log.read(index, index, 1 << 20).get(0).payload();
   }
 
   private void rename(String from, String to) {

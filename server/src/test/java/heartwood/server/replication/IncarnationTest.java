@@ -15,7 +15,7 @@ class IncarnationTest {
   void aNewIncarnationKeepsDataAndTimeAndSurvivesARestart() {
     replica.write(1000, "a SET k v");
 
-    replica.apply(EntryFormat.newIncarnation(4, 0, 0xCAFE_F00DL), null);
+    replica.apply(incarnationOfVersion3(0xCAFE_F00DL), null);
     replica.store.checkpoint();
 
     Replica restarted = replica.restarted();
@@ -30,9 +30,9 @@ class IncarnationTest {
   void eachNewIncarnationSkipsRevisionsAndRemembersWhich() {
     replica.write(1000, "a SET k v");
     long first = replica.store.applied().revision();
-    replica.apply(EntryFormat.newIncarnation(4, 0, 0), null);
+    replica.apply(incarnationOfVersion3(0), null);
     long second = replica.store.applied().revision();
-    replica.apply(EntryFormat.newIncarnation(4, 0, -1), null);
+    replica.apply(incarnationOfVersion3(-1), null);
     replica.store.checkpoint();
 
     Replica restarted = replica.restarted();
@@ -70,7 +70,7 @@ class IncarnationTest {
     Replica restored = new Replica();
     restored.write(2 * NOW_MILLIS, "a SET k v");
     for (long millis : clocksMillis) {
-      restored.apply(EntryFormat.newIncarnation(5, millis, -millis << 20), null);
+      restored.apply(EntryFormat.newIncarnation(millis, -millis << 20), null);
     }
     restored.store.checkpoint();
     return restored.restarted().store.applied().revision();
@@ -81,8 +81,15 @@ class IncarnationTest {
     replica.write(1000, "a SET k v");
     long former = replica.state.applied().incarnation();
 
-    replica.apply(EntryFormat.newIncarnation(4, 0, former), null);
+    replica.apply(incarnationOfVersion3(former), null);
 
     assertThat(replica.state.applied().incarnation()).isNotEqualTo(former);
+  }
+
+  /** Old logs have this entry, whose seed is random and not a time. */
+  private static byte[] incarnationOfVersion3(long seed) {
+    byte[] payload = EntryFormat.newIncarnation(0, 0);
+    EntryFormat.seal(payload, payload[1], 3, 0, seed, 0);
+    return payload;
   }
 }

@@ -19,7 +19,7 @@ class RestoredSubscribersTest {
     replica.follow(new EntryProposal(report.encode(), version, 1000, 1, entry -> {}));
     assertThat(SubscriberTable.nodes(replica.store.read())).containsExactly(2);
 
-    replica.apply(EntryFormat.newIncarnation(version, 2000, 1), null);
+    replica.apply(EntryFormat.newIncarnation(2000, 1), null);
 
     assertThat(SubscriberTable.nodes(replica.store.read())).isEmpty();
   }

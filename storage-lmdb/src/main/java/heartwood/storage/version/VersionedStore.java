@@ -210,6 +210,15 @@ public final class VersionedStore implements Store {
     return applied;
   }
 
+  /** The {@link #rules} of the last checkpoint, without opening the store. */
+  public static int rulesOf(Tables unchecked) {
+    Tables tables = new CheckedTables(unchecked);
+    Table meta = tables.open("meta");
+    try (TablesReader reader = tables.read()) {
+      return MetaRows.rules(reader, meta);
+    }
+  }
+
   /** The applied index of tables that may be empty; null if they are. */
   public static @Nullable Long appliedIndexOf(Tables tables) {
     Applied applied = findApplied(tables);

@@ -9,7 +9,6 @@ import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.directory.Replacement;
 import heartwood.server.directory.ReplacementSteps;
-import heartwood.server.version.Feature;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.life.Operator.Harm;
@@ -332,7 +331,7 @@ final class Life implements AutoCloseable {
     operator.harms.addAll(way == 2 ? Set.of(Harm.PUT_OVER_OTHERS) : Set.of());
     boolean mustBeRecognized = way == 0 && source.isLive;
     operator.mayHaveStrayDump = !mustBeRecognized || volume.sh("ls").contains(".put-back");
-    if (!service.allows(Feature.COPY_GAPS) || (!mustBeRecognized && random.nextBoolean())) {
+    if (!mustBeRecognized && random.nextBoolean()) {
       oracle.highestRevision = 0;
     } else if (!mustBeRecognized) { // The manual's command for fencing tokens.
       operator.tool("recover --copy --dir DIR");
@@ -415,7 +414,6 @@ final class Life implements AutoCloseable {
       operator.down();
       expect(before);
       service.settings.compute("cluster-id", (name, old) -> before.clusterId);
-      oracle.highestRevision = service.allows(Feature.COPY_GAPS) ? oracle.highestRevision : 0;
       operator.tool(wayBack);
     }
   }

@@ -10,7 +10,6 @@ import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.directory.OldFolder;
-import heartwood.server.version.Feature;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.life.Oracle.Value;
@@ -210,9 +209,6 @@ final class Operator {
     remove("log state");
     volume.links.clear();
     oracle.logins = Set.of(Oracle.ANYONE);
-    if (!service.allows(Feature.COPY_GAPS)) {
-      oracle.highestRevision = 0; // Only version 9 can skip revisions without the old files.
-    }
   }
 
   private void removeDumps(String names) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
-import heartwood.server.version.Feature;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.testsupport.ProcessRun;
 import heartwood.testsupport.Unchecked;
@@ -44,11 +43,6 @@ final class Service {
 
   int port(int node) {
     return ports.get(node);
-  }
-
-  boolean allows(Feature feature) {
-    String highest = settings.get("cluster-version-max");
-    return highest == null || feature.isIn(Integer.parseInt(highest));
   }
 
   boolean isCluster() {

@@ -258,9 +258,7 @@ final class NodeSource implements AutoCloseable {
           ? "it needs a password: give it with -a or REDISCLI_AUTH"
           : loginFailure;
     }
-    return error.startsWith("ERR unknown")
-        ? "it is not a data port of Heartwood 0.2.0 or later"
-        : error;
+    return error.startsWith("ERR unknown") ? "it is not a data port of Heartwood" : error;
   }
 
   private byte[] chunk(Reply reply) throws Refusal {

@@ -4,7 +4,6 @@ import static heartwood.tests.process.disk.StoredMarkers.filesWithMarker;
 import static heartwood.testsupport.commands.RemovedMarkers.MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,22 +169,21 @@ class EraseTest {
   }
 
   @Test
-  void orphansOfAnOlderVersionAreNamedAndGoAfterTheUpgrade() {
-    try (LocalCluster cluster = LocalCluster.of(3, "--cluster-version-max", "7")) {
+  void orphansOfAnOlderVersionGo() {
+    try (LocalCluster cluster = LocalCluster.of(3)) {
       cluster.allowElections();
-      awaitVersion(cluster, 7);
+      cluster.awaitVersion();
       // The keys between the flushes fill more than one page.
       String script =
           "for i=0,1200 do redis.call('SET', i, ARGV[1]) if i % 1200 == 0 then redis.call('FLUSHDB') end end"
               + " redis.call('SET', 'k', ARGV[1]) redis.call('DEL', 'k')";
       cluster.call(1, "EVAL", script, "0", MARKER + "x".repeat(2000));
+      NODES.forEach(cluster::stop);
+      NODES.forEach(node -> OldLog.relabel(cluster.directory(node), 7));
+      NODES.forEach(cluster::start);
+      cluster.awaitVersion();
 
       assertThat(run(cluster, "erase", "--match", "*", "--yes")).as(output.toString()).isZero();
-      assertThat(output.toString()).contains("erase again at cluster version 8");
-      assertThat(filesWithMarker(cluster.directory(1))).isNotEmpty();
-
-      upgrade(cluster, NODES);
-      assertThat(run(cluster, "erase", "k", "--yes")).as(output.toString()).isZero();
       NODES.forEach(node -> assertThat(filesWithMarker(cluster.directory(node))).isEmpty());
     }
   }
@@ -224,31 +223,37 @@ class EraseTest {
     }
   }
 
-  /** The sequences of a row share a node. Half as many, on other keys, must keep their history. */
+  /**
+   * The sequences of a row share a node. Half as many, on other keys, must keep their history. With
+   * a version, they are written by the rules of that one.
+   */
   @ParameterizedTest
   @CsvSource({
-    "8, history-retention 24h",
-    "8, history-retention 0",
-    "8, history-retention 1s",
-    "8, history-max-bytes 1mb",
-    "8, history-max-versions-per-key 1",
-    "8, history-max-versions-per-key 3",
-    "8, history-exclude-pattern *:[ab]",
-    "8, changing",
+    ", history-retention 24h",
+    ", history-retention 0",
+    ", history-retention 1s",
+    ", history-max-bytes 1mb",
+    ", history-max-versions-per-key 1",
+    ", history-max-versions-per-key 3",
+    ", history-exclude-pattern *:[ab]",
+    ", changing",
     "7, changing",
     "6, changing"
   })
-  void randomSequencesLeaveNoMarker(int version, String setting, @TempDir Path temp)
+  void randomSequencesLeaveNoMarker(@Nullable Integer version, String setting, @TempDir Path temp)
       throws IOException {
-    try (LocalCluster cluster =
-        LocalCluster.of(1, "--cluster-version-max", "" + version, "--overlay-max-bytes", "8mb")) {
-      awaitVersion(cluster, version);
+    try (LocalCluster cluster = LocalCluster.of(1, "--overlay-max-bytes", "8mb")) {
+      cluster.awaitVersion();
       long seed = Seeds.of("seed") + (version + setting).hashCode();
       MarkerSequences sequences = new MarkerSequences(seed, setting);
       sequences.write(cluster, Integer.getInteger("erase.sequences", 100));
       cluster.stop(1);
       assertThat(StoredMarkers.inStoppedNode(cluster.directory(1))).isNotEmpty();
-      upgrade(cluster, List.of(1));
+      if (version != null) {
+        OldLog.relabel(cluster.directory(1), version);
+      }
+      cluster.start(1);
+      cluster.awaitVersion();
       Map<String, String> before = sequences.historyOfOthers(cluster);
 
       assertThat(run(cluster, "erase", "--match", "person:*", "--all", "--yes"))
@@ -277,18 +282,6 @@ class EraseTest {
       assertThat(StoredMarkers.inStoppedNode(restored)).isEmpty();
       assertThat(filesWithMarker(temp)).isEmpty();
     }
-  }
-
-  private static void upgrade(LocalCluster cluster, List<Integer> nodes) {
-    nodes.forEach(cluster::stop);
-    nodes.forEach(node -> cluster.start(node, "--cluster-version-max", "" + ClusterVersion.LATEST));
-    awaitVersion(cluster, ClusterVersion.LATEST);
-  }
-
-  private static void awaitVersion(LocalCluster cluster, int version) {
-    Await.until(
-        "cluster version " + version,
-        () -> ("" + version).equals(cluster.info(1, "raft").get("raft_cluster_version")));
   }
 
   private int run(LocalCluster cluster, String... words) {
