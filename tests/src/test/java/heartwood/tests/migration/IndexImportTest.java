@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
-import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.testsupport.RealServer;
 import heartwood.testsupport.Texts;
@@ -242,22 +241,6 @@ class IndexImportTest extends MigrationRig {
       assertThat(importing(kvrocks.url(), "--check").expect(1)).contains("the index \"theirs\"");
       assertThat(importing(kvrocks.url(), "--scan", "--skip-unsupported").expect(0))
           .contains("Skipped the index \"theirs\"", "Compared 1 key");
-    }
-  }
-
-  @Test
-  void anOlderClusterStillTakesTheKeys() throws IOException {
-    Path file = new SearchFile().module("ft_index0", 23, 1 + PLAIN_ITEMS).writeTo(directory);
-    try (LocalCluster old = LocalCluster.of(1, "--cluster-version-max", "4")) {
-      Await.until(
-          "version 4",
-          Client.BOUND,
-          () -> "4".equals(old.info(1, "raft").get("raft_cluster_version")));
-
-      assertThat(
-              new ToolRun("import", "-p", old.address(1).proxyPort(), file, "--skip-unsupported")
-                  .expect(0))
-          .contains("\"plain\": indexes need cluster version 5", "Compared 1 key");
     }
   }
 

@@ -107,9 +107,8 @@ class OnCallToolsTest {
 
   @Test
   @Tag("long")
-  void toolsReachAllNodesDuringAnUpgradeAndNameADeadOne(@TempDir Path directory)
-      throws IOException {
-    try (LocalCluster cluster = LocalCluster.of(3, "--cluster-version-max", "7")) {
+  void toolsReachAllNodesAndNameADeadOne(@TempDir Path directory) throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(3)) {
       int leader = cluster.awaitLeader();
       int port = cluster.address(leader).proxyPort();
       Object[] throttle = {

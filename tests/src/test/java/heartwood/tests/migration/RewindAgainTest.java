@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
-import heartwood.testsupport.Await;
-import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -31,24 +29,6 @@ class RewindAgainTest extends MigrationRig {
 
     assertThat(output).contains("Changed 2 keys").doesNotContain("WARNING", "incomplete");
     assertThat(Replied.texts(heartwood.call("MGET", "a", "b"))).containsExactly("100", "100");
-  }
-
-  @Test
-  @Tag("long")
-  void olderClusterVersionNamesTheUndoAndALaterStart() throws IOException {
-    try (LocalCluster old = LocalCluster.of(1, "--cluster-version-max", "8");
-        Client client = new Client(old.address(1).proxyPort())) {
-      Await.until(
-          "version 8",
-          Client.BOUND,
-          () -> "8".equals(old.info(1, "raft").get("raft_cluster_version")));
-
-      String output = undoFlushAndThenDeploy(client);
-
-      assertThat(output).contains("earlier undo is in the way in 2 keys").doesNotContain("later w");
-      assertThat(runAdvice(output, "To get past it")).contains("Changed 2 keys");
-      assertThat(Replied.texts(client.call("MGET", "a", "b"))).containsExactly("100", "100");
-    }
   }
 
   @Test

@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import heartwood.resp.Reply;
-import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
-import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -316,44 +314,6 @@ class RewindReportTest extends MigrationRig {
 
     assertThat(Replied.texts(heartwood.call("MGET", "k"))).containsExactly("bad");
     assertThat(Replied.elements(heartwood.call("TIMELINE", "PINS"))).isEmpty();
-  }
-
-  @Test
-  void clusterOfVersion3KeepsConflictsAndRefusesTheRest() {
-    try (LocalCluster old = LocalCluster.of(1, "--cluster-version-max", "3")) {
-      Await.until(
-          "version 3",
-          Client.BOUND,
-          () -> "3".equals(old.info(1, "raft").get("raft_cluster_version")));
-      old.call(1, "MSET", "a", "old", "b", "old");
-      old.call(1, "TIMELINE", "PIN", "before", "now");
-      old.call(1, "FLUSHALL");
-      old.call(1, "TIMELINE", "PIN", "after", "now");
-      old.call(1, "SET", "b", "later");
-      String line =
-          "rewind --db 0 --yes --to #before --until #after -p " + old.address(1).proxyPort();
-
-      for (String option :
-          List.of(
-              "--by default",
-              "--client *",
-              "--exclude a",
-              "--on-conflict restore",
-              "--conflicts " + conflictFile())) {
-        assertThat(run(line + " " + option).expect(1)).contains("need cluster version 4");
-      }
-      assertThat(old.integer(1, "EXISTS", "a")).isZero();
-
-      assertThat(run(line + " --on-conflict keep").expect(0))
-          .containsSubsequence("Changed 1 key", "leave bad values in 1 key", "\"b\"", "incomplete");
-
-      old.stop(1);
-      old.start(1, "--cluster-version-max", "" + ClusterVersion.LATEST);
-      old.awaitVersion();
-      assertThat(run(line + " --by default").expect(0))
-          .containsSubsequence("(no author)", "writes to 2 keys have no author", "incomplete")
-          .doesNotContain("Nothing to undo");
-    }
   }
 
   /** Runs a command, and returns the options for its interval. */

@@ -3,10 +3,8 @@ package heartwood.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
-import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -156,20 +154,12 @@ class RewindSelectorTest extends MigrationRig {
   }
 
   @Test
-  void writesFromBeforeTheUpgradeHaveOnlyTheirCommand() throws IOException {
-    try (LocalCluster old = LocalCluster.of(1, "--cluster-version-max", "10");
-        Client client = new Client(old.address(1).proxyPort())) {
-      awaitVersion(old, 10);
+  void writesWithoutAnAddressHaveOnlyTheirCommand() throws IOException {
+    try (LocalCluster own = LocalCluster.of(1);
+        Client client = new Client(own.address(1).proxyPort())) {
       client.run("MSET a 1 b 1");
       String to = " --to " + now(client);
-      client.run("SET a 2");
-      assertThat(rewind(client, "--command set" + to).expect(1))
-          .contains("need cluster version 11");
-      assertThat(new ToolRun("writers", "-p", client.port).expect(1))
-          .contains("needs cluster version 11", "raise cluster-version-max");
-      client.run("CONFIG SET cluster-version-max " + ClusterVersion.LATEST);
-      awaitVersion(old, ClusterVersion.LATEST);
-      client.run("SET b 2");
+      client.run("SET b 2", "CONFIG SET history-addresses no", "SET a 2");
 
       assertThat(rewind(client, senderOf(client, "b") + to).expect(0))
           .contains("Changed 1 key", "lacks the address or connection of 1 write", "incomplete");
@@ -177,13 +167,6 @@ class RewindSelectorTest extends MigrationRig {
       assertThat(rewind(client, "--command set" + to).expect(0)).doesNotContain("incomplete");
       assertThat(Replied.texts(client.call("MGET", "a", "b"))).containsExactly("1", "1");
     }
-  }
-
-  private static void awaitVersion(LocalCluster node, int version) {
-    Await.until(
-        "version " + version,
-        Client.BOUND,
-        () -> ("" + version).equals(node.info(1, "raft").get("raft_cluster_version")));
   }
 
   /** The options that select the connection that wrote a key last. */

@@ -1,8 +1,8 @@
 package heartwood.tools.bench;
 
 import heartwood.server.threads.Daemons;
-import heartwood.server.version.ClusterVersion;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.cluster.ScratchCluster;
 import heartwood.tools.console.Failure;
@@ -21,9 +21,6 @@ final class HeartwoodServer extends StartedServer {
   private final ScratchCluster cluster;
   private final Map<String, String> config;
 
-  /** The cluster version to wait for. Another build's latest version is not known. */
-  private final int minVersion;
-
   /**
    * @param launcher the heartwood command of another build; null for this build
    * @param config the settings to give with CONFIG SET after each start
@@ -37,7 +34,6 @@ final class HeartwoodServer extends StartedServer {
     super(name, directory, placement);
     this.cluster = new ScratchCluster(directory, placement.nodes(), launcher);
     this.config = config;
-    this.minVersion = launcher == null ? ClusterVersion.LATEST : 1;
   }
 
   @Override
@@ -61,8 +57,8 @@ final class HeartwoodServer extends StartedServer {
 
   @Override
   void configure() {
-    // Until a new cluster has raised its version, it lacks commands and writes old layouts.
-    await("raise its cluster version", () -> info("raft", "raft_cluster_version") >= minVersion);
+    // Another build may be too old, or may still have to raise the version of its new cluster.
+    RetryingClient.connectToNode(List.of(client())).close();
     for (int port : cluster.proxyPorts()) {
       Target node = new Target.Running(name(), ClientOptions.of("127.0.0.1", port));
       config.forEach((setting, value) -> node.call("CONFIG", "SET", setting, value));

@@ -42,7 +42,7 @@ public record PlainAddresses(List<String> urls, List<String> sentinels, String m
   }
 
   /**
-   * From the INFO of members. Leaves out those whose release does not say.
+   * From the INFO of members.
    *
    * @param infos gives no fields for a member that does not reply, so that no application is sent
    *     there

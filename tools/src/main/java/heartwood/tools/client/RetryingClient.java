@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,15 +83,36 @@ public final class RetryingClient implements AutoCloseable {
     return connect(List.of(address), true);
   }
 
-  /** Connects to a Heartwood node, and learns the addresses of the other members. */
+  /** Connects to a Heartwood node, and fails if it is below the {@link VersionFloor}. */
+  public static RetryingClient connectToNode(List<ClientOptions> addresses) {
+    return connect(addresses).prepare(RetryingClient::requireFloor);
+  }
+
+  /** Like {@link #connectToNode}, and learns the addresses of the other members. */
   public static RetryingClient connectToCluster(List<ClientOptions> addresses) {
-    RetryingClient server = connect(addresses);
+    return connectToNode(addresses).prepare(RetryingClient::learnMembers);
+  }
+
+  private RetryingClient prepare(Consumer<RetryingClient> step) {
     try {
-      server.learnMembers();
-      return server;
+      step.accept(this);
+      return this;
     } catch (Failure e) {
-      server.close();
+      close();
       throw e;
+    }
+  }
+
+  private void requireFloor() {
+    while (true) {
+      try {
+        VersionFloor.require(client());
+        return;
+      } catch (RejectedException e) {
+        throw Failure.failed(this + ": " + e.getMessage());
+      } catch (IOException e) {
+        onTrouble(FileFault.describe(e));
+      }
     }
   }
 
@@ -137,10 +159,7 @@ public final class RetryingClient implements AutoCloseable {
 
   /** A connection for the caller's own pipeline, which must end before the next call here. */
   public RespConnection connection() throws IOException {
-    if (client == null) {
-      client = RedisClient.logIn(options().withTimeout(timeout));
-    }
-    RespConnection connection = client.connection();
+    RespConnection connection = client().connection();
     if (connection != prepared) {
       selectedDatabase = 0;
       if (wantsNoTouch) {
@@ -149,6 +168,13 @@ public final class RetryingClient implements AutoCloseable {
       prepared = connection;
     }
     return connection;
+  }
+
+  private RedisClient client() throws IOException {
+    if (client == null) {
+      client = RedisClient.logIn(options().withTimeout(timeout));
+    }
+    return client;
   }
 
   private void askForNoTouch(RespConnection connection) throws IOException {

@@ -116,8 +116,7 @@ public final class ToolRights {
 
   /**
    * Fails if the first node that answers finds rights missing. Any other trouble is left to the
-   * subcommand's own requests, which explain it. So is a cluster before version 4, which cannot
-   * check rights in advance.
+   * subcommand's own requests, which explain it.
    */
   public void require(List<ClientOptions> nodes) {
     require(nodes, TIMEOUT);

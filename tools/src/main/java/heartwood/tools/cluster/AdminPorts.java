@@ -38,7 +38,8 @@ public final class AdminPorts {
     List<ClientOptions> targets = nodes.all(MemberAddress::adminPort, DEFAULT_PORTS);
     List<String> addresses =
         targets.stream().map(each -> nodes.hasAddress() ? resolve(each) : each.address()).toList();
-    return source(addresses, targets.get(0), nodes, token);
+    ClientOptions login = targets.get(0);
+    return new StatusSource(addresses, token(nodes, token), login.tls()).orLogin(login);
   }
 
   /** The survey of a local cluster. */
@@ -75,11 +76,6 @@ public final class AdminPorts {
       throw Failure.failed("unknown: " + target.address() + " names no admin port. " + HINT);
     }
     return address;
-  }
-
-  static StatusSource source(
-      List<String> addresses, ClientOptions login, TargetOptions nodes, String token) {
-    return new StatusSource(addresses, token(nodes, token), login.tls()).orLogin(login);
   }
 
   private static String token(TargetOptions nodes, String given) {

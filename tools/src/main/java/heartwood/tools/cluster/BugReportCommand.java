@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,24 +49,17 @@ public final class BugReportCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final int SUMMARY_EVENTS = 30;
 
-  /**
-   * @param adminPath where a node of an earlier release has this part on its admin port
-   */
-  private record Part(
-      String title,
-      String request,
-      Function<Reply, String> redaction,
-      @Nullable String adminPath) {}
+  private record Part(String title, String request, Function<Reply, String> redaction) {}
 
   private static final List<Part> PARTS =
       List.of(
-          new Part("threads", "RAFT REPORT threads", Words::text, null),
-          new Part("info", "INFO everything", Redaction::page, null),
-          new Part("settings", "CONFIG GET *", Redaction::settings, null),
-          new Part("slow commands", "SLOWLOG GET 1000", Redaction::slowCommands, null),
-          new Part("status", "RAFT REPORT status", Redaction::page, "/v1/status"),
-          new Part("metrics", "RAFT REPORT metrics", Redaction::page, "/metrics"),
-          new Part("days", "RAFT REPORT days", Redaction::page, "/v1/days"));
+          new Part("threads", "RAFT REPORT threads", Words::text),
+          new Part("info", "INFO everything", Redaction::page),
+          new Part("settings", "CONFIG GET *", Redaction::settings),
+          new Part("slow commands", "SLOWLOG GET 1000", Redaction::slowCommands),
+          new Part("status", "RAFT REPORT status", Redaction::page),
+          new Part("metrics", "RAFT REPORT metrics", Redaction::page),
+          new Part("days", "RAFT REPORT days", Redaction::page));
 
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
@@ -167,31 +159,11 @@ public final class BugReportCommand implements Callable<Integer> {
       return;
     }
     String error = Words.error(reply);
-    String path = part.adminPath();
     if (error == null) {
       add(title, part.redaction().apply(reply));
-    } else if (path == null || !tryAddPage(title, client.options(), path)) {
-      missing.add(
-          title
-              + ": "
-              + (error.startsWith("ERR unknown") ? "its release lacks RAFT REPORT" : error));
+    } else {
+      missing.add(title + ": " + error);
     }
-  }
-
-  /** Returns false if the node has no admin port. */
-  private boolean tryAddPage(String title, ClientOptions node, String path) {
-    String address = MemberStatus.adminAddress(node);
-    if (address == null) {
-      return false;
-    }
-    try {
-      StatusSource admin =
-          AdminPorts.source(List.of(), node, connect, StatusSource.environmentToken());
-      add(title, Redaction.text(admin.get(address, path)));
-    } catch (IOException e) {
-      missing.add(title + ": admin port " + address + ": " + e.getMessage());
-    }
-    return true;
   }
 
   private void add(String title, String text) {

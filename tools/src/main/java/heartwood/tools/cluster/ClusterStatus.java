@@ -11,6 +11,7 @@ import heartwood.server.report.NodeReport.Member;
 import heartwood.server.report.OpenFlush;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
+import heartwood.tools.client.VersionFloor;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.TextTable;
 import heartwood.tools.status.Affiliation;
@@ -97,13 +98,6 @@ record ClusterStatus(
     return mixed != null || main == null ? mixed : main.health();
   }
 
-  ClusterStatus withAffiliations(Function<MemberStatus, Affiliation> affiliation) {
-    return new ClusterStatus(
-        members.stream().map(member -> member.with(affiliation.apply(member))).toList(),
-        numbers,
-        reports);
-  }
-
   /** Whether an address that no member lists has not replied. It may be a proxy port. */
   boolean hasUnlistedSilentAddress() {
     List<String> listed = members.stream().flatMap(each -> each.members().stream()).toList();
@@ -126,7 +120,7 @@ record ClusterStatus(
     return new ClusterStatus(List.copyOf(rows), numbers, reports);
   }
 
-  @Nullable Health mixedVoters() {
+  private @Nullable Health mixedVoters() {
     return Affiliation.ofMixedVoters(members.stream().map(MemberStatus::affiliation).toList());
   }
 
@@ -182,9 +176,10 @@ record ClusterStatus(
     return this;
   }
 
-  /** Whether the members work, and no pattern matches every key by mistake. */
+  /** Whether the members work and serve data, and no pattern matches every key by mistake. */
   boolean isHealthy() {
-    return areMembersWorking() && !warnsOf(NodeReport.Warning.PATTERN_MISREAD);
+    return areMembersWorking()
+        && !warnsOf(VersionFloor.WARNING, NodeReport.Warning.PATTERN_MISREAD);
   }
 
   /** Whether all members reply, know a leader, are fit, are not blocked, and are one cluster. */
@@ -285,6 +280,22 @@ record ClusterStatus(
     return members.stream().flatMap(member -> member.infoWarnings().stream()).toList();
   }
 
+  /** A warning for each member whose release is below the {@link VersionFloor}. */
+  List<NodeReport.Warning> releaseWarnings() {
+    return members.stream()
+        .filter(member -> VersionFloor.isTooOld(member.release()))
+        .map(
+            member ->
+                new NodeReport.Warning(
+                    "OldRelease",
+                    NodeReport.Warning.Severity.WARNING,
+                    member.address(),
+                    "%s runs release %s, which is too old for this release's nodes and most of its tools."
+                        .formatted(member.address(), member.release()),
+                    VersionFloor.REMEDY))
+        .toList();
+  }
+
   /** Says whose warnings this tool could not read, although the member replies, and why. */
   List<String> unknownWarningLines() {
     Map<String, String> addressesByReason = new LinkedHashMap<>();
@@ -313,9 +324,7 @@ record ClusterStatus(
           reason = "admin port " + node.address() + ": " + node.problem();
         }
       } else if (MemberStatus.of(node.host(), report).address().equals(member.address())) {
-        String none =
-            report.upkeep() == null ? "its release reports none." : "it has just started.";
-        return report.warnings() == null ? none : "";
+        return report.warnings() == null ? "it has just started." : "";
       }
     }
     return reason;
@@ -384,6 +393,7 @@ record ClusterStatus(
     all.put("health", health());
     List<NodeReport.Warning> warnings = new ArrayList<>(reports.warnings());
     warnings.addAll(infoWarnings());
+    warnings.addAll(releaseWarnings());
     boolean isKnown =
         reports.reports().stream().anyMatch(report -> report.warnings() != null)
             || members.stream().anyMatch(MemberStatus::areInfoWarningsComplete);

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param isBlocked whether a command keeps all others waiting
  * @param infoWarnings the warnings in its INFO; empty if it has sent a report
  * @param areInfoWarningsComplete false if INFO has only the standing ones
+ * @param release the one that it runs, such as 0.11.0; empty if it has not replied
  */
 record MemberStatus(
     String host,
@@ -52,7 +53,8 @@ record MemberStatus(
     boolean isBlocked,
     List<Warning> infoWarnings,
     boolean areInfoWarningsComplete,
-    Affiliation affiliation) {
+    Affiliation affiliation,
+    String release) {
   /** The problem messages for a member that requires a password. */
   private static final String WANTS_PASSWORD =
       "requires a password: use -a, or the environment variable REDISCLI_AUTH";
@@ -88,17 +90,17 @@ record MemberStatus(
   /** The address of a member's admin port. Null if it has none, or does not say. */
   static @Nullable String adminAddress(ClientOptions options) {
     try (RedisClient client = new RedisClient(options)) {
-      return adminAddress(client, client.call("INFO", "server"));
+      return adminAddress(options, client.call("INFO", "server"));
     } catch (IOException e) {
       return null; // The request for INFO will show the reason.
     }
   }
 
-  /** Like the other method, for a client that has the section {@code server} of INFO. */
-  static @Nullable String adminAddress(RedisClient client, Reply info) throws IOException {
-    String port = adminPort(client, info);
+  /** Like the other method, from a reply that has the section {@code server} of INFO. */
+  static @Nullable String adminAddress(ClientOptions options, Reply info) {
+    String port = Words.infoFields(info).getOrDefault("admin_port", "");
     return port.matches("[1-9]\\d{0,4}")
-        ? ClientOptions.of(client.options().host(), Integer.parseInt(port)).address()
+        ? ClientOptions.of(options.host(), Integer.parseInt(port)).address()
         : null;
   }
 
@@ -114,19 +116,6 @@ record MemberStatus(
               return new Warning(name, severity, address, field.getValue(), "");
             })
         .toList();
-  }
-
-  /** Older nodes name it only to users who may read the configuration. */
-  private static String adminPort(RedisClient client, Reply info) throws IOException {
-    String port =
-        info instanceof Reply.SimpleError ? null : Words.infoFields(info).get("admin_port");
-    if (port != null) {
-      return port;
-    }
-    return client.call("CONFIG", "GET", "admin-port") instanceof Reply.Array pair
-            && pair.elements().size() == 2
-        ? Words.textOrEmpty(pair.elements().get(1))
-        : "";
   }
 
   static MemberStatus unreachable(ClientOptions options, IOException cause) {
@@ -150,7 +139,8 @@ record MemberStatus(
         false,
         List.of(),
         false,
-        new Affiliation(options.address(), "", List.of()));
+        new Affiliation(options.address(), "", List.of()),
+        "");
   }
 
   /**
@@ -186,7 +176,8 @@ record MemberStatus(
         ClusterReports.isBlocked(report),
         List.of(),
         false,
-        Affiliation.of(host, report));
+        Affiliation.of(host, report),
+        report.version());
   }
 
   /**
@@ -235,7 +226,8 @@ record MemberStatus(
         fields.containsKey("warning_" + Warning.NODE_BLOCKED),
         warningsIn(fields, own),
         isTrue(fields.getOrDefault("warnings_complete", "")),
-        new Affiliation(own, fields.getOrDefault("master_replid", ""), nonVoters));
+        new Affiliation(own, fields.getOrDefault("master_replid", ""), nonVoters),
+        fields.getOrDefault("heartwood_version", ""));
   }
 
   private static Problem unfitnessOf(@Nullable String word) {
@@ -260,26 +252,6 @@ record MemberStatus(
           login.at(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))));
     }
     return all;
-  }
-
-  MemberStatus with(Affiliation other) {
-    return new MemberStatus(
-        host,
-        port,
-        problem,
-        isLocked,
-        role,
-        term,
-        commitIndex,
-        appliedIndex,
-        hasLeader,
-        unfitness,
-        members,
-        names,
-        isBlocked,
-        infoWarnings,
-        areInfoWarningsComplete,
-        other);
   }
 
   boolean isReachable() {

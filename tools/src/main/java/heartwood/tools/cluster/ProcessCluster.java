@@ -79,24 +79,17 @@ final class ProcessCluster {
   }
 
   /**
-   * Makes a new cluster predictable for a tutorial or a script: the first node leads, and the
-   * cluster version has risen, so that all commands work. The cluster is usable without that, so
-   * this gives up after a while. Returns the leader.
+   * Makes a new cluster predictable for a tutorial or a script: the first node leads. The cluster
+   * is usable without that, so this gives up after a while. Returns the leader.
    */
   MemberStatus settle(MemberStatus elected) {
     NodeFiles first = files.nodes().get(0);
-    String version = String.valueOf(files.config(first).get(Directives.CLUSTER_VERSION_MAX));
     ClientOptions options = files.client(first).withTimeout(SETTLE_TIMEOUT);
     long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
     MemberStatus leader = elected;
-    while (System.nanoTime() < deadline) {
+    while (leader.port() != options.port() && System.nanoTime() < deadline) {
       try (RedisClient client = new RedisClient(options.at(leader.host(), leader.port()))) {
-        if (leader.port() != options.port()) {
-          client.call("RAFT", "TRANSFER", String.valueOf(first.number()));
-        } else if (version.equals(
-            Words.infoFields(client.call("INFO", "raft")).get("raft_cluster_version"))) {
-          break;
-        }
+        client.call("RAFT", "TRANSFER", String.valueOf(first.number()));
       } catch (IOException e) {
         // Look for the leader again.
       }
@@ -178,8 +171,17 @@ final class ProcessCluster {
         List.of(node),
         () -> "node " + node.number() + " is catching up",
         () ->
-            MemberStatus.ask(address).unfitness() == Problem.NONE
+            (MemberStatus.ask(address).unfitness() == Problem.NONE && !isLoading(address))
                 || System.nanoTime() - deadline > 0);
+  }
+
+  /** Whether a node still answers commands on data with LOADING. */
+  private static boolean isLoading(ClientOptions node) {
+    try (RedisClient client = new RedisClient(node)) {
+      return "1".equals(Words.infoFields(client.call("INFO", "persistence")).get("loading"));
+    } catch (IOException e) {
+      return false; // The status shows that it does not answer.
+    }
   }
 
   /** Adds a node. Returns its number once it is a voter. */

@@ -179,6 +179,9 @@ public final class StatusCommand implements Callable<Integer> {
         HistoryLines.writers(histories).ifPresent(Stdio.out()::println);
       }
       status.infoWarnings().forEach(each -> Stdio.out().println("Warning: " + each.text()));
+      status
+          .releaseWarnings()
+          .forEach(each -> Stdio.out().println("Warning: " + each.text() + " " + each.remedy()));
       cache.keyLines().forEach(Stdio.out()::println);
       PatternLines.ask(status, status.reachable(nodes), options.timeout())
           .forEach(Stdio.out()::println);

@@ -8,7 +8,6 @@ import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
-import heartwood.tools.status.Affiliation;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.ClusterReports.NodeSight;
 import heartwood.tools.status.StatusSource;
@@ -113,10 +112,7 @@ final class Survey {
         status = status.countingOnce(member.host(), member.redirectPort(), member.proxyPort());
       }
     }
-    status = status.withAffiliations(member -> withId(member, login));
-    return status.mixedVoters() == null
-        ? status
-        : status.withAffiliations(member -> withVotes(member, login));
+    return status;
   }
 
   /** The members with their proxy ports, which INFO lacks. Empty if no node lists them. */
@@ -147,33 +143,6 @@ final class Survey {
     } catch (IOException e) {
       return List.of();
     }
-  }
-
-  /** Before 0.10.0, only INFO has the id of a node's cluster. */
-  private Affiliation withId(MemberStatus member, ClientOptions login) {
-    Affiliation known = member.affiliation();
-    if (!known.replicationId().isEmpty() || !member.isReachable()) {
-      return known;
-    }
-    Answer answer = await(login.at(member.host(), member.port()));
-    return new Affiliation(
-        known.address(), answer.status().affiliation().replicationId(), known.nonVoters());
-  }
-
-  /** Before 0.10.0, INFO does not say which members vote. A promoted standby is no voter. */
-  private Affiliation withVotes(MemberStatus member, ClientOptions login) {
-    Affiliation known = member.affiliation();
-    List<Member> listed =
-        member.isReachable() ? askMembers(login.at(member.host(), member.port())) : List.of();
-    if (listed.isEmpty()) {
-      return known;
-    }
-    List<String> nonVoters =
-        listed.stream()
-            .filter(each -> Affiliation.isNoVote(each.vote()))
-            .map(each -> ClientOptions.of(each.host(), each.redirectPort()).address())
-            .toList();
-    return new Affiliation(known.address(), known.replicationId(), nonVoters);
   }
 
   /** Where applications connect to these members. */
@@ -210,7 +179,7 @@ final class Survey {
           MemberStatus.of(node, reply),
           true,
           reply instanceof Reply.SimpleError ? Map.of() : Words.infoFields(reply),
-          MemberStatus.adminAddress(client, reply));
+          MemberStatus.adminAddress(node, reply));
     } catch (IOException e) {
       return new Answer(MemberStatus.unreachable(node, e), false, Map.of(), null);
     }

@@ -14,6 +14,7 @@ import heartwood.tools.client.RunningImport;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
+import heartwood.tools.client.VersionFloor;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Output;
@@ -116,6 +117,7 @@ public final class ExportCommand implements Callable<Integer> {
     try (Output output =
             isStandard ? OutputFile.standard() : OutputFile.create(Path.of(target), mayReplace);
         RedisClient client = connectToFirst()) {
+      VersionFloor.require(client);
       RunningImport.warn(client, Stdio.errWriter());
       RespConnection connection = client.connection();
       connection.send(request());
@@ -205,7 +207,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
     String error = line.replaceFirst("^-(ERR )?", "");
     if (error.startsWith("unknown command")) {
-      throw Failure.failed("the server is no Heartwood node, or is too old to export.");
+      throw Failure.failed("the server is no Heartwood node.");
     }
     throw ServerError.of(error).is("CLUSTERDOWN")
         ? Failure.unhealthy(error)

@@ -5,7 +5,6 @@ import static heartwood.tools.history.RewindCommand.require;
 import heartwood.resp.Reply;
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.name.GlobPattern;
-import heartwood.server.version.Feature;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RespConnection;
@@ -114,12 +113,6 @@ public final class ChangesCommand implements Callable<Integer> {
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       requireSameCluster(cluster);
       long last = revisionOf(cluster, until == null ? "now" : until);
-      if (showsDiffs) {
-        requireDiffs(cluster);
-      }
-      if (showsSenders) {
-        requireSenders(cluster);
-      }
       String id = after != null ? after : follows ? (last + 1) + "-0" : "0";
       if (from != null) {
         long first = revisionOf(cluster, from);
@@ -158,26 +151,6 @@ public final class ChangesCommand implements Callable<Integer> {
         }
         id = line.id();
       }
-    }
-  }
-
-  /** An older cluster takes the name of the feed for a missing key, which looks like no change. */
-  private static void requireDiffs(RetryingClient cluster) {
-    String error = Words.error(cluster.call("TIMELINE", "SHOW", "now", "KEY", ""));
-    if (error != null && error.startsWith("ERR ")) {
-      throw Failure.failed("--diff needs TIMELINE SHOW: " + error);
-    }
-  }
-
-  /** A node before 0.11.0 takes this feed's name for a missing key too. */
-  private static void requireSenders(RetryingClient cluster) {
-    Reply reply = cluster.call("TIMELINE", "SHOW", "now", "KEY", "", "WITHCONNECTION");
-    String error = Words.error(reply);
-    if (error != null && error.matches("ERR (syntax|unknown).*")) {
-      throw Failure.failed(
-          "--with-connection needs cluster version "
-              + Feature.SENDERS.since()
-              + ": finish the upgrade of all nodes first");
     }
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind {@code key}, {@code expiry}, or a type's word for a part, such as {@code field}
  * @param name the name of that part
  * @param sum what the bad writes added to it in all, if it is a number
- * @param cause null before cluster version 6
+ * @param cause null in a preview of a merge
  */
 record Conflict(
     String kind,

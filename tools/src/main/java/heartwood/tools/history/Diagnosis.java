@@ -117,8 +117,7 @@ record Diagnosis(
     if (key.cause() == Cause.OVERWRITTEN) {
       return new Diagnosis(key, List.of(), List.of(), Finding.RIGHT, null);
     }
-    boolean mayMerge =
-        rewind.isVersion4() && rewind.onConflict() == OnConflict.KEEP && !key.type().equals("list");
+    boolean mayMerge = rewind.onConflict() == OnConflict.KEEP && !key.type().equals("list");
     OnConflict remedy =
         key.cause() == Cause.INCREMENTED ? OnConflict.SUBTRACT : mayMerge ? OnConflict.MERGE : null;
     return new Diagnosis(key, List.of(), List.of(), Finding.UNKNOWN, remedy);

@@ -120,7 +120,6 @@ public final class EraseCommand implements Callable<Integer> {
     rights.in(databases.get(databases.size() - 1)).require(nodes);
     PrintWriter out = Stdio.outWriter();
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
-      Purge.requireSupport(cluster);
       NodeErasures files = new NodeErasures(cluster, isForced, shortensHistory, out);
       List<String> silent = files.silentNodes();
       Purge.Count found = purge.preview(cluster);
@@ -200,7 +199,7 @@ public final class EraseCommand implements Callable<Integer> {
                         node, folder)));
     for (String node : unsureNodes) {
       out.printf(
-          "WARNING: %s has not named its old files. It is silent, or runs an earlier release. If the erasure reaches it, it deletes each folder such as before-load.%n",
+          "WARNING: %s has not named its old files, because it does not answer. If the erasure reaches it, it deletes each folder such as before-load.%n",
           node);
     }
   }

@@ -27,9 +27,6 @@ final class ExpiredKeys {
   List<String> lines(Rewind rewind, Function<Rewind, String> commandOf) {
     if (keyCount == 0) {
       return List.of();
-    } else if (!Rewind.hasOnExpired(rewind.cluster())) {
-      return List.of(
-          "To delete or renew keys whose old value has expired, this needs cluster version 10.");
     }
     boolean renews = rewind.onExpired() == OnExpired.RENEW;
     List<String> lines = new ArrayList<>();

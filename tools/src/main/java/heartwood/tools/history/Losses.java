@@ -103,7 +103,7 @@ final class Losses {
         staysDamaged
             ? "WARNING: later writes leave bad values in "
                 + Tally.keys(groups.keyCount())
-                + (rewind.isVersion4() ? ". The largest losses come first:" : ":")
+                + ". The largest losses come first:"
             : "WARNING: restore drops the later writes of " + Tally.keys(groups.keyCount()) + ":");
     lines.addAll(groups.lines(rewind, staysDamaged || isPreview));
     if (mayReuseIds) {

@@ -4,7 +4,6 @@ import heartwood.resp.Reply;
 import heartwood.server.backup.BackupService;
 import heartwood.server.directory.Erasure;
 import heartwood.server.directory.StateDefrag;
-import heartwood.server.version.Feature;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -97,7 +95,7 @@ final class NodeErasures {
         .toList();
   }
 
-  /** Null if the node does not answer, or its release cannot name them. */
+  /** Null if the node does not answer. */
   private @Nullable List<String> oldFoldersOf(Member member) {
     if (!applied.containsKey(member)) {
       return null;
@@ -168,9 +166,7 @@ final class NodeErasures {
 
   /** After a run: why it has not reached the rows that no version points to, or null. */
   @Nullable String orphansObstacle() {
-    return "ERR syntax error".equals(orphansRefusal)
-        ? "erase again at cluster version " + Feature.PURGED_ORPHANS.since()
-        : orphansRefusal;
+    return orphansRefusal;
   }
 
   private Reply purgeOrphans(List<String> ids) {
@@ -229,10 +225,7 @@ final class NodeErasures {
         try {
           Reply reply = client.call(request);
           trouble = Words.error(reply);
-          if ("ERR syntax error".equals(trouble)
-              && request.removeIf(word -> Arrays.equals(word, Words.word("SHORTEN")))) {
-            continue; // A node of 0.7.0 erases if its copy fits.
-          } else if (reply instanceof Reply.Array page) {
+          if (reply instanceof Reply.Array page) {
             List<String> ids = page.elements().stream().map(Words::text).toList();
             if (!ids.equals(purgedIds)) {
               RewindCommand.require(purgeOrphans(ids), "TIMELINE PURGE");

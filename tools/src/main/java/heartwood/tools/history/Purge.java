@@ -77,13 +77,6 @@ record Purge(
     }
   }
 
-  static void requireSupport(RetryingClient cluster) {
-    String error = Words.error(cluster.call("TIMELINE", "KEYS", "", "COUNT", 1));
-    if (error != null && error.startsWith("ERR ")) {
-      throw Failure.failed("this needs cluster version 7: finish the upgrade of all nodes first");
-    }
-  }
-
   Count preview(RetryingClient cluster) {
     return pass(cluster, false);
   }
@@ -136,13 +129,10 @@ record Purge(
     }
   }
 
-  /** An older node does not report its free space. */
   private static long spaceBytes(RetryingClient cluster) {
     Map<String, String> info = cluster.info("history");
-    String free = info.get("disk_free_bytes");
-    return free == null
-        ? Long.MAX_VALUE
-        : Long.parseLong(free) + Long.parseLong(info.getOrDefault("state_free_bytes", "0"));
+    return Long.parseLong(info.getOrDefault("disk_free_bytes", "0"))
+        + Long.parseLong(info.getOrDefault("state_free_bytes", "0"));
   }
 
   /** The databases that were not chosen, and in which the pattern matches a key. */

@@ -7,7 +7,6 @@ import heartwood.server.history.rewind.OnExpired;
 import heartwood.server.history.rewind.ValueRestorer.Outcome;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
-import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -22,10 +21,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests that undo the changes between two revisions, page by page. Both ends are fixed, so
  * every run finds the same keys, and a page may be sent twice. Confined to its client's thread.
- *
- * @param isVersion4 whether the cluster can merge, and name authors, conflicts and missing keys
- * @param explains whether the cluster can say what the bad writes did
- * @param hasCauses whether it can subtract, and say why a key is a conflict
  */
 record Rewind(
     RetryingClient cluster,
@@ -34,9 +29,6 @@ record Rewind(
     Selection selection,
     OnConflict onConflict,
     OnExpired onExpired,
-    boolean isVersion4,
-    boolean explains,
-    boolean hasCauses,
     UndoSpace space) {
   /** The keys or conflicts that one read asks for. */
   static final int PAGE_SIZE = 1000;
@@ -58,7 +50,6 @@ record Rewind(
   /**
    * The result of one key.
    *
-   * @param type empty before cluster version 4
    * @param loss a measure of what stays damaged
    * @param isRecreated whether the damage deleted the key, and it was created again with conflicts
    */
@@ -86,31 +77,6 @@ record Rewind(
     static final Page UNREAD = new Page(List.of(), false, false);
   }
 
-  /** Asks with an empty interval. The option is a syntax error before cluster version 4. */
-  static boolean hasVersion4(RetryingClient cluster) {
-    return !isErr(cluster.call("REWIND", "DB", "TO", "now", "WITHMISSING", "DRYRUN"));
-  }
-
-  /** The option is a syntax error before release 0.4.0. */
-  static boolean explains(RetryingClient cluster) {
-    return !isErr(cluster.call("TIMELINE", "CONFLICTS", "", "now", "now", "WRITES"));
-  }
-
-  /** The option is a syntax error before cluster version 6. */
-  static boolean hasCauses(RetryingClient cluster) {
-    return !isErr(cluster.call("TIMELINE", "CONFLICTS", "", "now", "now", "WITHCAUSES"));
-  }
-
-  /** The option is a syntax error before cluster version 10. */
-  static boolean hasOnExpired(RetryingClient cluster) {
-    return !isErr(
-        cluster.call("REWIND", "DB", "TO", "now", "UNTIL", "now", "ONEXPIRED", "keep", "DRYRUN"));
-  }
-
-  private static boolean isErr(Reply reply) {
-    return String.valueOf(Words.error(reply)).startsWith("ERR ");
-  }
-
   static boolean isEmpty(RetryingClient cluster, int database, long revision) {
     return cluster.callIn(database, "AT", "@" + revision, "DBSIZE")
             instanceof Reply.IntegerReply size
@@ -118,45 +84,15 @@ record Rewind(
   }
 
   Rewind with(OnConflict other) {
-    return new Rewind(
-        cluster,
-        toRevision,
-        untilRevision,
-        selection,
-        other,
-        onExpired,
-        isVersion4,
-        explains,
-        hasCauses,
-        space);
+    return new Rewind(cluster, toRevision, untilRevision, selection, other, onExpired, space);
   }
 
   Rewind with(OnExpired other) {
-    return new Rewind(
-        cluster,
-        toRevision,
-        untilRevision,
-        selection,
-        onConflict,
-        other,
-        isVersion4,
-        explains,
-        hasCauses,
-        space);
+    return new Rewind(cluster, toRevision, untilRevision, selection, onConflict, other, space);
   }
 
   Rewind between(long to, long until) {
-    return new Rewind(
-        cluster,
-        to,
-        until,
-        selection,
-        onConflict,
-        onExpired,
-        isVersion4,
-        explains,
-        hasCauses,
-        space);
+    return new Rewind(cluster, to, until, selection, onConflict, onExpired, space);
   }
 
   long lastRevision() {
@@ -173,25 +109,16 @@ record Rewind(
   }
 
   Iterable<Key> matchingKeys(int database, byte[] pattern, boolean isDryRun) {
-    if (!isVersion4
-        && isEmpty(cluster, database, toRevision)
-        && isEmpty(cluster, database, untilRevision)) {
-      return List.of(); // Its pages would read the changes of all other databases.
-    }
     List<byte[]> command = Words.of("REWIND", "MATCH", pattern);
     command.addAll(Words.of("TO", "@" + toRevision, "UNTIL", "@" + untilRevision));
-    command.addAll(
-        isVersion4 ? Words.of("WITHMISSING", "ONCONFLICT", onConflict) : Words.of("WITHKEYS"));
+    command.addAll(Words.of("WITHMISSING", "WITHCAUSES", "ONCONFLICT", onConflict));
     selection.addExcluded(command);
     addAuthorAndOnExpired(command);
-    if (hasCauses) {
-      command.add(Words.word("WITHCAUSES"));
-    }
     if (isDryRun) {
       command.add(Words.word("DRYRUN"));
     }
     // With --blocked-in, these pages only search for the keys to undo.
-    boolean measures = isDryRun && space.isMeasured() && selection.blockedIn == null;
+    boolean measures = isDryRun && selection.blockedIn == null;
     return () ->
         new Pages<>(database, command, 1, result -> key(database, Words.list(result)), null)
             .measuring(measures);
@@ -215,12 +142,9 @@ record Rewind(
   private Key key(int database, List<Reply> result) {
     byte[] name = Words.bytes(result.get(0));
     Outcome outcome = Outcome.valueOf(Words.text(result.get(1)).toUpperCase(Locale.ROOT));
-    if (!isVersion4) {
-      return new Key(database, name, outcome, "", 0, 0, false, Cause.NONE, false);
-    }
     // The reply for named keys has no causes, so their conflicts may be doubts.
-    boolean hasCause = hasCauses && result.size() > 7;
-    Cause unknown = hasCauses && Words.number(result.get(4)) > 0 ? Cause.DOUBT : Cause.NONE;
+    boolean hasCause = result.size() > 7;
+    Cause unknown = Words.number(result.get(4)) > 0 ? Cause.DOUBT : Cause.NONE;
     return new Key(
         database,
         name,
@@ -233,16 +157,11 @@ record Rewind(
         hasCause && Words.number(result.get(8)) == 1);
   }
 
-  /** The conflicts that a page has reported for a key: at least one, from cluster version 4 on. */
+  /** The conflicts that a page has reported for a key: at least one. */
   Iterable<Conflict> conflicts(Key key, int pageSize) {
-    if (!isVersion4) {
-      return List.of();
-    }
     List<byte[]> command = conflictsOf(key, pageSize);
-    if (explains) {
-      command.addAll(Words.of(hasCauses ? "WITHCAUSES" : "WITHSUMS", "MATCH", selection.pattern()));
-      selection.addExcluded(command);
-    }
+    command.addAll(Words.of("WITHCAUSES", "MATCH", selection.pattern()));
+    selection.addExcluded(command);
     return () -> {
       Iterator<Conflict> all =
           new Pages<>(key.database(), command, 0, Conflict::of, List.of(Conflict.UNKNOWN));
@@ -251,7 +170,7 @@ record Rewind(
   }
 
   /**
-   * Reads a page for each key of one database, in one round trip. It needs {@link #hasCauses}.
+   * Reads a page for each key of one database, in one round trip.
    *
    * @param isPreview whether to list the parts that the undo restores, in place of the conflicts
    */
@@ -298,12 +217,12 @@ record Rewind(
   Iterator<BadWrite> writes(Key key, int pageSize) {
     List<byte[]> command = conflictsOf(key, pageSize);
     command.add(Words.word("WRITES"));
-    return explains && onConflict != OnConflict.RESTORE
+    return onConflict != OnConflict.RESTORE
         ? new Pages<>(key.database(), command, 0, BadWrite::of, List.of())
         : Collections.emptyIterator();
   }
 
-  /** The earlier undo that keeps a key in doubt; null if there is none, or the node is too old. */
+  /** The earlier undo that keeps a key in doubt; null if there is none. */
   @Nullable Obstacle obstacle(Key key) {
     if (key.cause() != Cause.DOUBT || onConflict == OnConflict.RESTORE) {
       return null;
@@ -439,11 +358,6 @@ record Rewind(
     }
 
     private List<Reply> requirePage(Reply reply) {
-      if (!isVersion4
-          && isErr(reply)
-          && isErr(cluster.call("REWIND", "DB", "TO", "now", "UNTIL", "now", "DRYRUN"))) {
-        throw Failure.failed("this needs cluster version 3: finish the upgrade of all nodes first");
-      }
       String name = Words.name(command).toUpperCase(Locale.ROOT);
       return Words.list(RewindCommand.require(reply, name + " failed in database " + database));
     }

@@ -3,7 +3,6 @@ package heartwood.tools.history;
 import static java.util.Objects.requireNonNullElse;
 
 import heartwood.resp.Reply;
-import heartwood.server.history.rewind.OnExpired;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RetryingClient;
@@ -85,8 +84,7 @@ public final class RewindCommand implements Callable<Integer> {
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       cluster.waitWhileAlive(RetryingClient.TIMEOUT); // One large key may take minutes.
       cluster.returnQuotaErrors();
-      UndoSpace space = UndoSpace.of(cluster, Stdio.outWriter());
-      Rewind rewind = plan(cluster, space);
+      Rewind rewind = plan(cluster);
       RewindPin pin = new RewindPin(rewind, nodes.get(0).user());
       String program = "heartwood rewind " + connect.arguments();
       try {
@@ -105,29 +103,9 @@ public final class RewindCommand implements Callable<Integer> {
     return MomentOption.isRevision(to) ? rights : rights.and("AT now DBSIZE");
   }
 
-  private Rewind plan(RetryingClient cluster, UndoSpace space) {
+  private Rewind plan(RetryingClient cluster) {
     requireKnownSelectors(cluster);
-    boolean isVersion4 = Rewind.hasVersion4(cluster);
     OnConflict onConflict = requireNonNullElse(options.onConflict, selection.defaultOnConflict());
-    if (!isVersion4
-        && (onConflict != OnConflict.KEEP
-            || selection.hasAuthor()
-            || !selection.excluded.isEmpty()
-            || options.conflictFile != null)) {
-      throw Failure.failed(
-          "--by, --client, --exclude, --conflicts, and --on-conflict merge or restore need cluster"
-              + " version 4, so nothing was done. Finish the upgrade of all nodes first, and check"
-              + " cluster-version-max");
-    }
-    boolean hasCauses = isVersion4 && Rewind.hasCauses(cluster);
-    if (onConflict == OnConflict.SUBTRACT && !hasCauses) {
-      throw Failure.failed("--on-conflict subtract needs cluster version 6, so nothing was done");
-    }
-    if (options.onExpired != OnExpired.KEEP && !Rewind.hasOnExpired(cluster)) {
-      throw Failure.failed(
-          "--on-expired needs cluster version 10, so nothing was done. Finish the upgrade of all"
-              + " nodes first, and check cluster-version-max");
-    }
     long first = resolve(cluster, "--to", to);
     long last = resolve(cluster, "--until", until);
     if (first > last) {
@@ -154,10 +132,7 @@ public final class RewindCommand implements Callable<Integer> {
         selection,
         onConflict,
         options.onExpired,
-        isVersion4,
-        isVersion4 && Rewind.explains(cluster),
-        hasCauses,
-        space);
+        new UndoSpace(Stdio.outWriter()));
   }
 
   /** Asks with an empty interval, because only a node knows its commands. */
@@ -172,9 +147,7 @@ public final class RewindCommand implements Callable<Integer> {
       throw Failure.usage(
           error.replace("ERR COMMAND", "--command").replace("ONLYREWOUND", "--only-rewound"));
     } else if (error.startsWith("ERR ")) {
-      throw Failure.failed(
-          "--address, --connection and --command need cluster version 11, so nothing was done."
-              + " Finish the upgrade of all nodes first, and check cluster-version-max");
+      throw Failure.failed("nothing was done: " + error);
     }
   }
 

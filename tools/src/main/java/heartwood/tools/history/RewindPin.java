@@ -7,7 +7,6 @@ import heartwood.tools.client.ServerError;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -37,11 +36,9 @@ final class RewindPin {
     return exists(name) || isHeld();
   }
 
-  /** Above the quota, a cluster that holds the moment by itself goes on without the pin. */
+  /** Above the quota, the undo goes on without the pin, because its pages hold the moment. */
   void set() {
-    Supplier<Reply> request =
-        () -> cluster.call("TIMELINE", "PIN", name, "@" + rewind.toRevision(), "EX", SECONDS);
-    Reply reply = rewind.space().isMeasured() ? request.get() : rewind.space().call(request);
+    Reply reply = cluster.call("TIMELINE", "PIN", name, "@" + rewind.toRevision(), "EX", SECONDS);
     if (!ServerError.of(reply).isOverQuota()) {
       RewindCommand.require(reply, "TIMELINE PIN");
     }
@@ -88,10 +85,8 @@ final class RewindPin {
     List<byte[]> options = new ArrayList<>();
     selection.addExcluded(options);
     selection.addAuthor(options);
-    return rewind.space().isMeasured()
-        ? selection.databases().stream()
-            .map(each -> UndoHold.nameOf(rewind.toRevision(), each, selection.pattern(), options))
-        : Stream.empty();
+    return selection.databases().stream()
+        .map(each -> UndoHold.nameOf(rewind.toRevision(), each, selection.pattern(), options));
   }
 
   private boolean exists(String pin) {

@@ -25,7 +25,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -130,7 +129,8 @@ final class RewindRun {
       say("%n%s", table.stripTrailing());
     }
     Tally tally = preview();
-    boolean asks = mayAsk() && options.onConflict == null && tally.losses().hasDamage();
+    boolean asks =
+        options.asksAtTerminal() && options.onConflict == null && tally.losses().hasDamage();
     do {
       if (asks) {
         OnConflict choice = askOnConflict(tally.losses().recommended(rewind.onConflict()));
@@ -154,7 +154,7 @@ final class RewindRun {
         return decline();
       }
       tally = undo(tally);
-      asks = mayAsk() && shortfall.hasConflicts();
+      asks = options.asksAtTerminal() && shortfall.hasConflicts();
     } while (asks);
     return exitCode(tally);
   }
@@ -189,7 +189,7 @@ final class RewindRun {
     if (!preview.changesNothing()) {
       writes.notes(writersCommand()).forEach(note -> say("%s", note));
     }
-    sayWarnings(warnings);
+    warnings.forEach(line -> say("%s", line));
     rewind.space().warnings().forEach(line -> say("%s", line));
     return preview;
   }
@@ -213,7 +213,7 @@ final class RewindRun {
       say("That includes the interrupted run, and every other rewind after @%d.", startRevision);
     }
     done.cacheNote().forEach(note -> say("%s", note));
-    sayWarnings(warnings(done, false));
+    warnings(done, false).forEach(line -> say("%s", line));
     return done;
   }
 
@@ -250,8 +250,7 @@ final class RewindRun {
     Consumer<Diagnosis> judge = diagnosis -> addConflict(diagnosis, tally.losses());
     judge = judge.andThen(isPreview ? shortfall::onPreview : shortfall::onRun);
     // A restore leaves no conflict to examine.
-    boolean examines =
-        rewind.hasCauses() && (isPreview || rewind.onConflict() != OnConflict.RESTORE);
+    boolean examines = isPreview || rewind.onConflict() != OnConflict.RESTORE;
     long examinedCount = 0;
     Path path = conflictFile(isPreview);
     try (Output file = path == null ? null : OutputFile.create(path, true);
@@ -342,7 +341,7 @@ final class RewindRun {
       lines.add(whereConflictsAre(isPreview));
     }
     boolean hasRestored = !isPreview && rewind.onConflict() == OnConflict.RESTORE;
-    if (rewind.isVersion4() && !hasRestored && !shortfall.hasConflicts()) {
+    if (!hasRestored && !shortfall.hasConflicts()) {
       lines.addAll(tally.losses().recommendation(rewind, this::commandOf));
     }
     lines.addAll(widerLines());
@@ -375,9 +374,6 @@ final class RewindRun {
   }
 
   private String whereConflictsAre(boolean isPreview) {
-    if (!rewind.isVersion4()) {
-      return "--list prints all kept keys, and AT reads their old values.";
-    }
     String all = isPreview || conflictFile(false) != null ? "All" : "The preview's";
     if (options.conflictFile != null) {
       return all + " conflicts are in " + options.conflictFile + ".";
@@ -387,29 +383,13 @@ final class RewindRun {
         : "--conflicts FILE saves all conflicts.";
   }
 
-  private void sayWarnings(List<String> warnings) {
-    warnings.forEach(line -> say("%s", line));
-    if (!rewind.isVersion4()) {
-      say(
-          "Keys whose history was trimmed, purged or excluded are not restored."
-              + " To name them, this needs cluster version 4.");
-    }
-  }
-
-  private boolean mayAsk() {
-    return rewind.isVersion4() && options.asksAtTerminal();
-  }
-
   /**
    * Returns null if the user quits.
    *
    * @param recommended what Enter chooses. It never drops a later write
    */
   private @Nullable OnConflict askOnConflict(OnConflict recommended) throws IOException {
-    List<OnConflict> choices =
-        Stream.of(OnConflict.values())
-            .filter(each -> each != OnConflict.SUBTRACT || rewind.hasCauses())
-            .toList();
+    List<OnConflict> choices = List.of(OnConflict.values());
     say("%nHow should the conflicts be treated?");
     for (OnConflict choice : choices) {
       say("  %-8s %s%s", choice, choice.meaning, choice == recommended ? " (recommended)" : "");

@@ -151,7 +151,7 @@ final class Selection {
     return user != null || client != null || !addresses.isEmpty() || !connections.isEmpty();
   }
 
-  /** Whether it has an option that needs cluster version 11. */
+  /** Whether it selects writes by their address, connection or command. */
   boolean hasLists() {
     return !addresses.isEmpty() || !connections.isEmpty() || !commands.isEmpty();
   }

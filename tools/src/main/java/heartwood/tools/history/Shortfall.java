@@ -98,7 +98,7 @@ final class Shortfall {
       return List.of();
     }
     List<String> lines = new ArrayList<>(List.of(warning()));
-    if (!hasConflicts || !rewind.isVersion4()) {
+    if (!hasConflicts) {
       return lines;
     }
     // The same selection would also treat the conflicts that the user has seen and accepted.

@@ -1,10 +1,8 @@
 package heartwood.tools.history;
 
 import heartwood.resp.Reply;
-import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
-import heartwood.tools.console.Failure;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +29,6 @@ final class UndoSpace {
     }
   }
 
-  private final boolean isMeasured;
   private final PrintWriter out;
 
   /** What the pages of the last preview need so far. */
@@ -40,28 +37,8 @@ final class UndoSpace {
   private @Nullable String warning;
   private boolean hasWaited;
 
-  /**
-   * @param isMeasured whether the cluster knows the option SPACE, and holds an undo's moment
-   */
-  UndoSpace(boolean isMeasured, PrintWriter out) {
-    this.isMeasured = isMeasured;
+  UndoSpace(PrintWriter out) {
     this.out = out;
-  }
-
-  /** Before cluster version 11, the option is a syntax error, and the quota refuses a dry run. */
-  static UndoSpace of(RetryingClient cluster, PrintWriter out) {
-    UndoSpace unmeasured = new UndoSpace(false, out);
-    try {
-      Reply reply =
-          unmeasured.call(() -> cluster.call("REWIND", "DB", "TO", "now", "SPACE", 0, "DRYRUN"));
-      return reply instanceof Reply.Array ? new UndoSpace(true, out) : unmeasured;
-    } catch (Refused e) {
-      throw Failure.unhealthy("raise max-data-bytes first, no key was changed: " + e.getMessage());
-    }
-  }
-
-  boolean isMeasured() {
-    return isMeasured;
   }
 
   void beginPreview() {

@@ -10,7 +10,6 @@ import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
-import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.console.TextTable;
@@ -53,7 +52,7 @@ public final class UsageCommand implements Callable<Integer> {
     PrintWriter out = Stdio.outWriter();
     TextTable table =
         new TextTable("db", "total", "keys", "current", "deleted", "history", "pattern");
-    try (RetryingClient cluster = RetryingClient.connect(connect.all())) {
+    try (RetryingClient cluster = RetryingClient.connectToNode(connect.all())) {
       printFiles(cluster, out);
       try (Progress progress = Progress.begin("measuring", Progress.UNKNOWN)) {
         for (int database : databases) {
@@ -82,8 +81,7 @@ public final class UsageCommand implements Callable<Integer> {
 
   private static void printFiles(RetryingClient cluster, PrintWriter out) {
     Map<String, String> info = cluster.info("history");
-    UnaryOperator<String> size =
-        field -> info.containsKey(field) ? bytesText(Long.parseLong(info.get(field))) : "unknown";
+    UnaryOperator<String> size = field -> bytesText(Long.parseLong(info.getOrDefault(field, "0")));
     out.printf(
             "The disk of %s%n  state  %s, with %s of free pages%n  log    %s%n  free   %s%n%n",
             cluster.options().address(),
@@ -100,9 +98,6 @@ public final class UsageCommand implements Callable<Integer> {
     String cursor = "0";
     do {
       Reply reply = cluster.callIn(database, "TIMELINE", "USAGE", match, "CURSOR", cursor);
-      if (String.valueOf(Words.error(reply)).startsWith("ERR unknown")) {
-        throw Failure.failed("this needs cluster version 8: finish the upgrade of all nodes first");
-      }
       List<Reply> page = Words.list(RewindCommand.require(reply, "TIMELINE USAGE"));
       Words.list(page.get(1)).forEach(group -> progress.add(totals.add(Words.list(group))));
       cursor = Words.text(page.get(0));

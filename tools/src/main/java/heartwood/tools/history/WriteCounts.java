@@ -13,8 +13,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * How many writes a rewind takes, and from how many writers. A writer is a connection, or a user
- * and a client name where history has no connection. All counts are 0 before cluster version 11.
- * Confined to one thread.
+ * and a client name where history has no connection. Confined to one thread.
  */
 final class WriteCounts {
   private static final int PAGE_CHANGES = 10_000;
@@ -55,7 +54,7 @@ final class WriteCounts {
     return counts.selectedCount > 0;
   }
 
-  /** An error ends the count. It means an older cluster, or the undo itself will report it. */
+  /** An error ends the count. The undo itself will report it. */
   private void read(Rewind rewind, BooleanSupplier goesOn) {
     List<Integer> databases = selection.databases();
     List<byte[]> command =

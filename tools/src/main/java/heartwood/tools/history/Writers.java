@@ -35,12 +35,9 @@ final class Writers {
   private final Selection selection;
   private final Map<Writer, Long> keyCounts = new HashMap<>();
 
-  /** Reads the authors. It finds none before cluster version 4. */
+  /** Reads the authors. */
   Writers(Rewind rewind) {
     selection = rewind.selection();
-    if (!rewind.isVersion4()) {
-      return;
-    }
     try (Progress progress = Progress.beginKeys("finding the writers", Progress.UNKNOWN)) {
       for (int database : selection.databases()) {
         for (List<Reply> row : rewind.authors(database)) {
@@ -73,7 +70,7 @@ final class Writers {
               "@" + rewind.untilRevision(),
               selection.pattern(),
               PREVIEW_ROWS);
-      // An older cluster has no rows, and a user may lack the right for them.
+      // A user may lack the right for these rows.
       if (Words.error(reply) == null) {
         List<WriterRow> rows =
             new WriterList(reply)

@@ -71,7 +71,7 @@ public final class WritersCommand implements Callable<Integer> {
     connect.fallBackToLocalCluster();
     ToolRights.WRITERS.require(connect.all());
     WriterList list;
-    try (RetryingClient cluster = RetryingClient.connect(connect.all())) {
+    try (RetryingClient cluster = RetryingClient.connectToNode(connect.all())) {
       cluster.waitWhileAlive(RetryingClient.TIMEOUT);
       list = new WriterList(require(WriterList.ask(cluster, since, until, match, count)));
     }
@@ -90,10 +90,7 @@ public final class WritersCommand implements Callable<Integer> {
 
   private static Reply require(Reply reply) {
     String error = String.valueOf(Words.error(reply));
-    if (error.startsWith("ERR unknown") || error.contains(" works when all nodes ")) {
-      throw Failure.failed(
-          "this command needs cluster version 11. Upgrade all nodes, and raise cluster-version-max if you have set it");
-    } else if (error.startsWith("ERR the first time is later")) {
+    if (error.startsWith("ERR the first time is later")) {
       throw Failure.usage("--since is later than --until");
     } else if (error.startsWith("ERR the read took longer")) {
       throw Failure.failed(error.substring("ERR ".length()) + ". Give a shorter interval");

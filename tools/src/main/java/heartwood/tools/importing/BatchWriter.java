@@ -41,7 +41,6 @@ final class BatchWriter {
 
   private final RetryingClient cluster;
   private final Settings settings;
-  private final int clusterVersion;
   private final ArrayDeque<Batch> inFlight = new ArrayDeque<>();
   private final List<Mark> marks;
   private final ByteBuf commands = Unpooled.buffer();
@@ -68,7 +67,6 @@ final class BatchWriter {
   private BatchWriter(RetryingClient cluster, Settings settings, Position position) {
     this.cluster = cluster;
     this.settings = settings;
-    clusterVersion = SourceCheck.clusterVersionIn(cluster.info("raft"));
     marks = new ArrayList<>(position.marks());
     skipped = position.skipped();
     sent = position;
@@ -179,10 +177,6 @@ final class BatchWriter {
 
   RetryingClient cluster() {
     return cluster;
-  }
-
-  int clusterVersion() {
-    return clusterVersion;
   }
 
   /** The last position that the cluster has confirmed. */

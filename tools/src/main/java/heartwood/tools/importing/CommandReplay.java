@@ -22,7 +22,7 @@ final class CommandReplay implements CommandStream.Visitor {
   private final BatchWriter writer;
   private final int shard;
   private final Unsupported unsupported;
-  private final IndexCheck indexes;
+  private final IndexCheck indexes = new IndexCheck();
   private final boolean keepsEmptyRoot;
   private final List<Step> transaction = new ArrayList<>();
   private long transactionBytes;
@@ -34,7 +34,6 @@ final class CommandReplay implements CommandStream.Visitor {
     this.writer = writer;
     this.shard = shard;
     this.unsupported = unsupported;
-    indexes = new IndexCheck(writer.clusterVersion());
     this.keepsEmptyRoot = keepsEmptyRoot;
   }
 

@@ -1,7 +1,6 @@
 package heartwood.tools.importing;
 
 import heartwood.rdb.SavedIndex;
-import heartwood.server.version.Feature;
 import heartwood.tools.client.Words;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,14 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class IndexCheck {
   private static final int FIRST_ADDED_FIELD = 4;
 
-  private final int clusterVersion;
-
   /** Most sources need none. */
   private @Nullable DryRun dryRun;
-
-  IndexCheck(int clusterVersion) {
-    this.clusterVersion = clusterVersion;
-  }
 
   /**
    * Describes an index that cannot be imported, or returns null. Earlier ones use up the limits.
@@ -51,9 +44,6 @@ final class IndexCheck {
   }
 
   private @Nullable String refusalOf(int database, List<List<byte[]>> commands, boolean isKept) {
-    if (!Feature.SEARCH.isIn(clusterVersion)) {
-      return "indexes need cluster version " + Feature.SEARCH.since();
-    }
     if (dryRun == null) {
       dryRun = new DryRun();
     }

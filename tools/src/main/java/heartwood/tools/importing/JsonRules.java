@@ -1,7 +1,6 @@
 package heartwood.tools.importing;
 
 import heartwood.rdb.KeyText;
-import heartwood.server.version.Feature;
 import heartwood.tools.client.Words;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -56,23 +55,16 @@ final class JsonRules {
   }
 
   /** Names the keys of a file that may differ from those of its server. */
-  void warn(int clusterVersion) {
+  void warn() {
     boolean mayKeepRoots = deletedFrom.count() > 0 && keepsEmptyRoot();
-    if (mayKeepRoots && !Feature.IMPORTED_EMPTY_ROOTS.isIn(clusterVersion)) {
-      settings.report(
-          "Warning: before cluster version 5, these keys or their expiries are lost if JSON.DEL"
-              + " empties them:%s",
-          deletedFrom.lines());
-    } else if (mayKeepRoots && redisVersion == 0 && settings.emptyJson().isEmpty()) {
+    if (mayKeepRoots && redisVersion == 0 && settings.emptyJson().isEmpty()) {
       settings.report(
           "Warning: the file does not name its server. For Redis 8 or later, use"
               + " --empty-json delete. Without it, these keys stay if JSON.DEL empties them:%s",
           deletedFrom.lines());
     }
     // Before 8.8, the filters depend on the module's patch release, which no file names.
-    boolean hasSameFilters =
-        redisVersion >= 808 && Feature.CORRECTED_JSON_FILTERS.isIn(clusterVersion);
-    if (filtered.count() > 0 && !hasSameFilters) {
+    if (filtered.count() > 0 && redisVersion < 808) {
       settings.report(
           "Warning: JSON filters may select other values here than at the source. Import an RDB"
               + " file instead, or check these keys:%s",

@@ -101,7 +101,6 @@ final class PlannedStart {
   SourceCheck newCheck() {
     return SourceCheck.forNewNode(
         redis != null && redis.skipsUnsupported() ? settings.skippingUnsupported() : settings,
-        config().get(Directives.CLUSTER_VERSION_MAX),
         budgetBytes(),
         obstacles);
   }

@@ -14,7 +14,7 @@ final class RdbLoad implements FileVisitor {
   private final BatchWriter writer;
   private final int shard;
   private final Unsupported unsupported;
-  private final IndexCheck indexes;
+  private final IndexCheck indexes = new IndexCheck();
   private final long expiredUntilMillis;
   private final long recordsBefore;
   private long records;
@@ -33,7 +33,6 @@ final class RdbLoad implements FileVisitor {
     this.writer = writer;
     this.shard = shard;
     this.unsupported = unsupported;
-    indexes = new IndexCheck(writer.clusterVersion());
     this.expiredUntilMillis = expiredUntilMillis;
     recordsBefore = writer.mark(shard).records();
   }

@@ -117,9 +117,7 @@ final class ReplicatedForms {
       return List.of();
     }
     if (name.startsWith("json.")) {
-      return ReplicatedJson.commands(command, hasSkipped, keepsEmptyRoot).stream()
-          .map(each -> new Step(database, each))
-          .toList();
+      return List.of(new Step(database, ReplicatedJson.command(command, keepsEmptyRoot)));
     }
     if (hasSkipped && name.equals("copy") && command.size() > 2) {
       Step delete = new Step(targetOfCopy(database, command), Words.of("DEL", command.get(2)));

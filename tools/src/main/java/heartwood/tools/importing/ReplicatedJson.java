@@ -18,33 +18,14 @@ final class ReplicatedJson {
   private ReplicatedJson() {}
 
   /**
-   * KEEPROOT keeps a key that JSON.DEL empties. Cluster version 4 ignores it, so a command that
-   * adds to a document also creates the root that the source must have had.
+   * KEEPROOT keeps a key that JSON.DEL empties.
    *
-   * @param hasSkipped whether a key may also be absent because it was skipped
    * @param keepsEmptyRoot see {@link JsonRules#keepsEmptyRoot}
    */
-  static List<List<byte[]>> commands(
-      List<byte[]> command, boolean hasSkipped, boolean keepsEmptyRoot) {
-    if (keepsEmptyRoot && deletesBelowRoot(command)) {
-      return List.of(Words.of(command.get(0), command.get(1), command.get(2), "KEEPROOT"));
-    }
-    List<List<byte[]>> commands = new ArrayList<>();
-    String name = Words.name(command);
-    String emptyRoot =
-        switch (name) {
-          case "json.set", "json.merge", "json.mset" -> "{}";
-          case "json.arrappend", "json.arrinsert" -> "[]";
-          default -> null;
-        };
-    int end = name.equals("json.mset") ? command.size() : Math.min(command.size(), 4);
-    for (int key = 1; emptyRoot != null && !hasSkipped && key + 2 < end; key += 3) {
-      if (emptyRoot.equals("[]") == isRoot(command.get(key + 1))) {
-        commands.add(Words.of("JSON.SET", command.get(key), "$", emptyRoot, "NX"));
-      }
-    }
-    commands.add(withoutOptions(name, command));
-    return commands;
+  static List<byte[]> command(List<byte[]> command, boolean keepsEmptyRoot) {
+    return keepsEmptyRoot && deletesBelowRoot(command)
+        ? Words.of(command.get(0), command.get(1), command.get(2), "KEEPROOT")
+        : withoutOptions(Words.name(command), command);
   }
 
   static boolean deletesBelowRoot(List<byte[]> command) {

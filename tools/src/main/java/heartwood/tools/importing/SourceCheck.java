@@ -15,7 +15,6 @@ import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.types.json.text.JsonParser;
 import heartwood.server.types.json.value.JsonDocument;
 import heartwood.server.types.json.value.JsonMeter;
-import heartwood.server.version.Feature;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
@@ -25,7 +24,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -52,9 +50,8 @@ final class SourceCheck implements FileVisitor {
   private final Obstacles obstacles;
   private final long requestBytes;
   private final long maxElementBytes;
-  private final int clusterVersion;
   private final JsonRules jsonRules;
-  private final IndexCheck indexes;
+  private final IndexCheck indexes = new IndexCheck();
   private final DryRun dryRun = new DryRun();
   private final Set<ByteBuffer> libraries = new HashSet<>();
   private NamedCount problems = NamedCount.NONE;
@@ -76,37 +73,26 @@ final class SourceCheck implements FileVisitor {
   private NamedCount largeUnread = NamedCount.NONE;
 
   SourceCheck(Settings settings, RetryingClient cluster) {
-    this(settings, cluster, cluster.info("all"));
-  }
-
-  private SourceCheck(Settings settings, RetryingClient cluster, Map<String, String> info) {
     this(
         settings,
         cluster,
-        clusterVersionIn(info),
-        Long.parseLong(info.getOrDefault("raft_command_budget", "0")),
+        Long.parseLong(cluster.info("raft").getOrDefault("raft_command_budget", "0")),
         new Obstacles());
   }
 
   private SourceCheck(
-      Settings settings,
-      @Nullable RetryingClient cluster,
-      int clusterVersion,
-      long budgetBytes,
-      Obstacles obstacles) {
+      Settings settings, @Nullable RetryingClient cluster, long budgetBytes, Obstacles obstacles) {
+
     this.obstacles = obstacles;
     this.settings = settings;
     this.cluster = cluster;
-    this.clusterVersion = clusterVersion;
-    indexes = new IndexCheck(clusterVersion);
     jsonRules = new JsonRules(settings);
     requestBytes = budgetBytes / MemoryBounds.BUDGET_PER_COMMAND;
     maxElementBytes = Math.max(BATCH_RESERVE_BYTES, requestBytes - BATCH_RESERVE_BYTES);
   }
 
-  static SourceCheck forNewNode(
-      Settings settings, int clusterVersion, long budgetBytes, Obstacles obstacles) {
-    return new SourceCheck(settings, null, clusterVersion, budgetBytes, obstacles);
+  static SourceCheck forNewNode(Settings settings, long budgetBytes, Obstacles obstacles) {
+    return new SourceCheck(settings, null, budgetBytes, obstacles);
   }
 
   boolean isForNewNode() {
@@ -126,10 +112,6 @@ final class SourceCheck implements FileVisitor {
   /** What stops an import, and what would fail only afterwards. */
   Obstacles obstacles() {
     return obstacles;
-  }
-
-  static int clusterVersionIn(Map<String, String> info) {
-    return Integer.parseInt(info.getOrDefault("raft_cluster_version", "0"));
   }
 
   @Override
@@ -278,19 +260,13 @@ final class SourceCheck implements FileVisitor {
   }
 
   private void checkDocument(byte[] key, byte[] text) {
-    boolean hasDocuments = Feature.JSON_PAYLOADS.isIn(clusterVersion);
-    String problem = hasDocuments ? null : "a JSON document, which needs cluster version 4";
     try {
       long bytes = JsonDocument.estimatedBytes(JsonParser.literal(text, JsonMeter.NONE));
       if (bytes > maxElementBytes) {
         onProblem(Kind.SIZE, tooLarge("a JSON document", bytes), key, false);
-        return;
       }
     } catch (CommandException e) {
-      problem = "a JSON document: " + e.getMessage();
-    }
-    if (problem != null) {
-      onProblem(Kind.TYPES, problem, key, false);
+      onProblem(Kind.TYPES, "a JSON document: " + e.getMessage(), key, false);
     }
   }
 
@@ -418,7 +394,7 @@ final class SourceCheck implements FileVisitor {
               + String.join("\n", obstacles.advice())
               + (areAllSkippable ? "\n" + Unsupported.ADVICE : ""));
     }
-    jsonRules.warn(clusterVersion);
+    jsonRules.warn();
   }
 
   /** A library of the cluster is replaced by one of its name, but no other may share a function. */
@@ -455,7 +431,7 @@ final class SourceCheck implements FileVisitor {
 
   /** Reports all but the {@link #obstacles}. */
   void reportForNewNode() {
-    jsonRules.warn(clusterVersion);
+    jsonRules.warn();
     if (blamedFile == null) {
       settings.report(
           "Checked %s, with %s of data. A node needs more on disk, for its log and history.",

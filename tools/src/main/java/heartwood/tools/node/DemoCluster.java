@@ -16,6 +16,7 @@ import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.cluster.NodeFiles;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
+import heartwood.tools.console.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import java.util.stream.IntStream;
 final class DemoCluster implements AutoCloseable {
 
   private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(20);
+  private static final int LOADING_POLL_MILLIS = 20;
   private static final int MAX_OFFSET_MILLIS = 1000;
   private static final int POLL_MILLIS = 20;
 
@@ -147,7 +149,7 @@ final class DemoCluster implements AutoCloseable {
                   + " s: "
                   + (reply instanceof Reply.SimpleError error ? error.message() : "no reply"));
         }
-        // No pause is needed: the node waits before it refuses.
+        Waiting.pause(LOADING_POLL_MILLIS); // A node replies LOADING at once.
         reply = client.call("EXISTS", "greeting");
       }
     } catch (IOException e) {

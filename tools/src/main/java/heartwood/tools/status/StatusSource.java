@@ -142,19 +142,6 @@ public final class StatusSource {
     return new ClusterReports(atMillis, askAll(named, answers));
   }
 
-  /** Returns any page of one admin port. */
-  public String get(String address, String path) throws IOException {
-    try {
-      HttpResponse<String> response = send(address, path, credentials).join();
-      if (response.statusCode() != 200) {
-        throw new IOException(response.body().strip());
-      }
-      return response.body();
-    } catch (CompletionException e) {
-      throw new IOException(problem(e), e);
-    }
-  }
-
   /** The admin-token from the environment; empty if there is none. */
   public static String environmentToken() {
     return Objects.requireNonNullElse(System.getenv("HEARTWOOD_ADMIN_TOKEN"), "");
@@ -184,7 +171,7 @@ public final class StatusSource {
   /** Asks one admin port. Without a report, the address stands for the member's name. */
   public CompletableFuture<NodeSight> ask(String address) {
     String known = accepted.get(address);
-    return send(address, "/v1/status", known == null ? credentials : List.of(known))
+    return send(address, known == null ? credentials : List.of(known))
         .handle(
             (response, failure) ->
                 failure == null
@@ -192,11 +179,10 @@ public final class StatusSource {
                     : new NodeSight(address, address, null, problem(failure)));
   }
 
-  private CompletableFuture<HttpResponse<String>> send(
-      String address, String path, List<String> choices) {
+  private CompletableFuture<HttpResponse<String>> send(String address, List<String> choices) {
     String credential = choices.get(0);
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(scheme + address + path)).timeout(timeout);
+        HttpRequest.newBuilder(URI.create(scheme + address + "/v1/status")).timeout(timeout);
     if (!credential.isEmpty()) {
       request.header("Authorization", credential);
     }
@@ -206,7 +192,7 @@ public final class StatusSource {
               accepted.compute(
                   address, (key, old) -> response.statusCode() == 200 ? credential : null);
               return response.statusCode() == 401 && choices.size() > 1
-                  ? send(address, path, choices.subList(1, choices.size()))
+                  ? send(address, choices.subList(1, choices.size()))
                   : CompletableFuture.completedFuture(response);
             });
   }

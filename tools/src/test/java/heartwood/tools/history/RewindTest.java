@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class RewindTest {
   private static final String PAGE =
-      "*4 :1 $1 0 :9 *1 *7 $1 k $8 restored :1 $6 string :0 :0 :0 ".replace(" ", "\r\n");
+      "*4 :1 $1 0 :9 *1 *9 $1 k $8 restored :1 $6 string :0 :0 :0 +none :0 ".replace(" ", "\r\n");
 
   @Test
   void pageThatAChangeOfLeaderInterruptedIsSentAgain() throws IOException {
@@ -54,10 +54,7 @@ class RewindTest {
               new Selection(),
               OnConflict.KEEP,
               OnExpired.KEEP,
-              true,
-              true,
-              false,
-              new UndoSpace(false, new PrintWriter(Writer.nullWriter())))
+              new UndoSpace(new PrintWriter(Writer.nullWriter())))
           .keys(0, false)
           .forEach(key -> keys.add(new String(key.name(), US_ASCII)));
     }

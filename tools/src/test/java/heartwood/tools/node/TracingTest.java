@@ -51,7 +51,7 @@ class TracingTest {
     startCluster(directory, startCollector());
     List<Span> spans = new ArrayList<>();
 
-    // The first writes may run on the leader itself, or before the cluster has version 3.
+    // The first writes may run on the leader itself.
     List<Span> trace = List.of();
     while (trace.size() < 6) {
       for (ServerNode node : nodes) {
