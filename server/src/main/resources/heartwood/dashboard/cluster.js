@@ -61,6 +61,12 @@ class View {
 /** The address at which the node that sent the page relays a member's events. */
 const relayOf = name => `${HOME_EVENTS}?node=${name}`;
 
+/** Whether a release is older than the one before the page's own. Its nodes are refused as peers, and their reports lack fields. */
+export function isTooOld(release, own) {
+  const [minor, ownMinor] = [release, own].map(each => Number(/^0\.(\d+)\./.exec(each)?.[1]));
+  return minor < ownMinor - 1;
+}
+
 /** Listens to every member, and keeps its reports. */
 export class Cluster {
   /** The node that sent the page; null until it has answered. */
@@ -203,6 +209,9 @@ export class Cluster {
       onEvent: (type, data, url) => {
         if ((data.node ?? name) !== name) {
           throw new Error(`${data.node} answers at the address of ${name}`); // The stream tries the next one.
+        }
+        if (type === 'state' && isTooOld(data.version, this.views.get(this.home)?.report?.version)) {
+          throw new Error(`${name} runs release ${data.version}`);
         }
         this.view(name).isDirect = url !== relayOf(name);
         this.#take(name, type, data);

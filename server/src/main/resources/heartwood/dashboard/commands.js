@@ -2,7 +2,7 @@
 // tab keeps the database and the login. Words and the strings in replies are bytes (bytes.js).
 
 import { hexOf } from './bytes.js';
-import { NoAnswer, ReplyLost, TooLarge, leave, request } from './nodes.js';
+import { NoAnswer, ReplyLost, TooLarge, belowFloor, leave, request } from './nodes.js';
 
 const USER = 'heartwood-user';
 const PASSWORD = 'heartwood-password';
@@ -108,6 +108,9 @@ export async function callAll(commands, options = {}) {
         failingSince = null;
       }
     } catch (error) {
+      if (belowFloor && error.message.startsWith('LOADING ')) {
+        throw new Error(belowFloor, { cause: error }); // It does not pass by itself, and the other nodes may be too old.
+      }
       failingSince ??= Date.now();
       const isPassing = PASSING.test(error.message) || error instanceof ReplyLost;
       if (!(isPassing || error instanceof NoAnswer) || Date.now() - failingSince > PATIENCE_MILLIS) {

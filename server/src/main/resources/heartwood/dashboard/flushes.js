@@ -3,11 +3,10 @@
 
 import { byId, counted, timeOf } from './data/elements.js';
 import { linkOfEvent } from './data/links.js';
-import { hasWriter } from './data/rewind.js';
 import { firstLossOf, isLoss } from './events.js';
 import { say, set } from './svg.js';
 
-/** The flushes that were dismissed or undone in this browser. */
+/** The flushes that were dismissed in this browser. */
 const SETTLED = 'heartwood-settled-flushes';
 const MAX_SETTLED = 200;
 const ROUTINE_FLUSHES = 3;
@@ -50,18 +49,6 @@ export class FlushNotice {
     this.#show();
   }
 
-  /**
-   * Takes a rewind that this page has completed. Nodes of release 0.2.0 do not report that a flush is undone.
-   *
-   * @param {import('./data/rewind.js').Plan} plan
-   */
-  onUndone(plan) {
-    const { to, until, database, pattern, excluded = [], isOnlyRewound } = plan;
-    this.#settle(this.#open().filter(({ kind, change }) => kind === 'flush' && pattern === '*' && excluded.length === 0 && !isOnlyRewound && !hasWriter(plan)
-      && to < change.revision && change.revision <= until
-      && (database === null || change.databases.every(each => each === database))));
-  }
-
   /** The flushes that need a decision, the newest first. Those of a database that is flushed often are routine, and come last. */
   #open() {
     const ids = settled();
@@ -90,14 +77,10 @@ export class FlushNotice {
   }
 
   #dismiss(flushes) {
-    this.#settle(flushes);
+    localStorage.setItem(SETTLED, JSON.stringify([...settled(), ...flushes.map(idOf)].slice(-MAX_SETTLED)));
+    this.#show();
     if (byId('flush').hidden) {
       byId('main').focus(); // The button that had the focus is gone.
     }
-  }
-
-  #settle(flushes) {
-    localStorage.setItem(SETTLED, JSON.stringify([...settled(), ...flushes.map(idOf)].slice(-MAX_SETTLED)));
-    this.#show();
   }
 }

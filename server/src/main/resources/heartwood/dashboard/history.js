@@ -45,7 +45,7 @@ export class History {
       const values = Object.fromEntries(Object.keys(SERIES).map(name => [name, past[name]?.[i]]));
       this.#merge(node, Math.floor(at / 1000), values, led?.leader, led?.term);
     }
-    const { series, minutes = [], events = [] } = past.days ?? {}; // Nodes before release 0.7.0 have none.
+    const { series, minutes, events } = past.days;
     for (const { atMillis, leader, term, peaks } of minutes) {
       merge(this.#minutes, atMillis / 60_000, node, Object.fromEntries(series.map((name, i) => [name, peaks[i]])), leader, term);
     }

@@ -10,8 +10,8 @@ export const AUTHORIZATION = 'heartwood-authorization';
 const HOME = '';
 const STATUS_SECONDS = 20;
 
-/** The answers of a member with another token, of an older node without the route, and of a proxy for a lost node. */
-const TRY_ANOTHER = [401, 405, 502, 504];
+/** The answers of a member with another token, and of a proxy for a lost node. */
+const TRY_ANOTHER = [401, 502, 504];
 
 /** The addresses of the admin ports. The first one is in use. */
 let addresses = [HOME];
@@ -33,6 +33,9 @@ export class TokenNeeded extends Error {
 
 /** The name of the node that last reported its status; empty before the first report. */
 export let nodeName = '';
+
+/** Why that node's cluster is too old to serve data, with the remedy; otherwise empty. */
+export let belowFloor = '';
 
 /**
  * Sends one request to the node in use, and returns its JSON. If the node does not answer, the next
@@ -106,8 +109,10 @@ export async function status() {
   }
 }
 
-function learn({ node, members }, address) {
+function learn({ node, members, warnings }, address) {
   nodeName = node;
+  const warning = warnings?.find(({ name }) => name === 'BelowFloor');
+  belowFloor = warning ? `${warning.text} ${warning.remedy}` : '';
   if (address === HOME) {
     isDirect = members.some(member => member.node === node && isServedDirectlyBy(member));
   }

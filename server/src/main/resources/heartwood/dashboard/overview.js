@@ -27,7 +27,7 @@ const COLUMNS = {
   Version: (_, report) => (report ? { text: report.version } : UNKNOWN),
   Lag: lagOf,
   Clients: (_, report) => (report ? { text: count(report.load.clients) } : UNKNOWN),
-  'Free disk': (_, report) => (report?.data ? {
+  'Free disk': (_, report) => (report ? {
     text: bytes(report.data.freeDiskBytes),
     note: `data ${bytes(report.load.diskBytes)}`,
     isAlarm: report.data.isDiskLow || warns(report.warnings ?? [], 'DiskSpaceLow')
@@ -51,12 +51,12 @@ function lagOf({ name, member, isLeader, isRunning }, report, { teller, leader, 
 }
 
 function forecastOf(report) {
-  const forecast = report?.upkeep?.diskForecast;
-  if (report?.data?.isDiskLow) {
+  const forecast = report?.upkeep.diskForecast;
+  if (report?.data.isDiskLow) {
     return { text: 'full now', isAlarm: true };
   }
   if (!forecast) {
-    return { ...UNKNOWN, note: report?.upkeep ? 'still measuring' : '' };
+    return { ...UNKNOWN, note: report ? 'still measuring' : '' };
   }
   return {
     text: forecast.fullInMillis < 0 ? 'not filling' : forecast.fullInMillis > YEAR_MILLIS ? 'over a year' : duration(forecast.fullInMillis),
@@ -66,7 +66,7 @@ function forecastOf(report) {
 }
 
 /**
- * Each function gets the current reports that have an upkeep, of which there is at least one, and the picture.
+ * Each function gets the current reports, of which there is at least one, and the picture.
  *
  * @type {Record<string, (reports: any[], picture: any) => Figure>}
  */
@@ -215,8 +215,7 @@ export class Overview {
     const live = picture.nodes.filter(({ view }) => view.isLive).map(({ view }) => view.report);
     const clientCount = live.reduce((sum, { load }) => sum + load.clients, 0);
     say(byId('clients'), live.length === 0 ? '' : counted(clientCount, 'client') + (live.length < names.length ? ' on the nodes that answer' : ''));
-    const reports = live.filter(({ upkeep }) => upkeep);
-    this.#safeguards.forEach(({ of, cell }) => cell.draw(reports.length > 0 ? of(reports, picture) : UNKNOWN));
+    this.#safeguards.forEach(({ of, cell }) => cell.draw(live.length > 0 ? of(live, picture) : UNKNOWN));
     const caches = live.map(({ cache }) => cache).filter(Boolean);
     byId('cache').hidden = caches.length === 0;
     if (caches.length > 0) {

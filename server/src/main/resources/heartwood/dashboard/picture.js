@@ -135,8 +135,7 @@ function warningsOf(nodes, tellers) {
 function gapOf({ name, member, view }) {
   const gap = (why, remedy) => [{ name: 'Unknown', severity: 'notice', node: name, text: `The warnings of ${name} are unknown: ${why}.`, remedy }];
   if (view.isLive) {
-    return view.report.warnings ? [] : view.report.upkeep ? gap('it has just started', 'Wait a second.')
-      : gap(`it runs version ${view.report.version}`, 'Upgrade it, or use the Prometheus alerts until then.');
+    return view.report.warnings ? [] : gap('it has just started', 'Wait a second.');
   }
   return !member.adminPort ? gap('no admin port of it is known', 'Give its address an admin port.')
     : view.refusesToken ? gap('it refuses the login', 'Log in with the admin-token, and give all nodes the same one.')
@@ -192,7 +191,7 @@ function silence(cluster) {
  */
 function mixedVoters(reports) {
   const nonVoters = reports.flatMap(({ members }) => members).filter(({ vote }) => vote === 'learner' || vote === 'none');
-  const voters = reports.filter(({ node, replicationId }) => replicationId && !nonVoters.some(member => member.node === node));
+  const voters = reports.filter(({ node }) => !nonVoters.some(member => member.node === node));
   const clusters = [...new Set(voters.map(({ replicationId }) => replicationId))]
     .map(id => list(voters.filter(({ replicationId }) => replicationId === id).map(({ node }) => node).sort()));
   return clusters.length < 2 ? null : {

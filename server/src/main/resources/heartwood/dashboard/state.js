@@ -8,24 +8,23 @@ const UNKNOWN = ['unknown'];
 
 const HISTORY_LIMITS = { disk: 'disk limit', 'max-data-bytes': 'data limit', 'history-max-bytes': 'size limit', pin: 'pinned' };
 
-/** Each function returns a value, its unit, and whether it needs attention; or null to hide the figure. A node of release 0.1.0 reports no data. */
+/** Each function returns a value, its unit, and whether it needs attention; or null to hide the figure. */
 const FIGURES = {
   'Fault tolerance': ({ health, nodes }) =>
     (nodes.length === 1 ? null : [count(health.mayFail), health.mayFail === 1 ? 'node' : 'nodes', health.mayFail === 0]),
-  Keys: ({ teller: { report: { data } } }) => (data ? [count(data.keys)] : UNKNOWN),
+  Keys: ({ teller: { report: { data } } }) => [count(data.keys)],
   'Hit rate since start': ({ nodes }) => {
     const counts = nodes.filter(({ view }) => view.isLive).map(({ view }) => view.report.data);
-    const [hits, misses] = ['hits', 'misses'].map(name => counts.reduce((sum, data) => sum + data?.[name], 0));
-    // A node before release 0.9.0 does not report them.
-    return Number.isNaN(hits) ? UNKNOWN : hits + misses === 0 ? NONE : [percent(hits, hits + misses), '%'];
+    const [hits, misses] = ['hits', 'misses'].map(name => counts.reduce((sum, data) => sum + data[name], 0));
+    return hits + misses === 0 ? NONE : [percent(hits, hits + misses), '%'];
   },
   'History reaches back': ({ teller: { report: { history, atMillis } } }) => {
-    const oldest = history.oldestMillis ?? history.horizonMillis;
+    const oldest = history.oldestMillis;
     const limit = HISTORY_LIMITS[history.limitedBy] ?? `limit ${duration(history.retentionMillis)}`;
     return oldest ? [duration(Math.max(1000, atMillis - oldest)), limit] : NONE;
   },
   'Free disk': ({ nodes }) => {
-    const disks = nodes.filter(({ view }) => view.isLive && view.report.data).map(({ view }) => view.report.data);
+    const disks = nodes.filter(({ view }) => view.isLive).map(({ view }) => view.report.data);
     return disks.length === 0 ? UNKNOWN
       : [...size(Math.min(...disks.map(disk => disk.freeDiskBytes))), disks.some(disk => disk.isDiskLow)];
   },

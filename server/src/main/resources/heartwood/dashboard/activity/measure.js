@@ -52,7 +52,7 @@ export async function measure({ name, address, clientCount, isLeader }, isDeep) 
     return replies.at(-1);
   }
 
-  // HOTKEYS, and INFO on an older node, name keys whatever the user's key patterns are.
+  // HOTKEYS names keys whatever the user's key patterns are.
   async function onlyReadable(rows) {
     const answers = await Promise.all(rows.map(({ key }) => rightsTo([['GET', key]])));
     return rows.filter((_, i) => answers[i][0] === 'OK');
@@ -63,11 +63,10 @@ export async function measure({ name, address, clientCount, isLeader }, isDeep) 
     errors: info.then(({ after }) => errorsOf(after)),
     slow: ask(SLOWLOG).then(slowCommandsOf),
     commands: info.then(commandsOf),
-    times: twice(() => ask(CLIENTS, 'TIMES')).then(timesOf, error => Promise.reject(
-      error.message.startsWith('ERR syntax') ? new Error('Its release does not measure the time of clients.') : error)),
+    times: twice(() => ask(CLIENTS, 'TIMES')).then(timesOf),
     clients: isDeep || clientCount <= FEW_CLIENTS || rightTo(CLIENTS) !== 'OK' ? twice(() => ask(CLIENTS)).then(clientsOf)
       : Promise.reject(new Error(`More than ${count(FEW_CLIENTS)} clients are connected: for their calls and traffic, choose Measure in depth.`)),
-    written: info.then(({ after }) => onlyReadable(writtenKeysOf(after))),
+    written: info.then(({ after }) => writtenKeysOf(after)),
     hot: isDeep || rightTo(START_HOTKEYS) !== 'OK'
       ? ask(START_HOTKEYS).then(awaitWindow).then(() => ask(HOTKEYS)).then(hotKeysOf).then(onlyReadable)
       : Promise.reject(new Error('Choose Measure in depth. It replaces the last result of HOTKEYS.'))
@@ -118,9 +117,6 @@ const unescaped = text => text.replace(/\\x(..)/g, (_, hex) => String.fromCharCo
 
 /** A line has no host, name and user if the user may not list clients. */
 function errorsOf(info) {
-  if (!/^# Errorsources/m.test(info)) {
-    throw new Error('Its release does not name failing clients.');
-  }
   return [...linesOf(info, 'error_source').values()].map(line => ({
     error: unescaped(line.error), command: line.command, isForwarded: line.forwarded === '1',
     client: line.host === undefined ? null : { host: unescaped(line.host), name: unescaped(line.name), user: unescaped(line.user) },

@@ -24,8 +24,8 @@ export const authorText = (user, client) =>
 /** The address and the connection of a write. Either is null if it is unknown, or hidden from this user. */
 export const senderText = (address, connection) => [address, connection && `connection ${connection}`].filter(Boolean).join(' · ');
 
-/** Whether the node lacks a command or an option, or the user lacks the right for it. An older way may still work. */
-export const isUnavailable = error => /^(ERR unknown|ERR syntax|NOPERM) /.test(error.message);
+/** Whether the user lacks a right. A request that needs fewer may still work. */
+export const isDenied = error => error.message.startsWith('NOPERM ');
 
 /**
  * The users and client names that wrote in a plan's interval and keys, whichever of them it undoes. The busiest come first.
@@ -70,11 +70,11 @@ export async function countAuthors(plan, isWanted, maxPages) {
  * @returns {Promise<Reach>}
  */
 export async function findReach(plan, isWanted) {
-  const writes = await countWrites(plan, isWanted).catch(error => (isUnavailable(error) ? null : Promise.reject(error)));
+  const writes = await countWrites(plan, isWanted).catch(error => (isDenied(error) ? null : Promise.reject(error)));
   const hasName = plan.by !== undefined || plan.client !== undefined;
   const { authors } = hasName || !writes ? await countAuthors(plan, isWanted, Infinity) : { authors: [] };
   if (!hasWriter(plan)) {
-    // Before cluster version 11, history tells writers apart only by their user and client name.
+    // Without the right to count writes, only their users and client names tell the writers apart.
     const writerCount = (writes?.writers ?? new Set(authors.map(({ user, client }) => JSON.stringify([user, client])))).size;
     return { others: othersText(writerCount), leftOut: [] };
   }

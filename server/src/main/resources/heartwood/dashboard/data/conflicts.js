@@ -130,9 +130,9 @@ async function treatAll(plan, conflicts, onConflict, write) {
  * @param {import('./rewind.js').Tally} tally
  * @returns {number} how many are listed
  */
-export function drawMerges(plan, { merges, restores, isVersion4 }) {
+export function drawMerges(plan, { merges, restores }) {
   // One key's restore has no interval. The page behind the dialog shows its difference.
-  const keys = [...merges, ...(isVersion4 && plan.until !== null ? restores : [])].slice(0, LISTED_KEYS);
+  const keys = [...merges, ...(plan.until !== null ? restores : [])].slice(0, LISTED_KEYS);
   byId('merge-list').replaceChildren(...keys.map((merge, i) => {
     const line = html('details', { 'data-key': quoted(merge.key) }, html('summary', {}, ...titleOf(merge)));
     const isRestored = i >= merges.length;
@@ -208,8 +208,7 @@ class ConflictLine {
 
   /** Reads the conflicts of the key in pages. Only the last page may be empty. */
   #units(mode) {
-    const [withSums, plain] = [['WITHSUMS', 'MATCH', this.#plan.pattern], []]
-      .map(options => conflictPages(this.#plan, this.#conflict, mode, ...options));
+    const readPage = conflictPages(this.#plan, this.#conflict, mode, 'WITHSUMS', 'MATCH', this.#plan.pattern);
     let cursor = '0';
     return {
       isDone: false,
@@ -217,7 +216,7 @@ class ConflictLine {
       async next() {
         let page = [];
         while (page.length === 0 && !this.isDone) {
-          [cursor, page] = await withSums(cursor).catch(() => plain(cursor)); // An older node lacks the option.
+          [cursor, page] = await readPage(cursor);
           this.isDone = cursor === '0';
         }
         return page;

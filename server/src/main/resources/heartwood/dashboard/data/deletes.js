@@ -73,8 +73,7 @@ export class Deletion {
       ['TIMELINE', 'PIN', 'name', 'now'], ['TIMELINE', 'INFO'], ['AT', 'now', 'DBSIZE']], database);
     const [mayName, hasAllKeys] = replies.map(reply => reply === 'OK');
     this.#mayName = mayName;
-    this.warning = replies.some(reply => reply !== 'OK') ? 'You lack the right to undo this.'
-      : !await recordsAuthors() ? 'This cannot be undone: finish the upgrade of all nodes first.' : retentionWarning(await call(['TIMELINE', 'INFO']));
+    this.warning = replies.some(reply => reply !== 'OK') ? 'You lack the right to undo this.' : retentionWarning(await call(['TIMELINE', 'INFO']));
     this.canUndo = this.warning === '';
     return hasAllKeys;
   }
@@ -144,9 +143,6 @@ export class Deletion {
     } while (cursor !== '0');
   }
 }
-
-/** A cluster that is too old refuses the command. Unlike a REWIND, it also runs on a full cluster. */
-const recordsAuthors = async () => !(await callAll([['TIMELINE', 'AUTHORS', 'now', 'now']]))[0].error?.startsWith('ERR ');
 
 /** @param {string} error of a read of the keys' past; empty if it succeeded */
 const exclusionWarning = error => (error.includes('history-exclude-pattern') ? 'Some or all of these keys cannot come back: history-exclude-pattern keeps no history of them.'

@@ -8,7 +8,7 @@ const SHOWN_GROUPS = 100;
 const NAMED_FIELDS = 3;
 const FIELD_LETTERS = 40;
 
-/** A cluster before version 6 names no cause. */
+/** The reply for a named key has no cause. */
 const CAUSES = {
   overwritten: 'overwritten: right, unless computed from the bad value',
   incremented: 'incremented since',

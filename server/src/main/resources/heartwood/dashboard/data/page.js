@@ -70,9 +70,8 @@ const restore = new RestoreDialog({
     openPlan = plan?.key === undefined ? plan : null;
     writeAddress();
   },
-  onWritten(plan, isComplete) {
+  onWritten(isComplete) {
     if (isComplete) {
-      flushNotice.onUndone(plan);
       markRecentWriters();
     }
     refresh();

@@ -9,7 +9,7 @@ import { drawConflicts, drawMerges } from './conflicts.js';
 import { diagnose, isRight } from './diagnosis.js';
 import { byId, counted, timeOf } from './elements.js';
 import { drawExpired } from './expired.js';
-import { Tally, commandOf, hasWriter, isHeldAfter, isVersion4, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
+import { Tally, commandOf, hasWriter, isHeldAfter, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
 import { searchedBytes } from './scan.js';
 import { writerList } from './writers.js';
 
@@ -50,7 +50,7 @@ export class RestoreDialog {
   /**
    * @param {object} listener
    * @param {(plan: Plan | null) => void} listener.onPlan gets the plan that a reload should resume
-   * @param {(plan: Plan, isComplete: boolean) => void} listener.onWritten
+   * @param {(isComplete: boolean) => void} listener.onWritten
    * @param {() => string} listener.addresses
    */
   constructor(listener) {
@@ -116,7 +116,7 @@ export class RestoreDialog {
         this.#listener.onPlan(job.plan.needsKeys ? null : job.plan);
         say(byId('restore-interval'), interval);
       }
-      if (plan.key === undefined && !plan.isOnlyRewound && await isVersion4()) {
+      if (plan.key === undefined && !plan.isOnlyRewound) {
         job.reach = await findReach(plan, () => job === this.#job);
         this.#drawWriters(job);
       }
@@ -176,7 +176,7 @@ export class RestoreDialog {
     if (job.state === 'done' && needsDecisions(job)) {
       this.#drawConflicts(job, true);
     }
-    this.#listener.onWritten(plan, job.state === 'done');
+    this.#listener.onWritten(job.state === 'done');
   }
 
   /** Runs the treatment of a conflict, so that the undo of the job includes it. */
@@ -189,7 +189,7 @@ export class RestoreDialog {
       job.undo = await undoOf(job.hasSubtracted ? { ...job.plan, onConflict: 'subtract' } : job.plan, job.before);
       job.state = 'done';
       this.#draw(job, job.tally.changed ? doneText(job, true) : '');
-      this.#listener.onWritten(job.plan, false);
+      this.#listener.onWritten(false);
     }
   }
 
@@ -302,8 +302,8 @@ const startOf = plan => `heartwood-run-${idOf(plan)}`;
  * @param {Plan} plan
  * @param {Tally} tally
  */
-function damagedCount(plan, { lines, conflicts, conflictCount, expiredCount, isVersion4: hasConflicts }) {
-  const lost = hasConflicts ? ['trimmed', 'purged', 'excluded', 'former_cache'] : ['skipped', 'expired'];
+function damagedCount(plan, { lines, conflicts, conflictCount, expiredCount }) {
+  const lost = ['trimmed', 'purged', 'excluded', 'former_cache'];
   return lines.filter(({ outcome }) => lost.includes(outcome)).reduce((total, line) => total + line.keyCount, expiredCount)
     + (plan.onConflict === 'restore' ? 0 : conflictCount - conflicts.filter(isRight).length);
 }
@@ -356,6 +356,5 @@ function leftOutOf({ tally, reach }) {
   const lines = tally.lines.filter(({ outcome }) => LEFT_OUT.includes(outcome) && !isListed(outcome)).map(({ database, outcome, keyCount, hasMore, examples }) =>
     `${hasMore ? 'over ' : ''}${outcome === 'dropped' ? counted(keyCount, 'index', 'indexes') : counted(keyCount, 'key')} of database ${database} ${OUTCOMES[outcome][0]}: ${examples.map(quoted).join(' ')}`
     + (keyCount > examples.length ? ' and more' : ''));
-  return tally.isVersion4 ? [...lines, ...reach.leftOut]
-    : [...lines, 'Keys whose history was trimmed, purged or excluded are not restored. To name them, this needs cluster version 4.'];
+  return [...lines, ...reach.leftOut];
 }

@@ -21,13 +21,12 @@ const NAMED = 3;
 const STORED = ['value', 'field', 'element', 'entry'];
 
 /**
- * A page of TIMELINE SHOW. It has the address and the connection from cluster version 11 on.
+ * A page of TIMELINE SHOW, with the address and the connection.
  *
  * @param {string[]} options
  */
 export async function readRevision(revision, ...options) {
-  const words = ['TIMELINE', 'SHOW', `@${revision}`, ...options];
-  return fieldsOf(await call([...words, 'WITHCONNECTION']).catch(() => call(words))); // Any other error is simply repeated.
+  return fieldsOf(await call(['TIMELINE', 'SHOW', `@${revision}`, ...options, 'WITHCONNECTION']));
 }
 
 /** Opens the dialog with all keys of a revision. */

@@ -85,8 +85,6 @@ export class Tally {
   merges = [];
   /** @type {Tally['merges']} the first keys that are restored without a conflict */
   restores = [];
-  /** False if the cluster is too old for authors, conflicts and the keys without history. */
-  isVersion4 = true;
   /** @type {{bytes: number, warning: string | null}} what a preview needs so far, and the node's warning if that does not fit */
   space = { bytes: 0, warning: null };
   #missing = new Set();
@@ -150,42 +148,19 @@ const sum = lines => lines.reduce((total, line) => total + line.keyCount, 0);
  */
 export async function* pages(plan, isDryRun, tally) {
   const mayRepeat = isDryRun || plan.until !== null; // Otherwise a repeat would overwrite later writes.
-  const run = (database, words) => (mayRepeat ? callAgainAfterErr : callOnce)([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS, mayBeLarge: true })
-    .catch(async cause => {
-      throw isErr(cause) && !await knows('UNTIL', 'now') ? new Error('This needs cluster version 3: finish the upgrade of all nodes first.', { cause }) : cause;
-    });
+  const run = (database, words) => (mayRepeat ? callAgainAfterErr : callOnce)([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS, mayBeLarge: true });
   if (plan.key !== undefined) {
     const [result] = await run(plan.database, keyCommand(plan));
     tally.add(plan.database, result);
     return;
   }
   const pageSize = new PageSize(PAGE_KEYS);
-  tally.isVersion4 = await isVersion4();
-  if (!tally.isVersion4 && (hasWriter(plan) || (plan.onConflict ?? 'keep') !== 'keep')) {
-    throw new Error('To choose a writer or a treatment of conflicts, this needs cluster version 4: finish the upgrade of all nodes first.');
-  }
-  const hasCauses = await knows('UNTIL', 'now', 'ONCONFLICT', 'keep', 'WITHCAUSES');
-  if (!hasCauses && plan.onConflict === 'subtract') {
-    throw new Error('To subtract, this needs cluster version 6: finish the upgrade of all nodes first.');
-  }
-  if (plan.onExpired !== undefined && !await knows('UNTIL', 'now', ...expiryWords(plan))) {
-    throw new Error('To delete or renew expired keys, this needs cluster version 10: finish the upgrade of all nodes first.');
-  }
-  if (senderWords(plan).length > 0 && !await knows('UNTIL', 'now', 'COMMAND', 'set')) {
-    throw new Error('To choose an address, a connection or a command, this needs cluster version 11: finish the upgrade of all nodes first.');
-  }
   const words = ['REWIND', 'MATCH', plan.pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, ...expiryWords(plan), ...excludeWords(plan),
-    ...(tally.isVersion4 ? ['WITHMISSING', 'ONCONFLICT', plan.onConflict ?? 'keep', ...writerWords(plan)] : ['WITHKEYS']),
-    ...(hasCauses ? ['WITHCAUSES'] : []),
-    ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
-  const measures = isDryRun && await holdsUndos();
+    'WITHMISSING', 'WITHCAUSES', 'ONCONFLICT', plan.onConflict ?? 'keep', ...writerWords(plan), ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
   for (const database of databasesOf(plan)) {
-    if (!tally.isVersion4 && await isEmpty(database, plan.to) && await isEmpty(database, plan.until)) {
-      continue; // Its pages would read the changes of all other databases.
-    }
     let cursor = '0';
     do {
-      const spaceWords = measures ? ['SPACE', tally.space.bytes] : [];
+      const spaceWords = isDryRun ? ['SPACE', tally.space.bytes] : [];
       const [, next, , results, [bytes, warning] = [0, null]] = await pageSize.read(count => run(database, [...words, ...spaceWords, 'CURSOR', cursor, 'COUNT', count]));
       if (bytes > tally.space.bytes) { // A page without keys knows less than the others.
         tally.space = { bytes, warning };
@@ -208,7 +183,7 @@ export async function* pages(plan, isDryRun, tally) {
 async function findObstacle(plan, conflict) {
   const { database, key } = conflict;
   const words = ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, ...writerWords(plan), ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : []), 'OBSTACLE'];
-  const [, [row]] = await call(words, { database, mayBeLarge: true }).catch(() => ['0', []]); // An older node lacks the option.
+  const [, [row]] = await call(words, { database, mayBeLarge: true }).catch(() => ['0', []]); // The key then stays a doubt.
   if (row) {
     const [revision, to, until, action] = row;
     const remedy = action === 'restore' ? { database, pattern: literal(key), to, until, onConflict: 'restore' }
@@ -288,8 +263,7 @@ export async function treat(plan, keys) {
  * @param {Conflict} conflict
  */
 export async function copyBeside({ database, key }, revision, newKey) {
-  const renewal = await knows('UNTIL', 'now', 'ONEXPIRED', 'renew') ? ['ONEXPIRED', 'renew'] : [];
-  return (await callOnce(['REWIND', key, 'TO', `@${revision}`, 'AS', newKey, ...renewal], { database, timeoutSeconds: TIMEOUT_SECONDS }))[0][1];
+  return (await callOnce(['REWIND', key, 'TO', `@${revision}`, 'AS', newKey, 'ONEXPIRED', 'renew'], { database, timeoutSeconds: TIMEOUT_SECONDS }))[0][1];
 }
 
 /** A new leader interrupts a large REWIND, and that error has only the general code ERR. */
@@ -310,14 +284,6 @@ const callOnce = async (words, options) => replyOf((await send([words], options)
 export const isEmpty = async (database, revision) => await call(['AT', `@${revision}`, 'DBSIZE'], { database }) === 0;
 
 const isErr = error => error.message.startsWith('ERR ');
-
-/** Tries an option of REWIND with an empty interval. */
-const knows = (...option) => call(['REWIND', 'DB', 'TO', 'now', ...option, 'DRYRUN']).then(() => true, error => !isErr(error));
-
-export const isVersion4 = () => knows('WITHMISSING');
-
-/** From cluster version 11 on, an unfinished REWIND holds its moment, and a dry run measures its space. */
-const holdsUndos = () => call(['REWIND', 'DB', 'TO', 'now', 'SPACE', 0, 'DRYRUN']).then(() => true, () => false);
 
 /** Whether max-data-bytes has refused a page, and the cluster holds its moment for an hour. */
 export const isHeldAfter = error => /^OOM .* TIMELINE UNPIN /.test(error.message);
@@ -354,8 +320,8 @@ export const pinCommand = (plan, seconds) => ['TIMELINE', 'PIN', pinOf(plan), `@
 /** Keeps the old values in the history. A REWIND of one key does that by itself. */
 export async function pin(plan, seconds) {
   if (plan.key === undefined) {
-    await call(pinCommand(plan, seconds)).catch(async error => {
-      if (!error.message.includes("'max-data-bytes'") || !await holdsUndos()) { // Otherwise the pages hold the moment.
+    await call(pinCommand(plan, seconds)).catch(error => {
+      if (!error.message.includes("'max-data-bytes'")) { // Otherwise the pages hold the moment.
         throw error;
       }
     });
@@ -378,7 +344,7 @@ export async function unpin(plan) {
 export async function undoOf(plan, before) {
   if (plan.key === undefined) {
     const { database, pattern } = plan;
-    const onConflict = plan.onConflict === 'subtract' ? 'subtract' : await isVersion4() ? 'merge' : undefined;
+    const onConflict = plan.onConflict === 'subtract' ? 'subtract' : 'merge';
     return { database, pattern, to: before, until: await lastRevision(), isOnlyRewound: true, onConflict };
   }
   const versions = await call(['HISTORY', plan.key, 'NOVALUES', 'COUNT', SEARCHED_VERSIONS], { database: plan.database });

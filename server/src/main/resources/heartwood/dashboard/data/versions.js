@@ -85,9 +85,7 @@ export class Versions {
   async #read({ database, key, start, versions }) {
     const end = versions.length ? versions.at(-1).revision - 1 : start;
     const words = ['HISTORY', key, 'NOVALUES', 'COUNT', PAGE, ...(end === null ? [] : ['TO', `@${end}`])];
-    const read = async (options, unknownCount) => (await call([...words, ...options], { database })).map(event => [...event, ...Array(unknownCount).fill(null)]);
-    // The options are errors before cluster versions 11 and 4. Any other error is simply repeated.
-    const events = await read(['WITHAUTHOR', 'WITHCONNECTION'], 0).catch(() => read(['WITHAUTHOR'], 2)).catch(() => read([], 4));
+    const events = await call([...words, 'WITHAUTHOR', 'WITHCONNECTION'], { database });
     const page = events.map(([revision, millis, command, type, , ...rest], i) => ({
       revision, millis, command, type, otherKey: rest.at(-5), author: authorText(rest.at(-4), rest.at(-3)), sender: senderText(rest.at(-2), rest.at(-1)), result: '',
       // The revision of an earlier version cannot be read, but its value lasted until the next one.

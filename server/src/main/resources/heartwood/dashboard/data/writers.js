@@ -4,7 +4,7 @@ import { readable } from '../bytes.js';
 import { call } from '../commands.js';
 import { html, say } from '../svg.js';
 import { clock, count } from '../words.js';
-import { authorText, countAuthors, isUnavailable } from './authors.js';
+import { authorText, countAuthors, isDenied } from './authors.js';
 import { button, counted, dateOf, fieldsOf, timeOf } from './elements.js';
 import { literal } from './globs.js';
 import { linkOf } from './links.js';
@@ -45,7 +45,7 @@ const KINDS = {
  * @property {string} pattern
  *
  * @typedef {object} Row
- * @property {string} kind a key of KINDS; empty for an author before cluster version 11
+ * @property {string} kind a key of KINDS; empty for a row that has only an author
  * @property {number} database
  * @property {{first: number, last: number} | null} millis of the first and the last write
  * @property {string} keys how many, as text
@@ -59,7 +59,7 @@ const KINDS = {
 
 /**
  * @param {Range} range
- * @param {boolean} takesAuthors whether to list users and client names if the node has no rows to give
+ * @param {boolean} takesAuthors whether to list users and client names if the user lacks the right for the rows
  * @returns {Promise<Writers>}
  */
 export async function readWriters(range, takesAuthors = true, isWanted = () => true, maxPages = FIRST_PAGES) {
@@ -67,7 +67,7 @@ export async function readWriters(range, takesAuthors = true, isWanted = () => t
   try {
     reply = fieldsOf(await call(['TIMELINE', 'WRITERS', ...range.moments, 'MATCH', range.pattern, 'COUNT', MAX_ROWS]));
   } catch (error) {
-    if (!takesAuthors || !isUnavailable(error)) {
+    if (!takesAuthors || !isDenied(error)) {
       throw error;
     }
     return readAuthors(range, isWanted, maxPages);

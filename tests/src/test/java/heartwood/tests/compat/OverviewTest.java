@@ -247,15 +247,45 @@ class OverviewTest {
   }
 
   @Test
-  void nodeOfAnOlderReleaseIsNotCalledHealthy() {
+  void nodeWithUnknownWarningsIsNotCalledHealthy() {
     String shown =
-        pictureOf(
-            "delete report.upkeep; delete report.warnings; report.version = '0.2.0';",
-            "picture.health.title + picture.warnings[0].text");
+        pictureOf("report.warnings = null;", "picture.health.title + picture.warnings[0].text");
 
     assertThat(shown)
         .startsWith("Working, but some figures are unknown.")
-        .endsWith("The warnings of n1 are unknown: it runs version 0.2.0.");
+        .endsWith("The warnings of n1 are unknown: it has just started.");
+  }
+
+  @Test
+  void commandOfAClusterBelowTheFloorFailsAtOnceWithTheRemedy() {
+    String shown =
+        run(
+            "commands.js",
+            """
+            const send = window.fetch;
+            const answers = {
+              'v1/status': { node: 'n1', members: [], warnings: [{ name: 'BelowFloor', text: 'Too old.', remedy: 'Upgrade.' }] },
+              'v1/commands': { results: [{ error: 'LOADING not yet' }] }
+            };
+            window.fetch = async (url, options) => (answers[url] ? Response.json(answers[url]) : send(url, options));
+            return import('/nodes.js').then(nodes => nodes.status().then(() => module.call(['GET', 'k'])).finally(() => {
+              window.fetch = send;
+              return nodes.status();
+            }));
+            """);
+
+    assertThat(shown).isEqualTo("Error: Too old. Upgrade.");
+  }
+
+  @Test
+  void pageTakesReportsFromThePreviousReleaseOn() {
+    String releases = "['0.2.0', '0.10.0', '0.11.0', '0.12.0', '0.13.0', '1.0.0', 'unknown']";
+
+    assertThat(
+            run(
+                "cluster.js",
+                "return " + releases + ".filter(each => module.isTooOld(each, '0.12.0')).join();"))
+        .isEqualTo("0.2.0,0.10.0");
   }
 
   @Test
