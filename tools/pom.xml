@@ -56,10 +56,9 @@
       <artifactId>netty-codec-http2</artifactId>
     </dependency>
     <dependency>
-      <!-- Only heartwood certs uses it. -->
+      <!-- For heartwood certs, and for the keys that the JDK cannot read. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <version>1.87</version>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

@@ -59,7 +59,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The jar holds the node and its own Netty. The other libraries stay dependencies. -->
+        <!-- The jar holds the node and its own copies of the libraries that applications often have in other versions.
+             The other libraries stay dependencies. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <version>3.6.2</version>
@@ -73,6 +74,9 @@
                 <includes>
                   <include>heartwood:*</include>
                   <include>io.netty:*</include>
+                  <include>com.fasterxml.jackson.core:*</include>
+                  <include>io.prometheus:*</include>
+                  <include>commons-io:*</include>
                 </includes>
               </artifactSet>
               <relocations>
@@ -80,12 +84,26 @@
                   <pattern>io.netty</pattern>
                   <shadedPattern>heartwood.shaded.io.netty</shadedPattern>
                 </relocation>
+                <relocation>
+                  <pattern>com.fasterxml.jackson</pattern>
+                  <shadedPattern>heartwood.shaded.com.fasterxml.jackson</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.prometheus</pattern>
+                  <shadedPattern>heartwood.shaded.io.prometheus</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.apache.commons.io</pattern>
+                  <shadedPattern>heartwood.shaded.org.apache.commons.io</shadedPattern>
+                </relocation>
               </relocations>
               <filters>
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <exclude>META-INF/**</exclude>
+                    <!-- Of META-INF, only notices stay, and the licences of works inside Jackson. -->
+                    <exclude>%regex[META-INF/(?!NOTICE|[^/]+-LICENSE).*]</exclude>
+                    <exclude>module-info.class</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -95,8 +113,11 @@
                   <file>${project.basedir}/../../LICENSE</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/licenses/Netty.txt</resource>
+                  <resource>META-INF/licenses/Apache-2.0.txt</resource>
                   <file>${project.basedir}/../../tools/dist/src/main/tree/licenses/Apache-2.0.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
                 </transformer>
               </transformers>
               <promoteTransitiveDependencies>true</promoteTransitiveDependencies>

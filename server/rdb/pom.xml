@@ -11,4 +11,18 @@
   </parent>
   <artifactId>rdb</artifactId>
   <description>Redis' RDB files and DUMP payloads, read and written as streams.</description>
+
+  <dependencies>
+    <dependency>
+      <!-- Only for ByteText, which shows keys in messages. -->
+      <groupId>heartwood</groupId>
+      <artifactId>resp-codec</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+  </dependencies>
 </project>

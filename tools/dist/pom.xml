@@ -43,7 +43,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeGroupIds>org.apache.commons,commons-io,commons-codec</includeGroupIds>
+              <includeGroupIds>org.apache.commons,commons-codec</includeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
