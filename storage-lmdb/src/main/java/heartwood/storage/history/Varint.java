@@ -33,7 +33,7 @@ public final class Varint {
   /**
    * The position after the number at an offset, or -1 if the number does not end before the limit.
    */
-  static int end(byte[] source, int offset, int limit) {
+  public static int end(byte[] source, int offset, int limit) {
     int last = Math.min(limit, offset + MAX_BYTES);
     for (int i = offset; i < last; i++) {
       if (source[i] >= 0) {
@@ -67,6 +67,13 @@ public final class Varint {
       rest >>>= 7;
     }
     target.put((byte) rest);
+  }
+
+  /** Writes a number in exactly so many bytes, so that a larger one can take its place. */
+  public static void putPadded(ByteBuffer target, long value, int byteCount) {
+    for (int i = 0; i < byteCount; i++) {
+      target.put((byte) (((value >>> (7 * i)) & 0x7f) | (i < byteCount - 1 ? 0x80 : 0)));
+    }
   }
 
   /** Reads a number and moves the buffer's position after it. */

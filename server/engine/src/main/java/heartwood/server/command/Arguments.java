@@ -250,19 +250,14 @@ public final class Arguments implements Request {
   }
 
   private static int longVarint(byte[] source, int offset) {
-    int value = 0;
-    for (int i = 0; i < MAX_VARINT_BYTES; i++) {
-      byte next = source[offset + i];
-      value |= (next & 0x7f) << (7 * i);
-      if (next >= 0) {
-        return value;
-      }
+    if (Varint.end(source, offset, offset + MAX_VARINT_BYTES) < 0) {
+      throw new IllegalArgumentException("varint at offset " + offset + ": over 5 bytes");
     }
-    throw new IllegalArgumentException("varint at offset " + offset + ": over 5 bytes");
+    return (int) Varint.get(source, offset);
   }
 
   private static int varintBytes(int value) {
-    return value == 0 ? 1 : (38 - Integer.numberOfLeadingZeros(value)) / 7;
+    return Varint.length(Integer.toUnsignedLong(value));
   }
 
   /** Passes a copy of each argument from one on to an action, and counts where it returns true. */

@@ -33,7 +33,9 @@ final class ScoreRow {
   ScoreRow(ByteBuffer stored) {
     // Stored rows come in several kinds of buffer. With only one kind, the JIT inlines each read.
     this.row =
-        stored.remaining() <= MAX_COPIED_BYTES ? ByteBuffer.wrap(KeyLayout.bytes(stored)) : stored;
+        stored.remaining() <= MAX_COPIED_BYTES
+            ? ByteBuffer.wrap(KeyLayout.bytes(stored))
+            : stored.duplicate();
     this.begin = row.position();
     this.end = row.limit();
   }
@@ -44,7 +46,7 @@ final class ScoreRow {
 
   /** The whole row, to decode it. */
   ByteBuffer bytes() {
-    return row;
+    return row.duplicate().position(begin);
   }
 
   // An inner node.
@@ -208,13 +210,8 @@ final class ScoreRow {
   }
 
   private long varint() {
-    long value = 0;
-    for (int shift = 0; ; shift += 7) {
-      byte next = row.get(offset++);
-      value |= (next & 0x7fL) << shift;
-      if (next >= 0) {
-        return value;
-      }
-    }
+    long value = Varint.get(row.position(offset));
+    offset = row.position();
+    return value;
   }
 }

@@ -126,19 +126,13 @@ public final class JsonBuilder implements JsonSink {
     int bodyBytes = out.length - at - HEAD_BYTES;
     ByteBuffer head = ByteBuffer.wrap(out.array).position(at + 1);
     if (bodyBytes > ValueWriter.MAX_INLINE_BYTES) {
-      putPadded(head, PADDED_BYTES + bodyBytes);
-      putPadded(head, count);
+      Varint.putPadded(head, PADDED_BYTES + bodyBytes, PADDED_BYTES);
+      Varint.putPadded(head, count, PADDED_BYTES);
     } else {
       Varint.put(head, Varint.length(count) + bodyBytes);
       Varint.put(head, count);
       System.arraycopy(out.array, at + HEAD_BYTES, out.array, head.position(), bodyBytes);
       out.length = head.position() + bodyBytes;
-    }
-  }
-
-  private static void putPadded(ByteBuffer target, int value) {
-    for (int i = 0; i < PADDED_BYTES; i++) {
-      target.put((byte) (((value >>> (7 * i)) & 0x7f) | (i < PADDED_BYTES - 1 ? 0x80 : 0)));
     }
   }
 
