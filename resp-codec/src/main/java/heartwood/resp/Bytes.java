@@ -57,24 +57,6 @@ public final class Bytes {
   /** The bytes between quotes, as redis-cli shows them: {@code "a\x00b\n"}. */
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder(content.length + 2).append('"');
-    for (byte b : content) {
-      switch (b) {
-        case '"', '\\' -> text.append('\\').append((char) b);
-        case '\n' -> text.append("\\n");
-        case '\r' -> text.append("\\r");
-        case '\t' -> text.append("\\t");
-        case 7 -> text.append("\\a");
-        case '\b' -> text.append("\\b");
-        default -> {
-          if (b >= ' ' && b < 127) {
-            text.append((char) b);
-          } else {
-            text.append(String.format("\\x%02x", b));
-          }
-        }
-      }
-    }
-    return text.append('"').toString();
+    return '"' + ByteText.QUOTED.of(content) + '"';
   }
 }

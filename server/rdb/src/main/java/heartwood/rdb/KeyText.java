@@ -1,10 +1,11 @@
 package heartwood.rdb;
 
-import java.util.HexFormat;
+import heartwood.resp.ByteText;
 
 /** Shows a key in a message. Stateless. */
 public final class KeyText {
   private static final int MAX_BYTES = 100;
+  private static final ByteText ESCAPES = ByteText.asciiExcept("").withShortEscapes("\"\\");
 
   private KeyText() {}
 
@@ -19,16 +20,7 @@ public final class KeyText {
   }
 
   private static String quote(byte[] key, int maxBytes) {
-    StringBuilder text = new StringBuilder("\"");
-    for (int i = 0; i < Math.min(key.length, maxBytes); i++) {
-      if (key[i] == '"' || key[i] == '\\') {
-        text.append('\\').append((char) key[i]);
-      } else if (key[i] >= ' ' && key[i] <= '~') {
-        text.append((char) key[i]);
-      } else {
-        text.append("\\x").append(HexFormat.of().toHexDigits(key[i]));
-      }
-    }
-    return text.append(key.length > maxBytes ? "\"..." : "\"").toString();
+    String shown = ESCAPES.of(key, 0, Math.min(key.length, maxBytes));
+    return '"' + shown + (key.length > maxBytes ? "\"..." : "\"");
   }
 }

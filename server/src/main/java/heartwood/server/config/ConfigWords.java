@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import heartwood.resp.ByteText;
 import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.users.PasswordHash;
 import java.nio.ByteBuffer;
@@ -66,21 +67,7 @@ final class ConfigWords {
       char letter = word.charAt(i);
       plain &= letter > ' ' && letter != '"' && letter != '\'' && letter != '\\' && letter != '#';
     }
-    if (plain) {
-      return word;
-    }
-    StringBuilder text = new StringBuilder("\"");
-    for (int i = 0; i < word.length(); i++) {
-      char letter = word.charAt(i);
-      switch (letter) {
-        case '"', '\\' -> text.append('\\').append(letter);
-        case '\n' -> text.append("\\n");
-        case '\r' -> text.append("\\r");
-        case '\t' -> text.append("\\t");
-        default -> text.append(letter < ' ' ? String.format("\\x%02x", (int) letter) : letter);
-      }
-    }
-    return text.append('"').toString();
+    return plain ? word : '"' + ByteText.ONE_LINE.withShortEscapes("\"\\\n\r\t").of(word) + '"';
   }
 
   /**

@@ -1,11 +1,12 @@
 package heartwood.server.local;
 
+import static heartwood.resp.ByteText.INFO_VALUE;
+
 import heartwood.server.command.Connection;
 import heartwood.server.command.acl.Users;
 import heartwood.server.report.ErrorSources;
 import heartwood.server.report.ErrorSources.Count;
 import heartwood.server.report.ErrorSources.Source;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -32,7 +33,7 @@ final class ErrorSourcesSection {
       Source source = count.source();
       lines.put(
           "error_source" + i,
-          ("error=" + escaped(source.error()))
+          ("error=" + INFO_VALUE.of(source.error()))
               + (",command=" + source.command())
               + (",count=" + count.total())
               + (",last_minute=" + count.lastMinute())
@@ -44,20 +45,9 @@ final class ErrorSourcesSection {
 
   private static String clientOf(Source source) {
     return ",host=%s,name=%s,user=%s"
-        .formatted(escaped(source.host()), escaped(source.name()), escaped(source.user()));
-  }
-
-  /** The parsers of clients split a line at commas and equals signs, and decode it as UTF-8. */
-  private static String escaped(String text) {
-    StringBuilder shown = new StringBuilder();
-    for (int i = 0; i < text.length(); i++) {
-      char letter = text.charAt(i);
-      if (letter > ' ' && letter <= '~' && ",=\\".indexOf(letter) < 0) {
-        shown.append(letter);
-      } else {
-        shown.append("\\x").append(HexFormat.of().toHexDigits((byte) letter));
-      }
-    }
-    return shown.toString();
+        .formatted(
+            INFO_VALUE.of(source.host()),
+            INFO_VALUE.of(source.name()),
+            INFO_VALUE.of(source.user()));
   }
 }

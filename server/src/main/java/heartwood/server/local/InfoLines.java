@@ -1,7 +1,7 @@
 package heartwood.server.local;
 
+import heartwood.resp.ByteText;
 import heartwood.server.command.RedisText;
-import java.util.HexFormat;
 
 /** The lines of a section of INFO, each ended by CR LF. Confined to one thread. */
 final class InfoLines {
@@ -25,19 +25,7 @@ final class InfoLines {
 
   /** Writes control characters like \x0d, so that a user's text cannot start a line. */
   private void appendEscaped(String part) {
-    int plain = 0;
-    while (plain < part.length() && part.charAt(plain) >= ' ') {
-      plain++;
-    }
-    text.append(part.substring(0, plain));
-    for (int i = plain; i < part.length(); i++) {
-      char letter = part.charAt(i);
-      if (letter < ' ') {
-        text.append("\\x").append(HexFormat.of().toHexDigits((byte) letter));
-      } else {
-        text.append(letter);
-      }
-    }
+    text.append(ByteText.ONE_LINE.of(part));
   }
 
   void put(String name, boolean value) {

@@ -1,5 +1,6 @@
 package heartwood.server.recovery;
 
+import heartwood.resp.ByteText;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
@@ -14,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -123,12 +123,7 @@ final class SalvageReport implements KeyspaceRepair.Findings {
 
   /** The key is quoted as redis-cli reads it. */
   private static String line(String kind, int database, byte[] key) {
-    StringBuilder line = new StringBuilder(kind + " " + database + " \"");
-    for (byte each : key) {
-      boolean isPlain = each >= ' ' && each <= '~' && each != '"' && each != '\\';
-      line.append(isPlain ? Character.toString(each) : "\\x" + HexFormat.of().toHexDigits(each));
-    }
-    return line + "\"\n";
+    return kind + " " + database + " \"" + ByteText.asciiExcept("\"\\").of(key) + "\"\n";
   }
 
   private static String keysAre(long count) {

@@ -1,5 +1,6 @@
 package heartwood.server.report;
 
+import heartwood.resp.ByteText;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.InternalCommand;
@@ -7,7 +8,6 @@ import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
@@ -36,8 +36,6 @@ public final class Monitors {
 
   /** The memory for the unread lines of all monitors together. */
   private static final long MAX_UNREAD_BYTES = Runtime.getRuntime().maxMemory() / 64;
-
-  private static final HexFormat HEX = HexFormat.of();
 
   private final Clock clock;
   private final Set<Monitor> monitors = new CopyOnWriteArraySet<>();
@@ -98,25 +96,12 @@ public final class Monitors {
       if (Secrets.isSecret(spec, args, i)) {
         line.append("(redacted)");
       } else {
-        for (int at = 0; at < shown; at++) {
-          appendEscaped(args.byteAt(i, at), line);
-        }
+        line.append(ByteText.QUOTED.of(args.array(), args.offset(i), shown));
         if (shown < args.length(i)) {
           line.append("... (").append(args.length(i) - shown).append(" more bytes)");
         }
       }
       line.append('"');
-    }
-  }
-
-  private static void appendEscaped(byte value, StringBuilder line) {
-    int special = "\\\"\n\r\t\7\b".indexOf(value);
-    if (special >= 0) {
-      line.append('\\').append("\\\"nrtab".charAt(special));
-    } else if (value >= ' ' && value <= '~') {
-      line.append((char) value);
-    } else {
-      HEX.toHexDigits(line.append("\\x"), value);
     }
   }
 }

@@ -2,6 +2,7 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
+import heartwood.resp.ByteText;
 import heartwood.server.history.rewind.WriteSelector;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.SenderText;
@@ -194,11 +195,7 @@ final class Selection {
 
   /** The options that select one key, for a shell. */
   static String optionsOf(int database, byte[] key) {
-    StringBuilder pattern = new StringBuilder();
-    for (byte each : key) {
-      boolean isPlain = each >= ' ' && each <= '~' && "*?[]\\".indexOf(each) < 0;
-      pattern.append(isPlain ? Character.toString(each) : "\\x%02x".formatted(each));
-    }
+    String pattern = ByteText.asciiExcept("*?[]\\").of(key);
     return (pattern.length() > key.length ? " --escaped" : "")
         + option("--match", pattern)
         + (" --db " + database);

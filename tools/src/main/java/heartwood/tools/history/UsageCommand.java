@@ -2,6 +2,7 @@ package heartwood.tools.history;
 
 import static heartwood.tools.console.Progress.bytesText;
 
+import heartwood.resp.ByteText;
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.usage.UsageScan.Usage;
 import heartwood.tools.client.RetryingClient;
@@ -130,11 +131,6 @@ public final class UsageCommand implements Callable<Integer> {
 
   /** For {@code --escaped}. It is safe on a terminal, and between a shell's single quotes. */
   private static String patternOf(byte[] prefix) {
-    StringBuilder text = new StringBuilder();
-    for (byte each : prefix) {
-      boolean isPlain = each > ' ' && each <= '~' && "*?[]\\'".indexOf(each) < 0;
-      text.append(isPlain ? String.valueOf((char) each) : String.format("\\x%02x", each));
-    }
-    return text.toString();
+    return ByteText.asciiExcept(" *?[]\\'").of(prefix);
   }
 }

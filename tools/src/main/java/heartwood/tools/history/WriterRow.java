@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.resp.ByteText;
 import heartwood.resp.Reply;
 import heartwood.tools.client.Words;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ record WriterRow(Reply reply) {
       boolean isQuote = each == '\\' && !isQuoted;
       if (!isQuote) {
         text.append(
-            isQuoted || !isPrintable(each) ? "\\x%02x".formatted(each) : Character.toString(each));
+            isQuoted || !isPrintable(each) ? ByteText.escape(each) : Character.toString(each));
       }
       isQuoted = isQuote;
     }

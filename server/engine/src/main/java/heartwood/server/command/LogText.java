@@ -1,7 +1,11 @@
 package heartwood.server.command;
 
+import java.util.regex.Pattern;
+
 /** Makes text from a client safe for the node's log. Stateless. */
 public final class LogText {
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+
   private LogText() {}
 
   /**
@@ -9,8 +13,6 @@ public final class LogText {
    * terminal.
    */
   public static String printable(String text) {
-    StringBuilder shown = new StringBuilder();
-    text.chars().forEach(c -> shown.append(Character.isISOControl(c) ? '?' : (char) c));
-    return shown.toString();
+    return CONTROL.matcher(text).replaceAll("?");
   }
 }

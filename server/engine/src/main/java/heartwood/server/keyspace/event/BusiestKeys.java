@@ -2,6 +2,7 @@ package heartwood.server.keyspace.event;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartwood.resp.ByteText;
 import heartwood.storage.Hash64;
 import java.net.URLDecoder;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -147,15 +147,7 @@ public final class BusiestKeys {
 
   /** The beginning of a key, as a value in INFO. */
   public static String printable(byte[] key) {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < Math.min(key.length, MAX_NAME_BYTES); i++) {
-      if (key[i] > ' ' && key[i] <= '~' && ",=\\".indexOf(key[i]) < 0) {
-        text.append((char) key[i]);
-      } else {
-        text.append("\\x").append(HexFormat.of().toHexDigits(key[i]));
-      }
-    }
-    return text.toString();
+    return ByteText.INFO_VALUE.of(key, 0, Math.min(key.length, MAX_NAME_BYTES));
   }
 
   /**

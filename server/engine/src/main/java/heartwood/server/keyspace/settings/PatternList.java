@@ -3,6 +3,7 @@ package heartwood.server.keyspace.settings;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.resp.ByteText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -154,7 +155,7 @@ public final class PatternList {
           && (at > 1 || QUOTES.indexOf(letter) < 0)) {
         text.append(letter);
       } else {
-        text.append("\\x").append(HexFormat.of().toHexDigits((byte) letter));
+        text.append(ByteText.escape((byte) letter));
       }
     }
     return new String(text.toString().getBytes(ISO_8859_1), UTF_8);
