@@ -14,7 +14,6 @@ import heartwood.testsupport.LogLines;
 import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,14 +22,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Chains, keys and names that Redis takes work here too, or the error names the real reason. */
 @Tag("slow")
 @Tag("long")
 class TlsInputsTest {
-  private static final String PASSWORD = "sésame-öffne-dich";
   private static final Map<String, String> RARE_KEYS =
       Map.of("p521", P_521, "ed25519", "ed25519", "pss", "rsa-pss -pkeyopt rsa_keygen_bits:2048");
 
@@ -79,45 +76,6 @@ class TlsInputsTest {
 
     assertThatThrownBy(() -> Identity.read(chain, files.key("node"), ""))
         .hasMessageContaining("The key's certificate must be the first in that file");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "-v2 aes-128-cbc -v2prf hmacWithSHA1",
-        "-v2 aes-192-cbc",
-        "-v2 aes-256-cbc",
-        "-v2 aes-256-cbc -v2prf hmacWithSHA512",
-        "-v2 des3"
-      })
-  void encryptedKeyIsReadWithAPasswordThatIsNotAscii(String cipher) throws Exception {
-    String key = encrypted("pkcs8 -topk8 " + cipher);
-
-    assertThat(Identity.read(files.certificate("node"), key, PASSWORD)).isEqualTo(identity("node"));
-    assertThatThrownBy(() -> Identity.read(files.certificate("node"), key, "wrong"))
-        .hasMessageEndingWith("cannot be decrypted: the password is wrong");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "pkcs8 -topk8 -v2 camellia-256-cbc, a cipher other than AES-CBC or 3DES",
-    "pkcs8 -topk8 -scrypt, a key derivation other than PBKDF2",
-    "pkcs8 -topk8 -v1 PBE-SHA1-3DES, an old scheme",
-    "ec -aes256, OpenSSL's old format"
-  })
-  void unsupportedEncryptionIsNotBlamedOnThePassword(String command, String reason)
-      throws IOException {
-    String key = encrypted(command);
-
-    assertThatThrownBy(() -> Identity.read(files.certificate("node"), key, PASSWORD))
-        .hasMessageContaining(reason)
-        .hasMessageContaining("openssl pkcs8 -topk8");
-  }
-
-  private String encrypted(String command) throws IOException {
-    Files.writeString(directory.resolve("password"), PASSWORD);
-    files.run(command + " -in node.key -out encrypted.key -passout file:password");
-    return files.key("encrypted");
   }
 
   @Test

@@ -25,6 +25,11 @@ import java.util.regex.Pattern;
 /** The certificates and keys in a PEM file (RFC 7468). Immutable. */
 public final class PemFile {
   private static final int MAX_BYTES = 4 << 20;
+
+  /**
+   * Bouncy Castle's reader skips a block that does not begin a line, as in an indented file, or in
+   * files that were joined without a line end. A bundle would then lack a certificate.
+   */
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
@@ -34,6 +39,12 @@ public final class PemFile {
   private record Block(String label, String base64) {
     byte[] bytes() {
       return Base64.getMimeDecoder().decode(base64);
+    }
+
+    /** Like {@link #bytes}, it ignores what a web page adds to a copy, such as no-break spaces. */
+    String text() {
+      String ascii = base64.replaceAll("\\P{ASCII}", "");
+      return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n".formatted(label, ascii.strip());
     }
   }
 
@@ -107,33 +118,30 @@ public final class PemFile {
             .findFirst()
             .orElseThrow(
                 () -> new UnusableTlsException(file + " has no private key in PEM format"));
-    if (block.base64().contains("Proc-Type")) {
-      throw new UnusableTlsException(
-          file + " is encrypted in OpenSSL's old format" + EncryptedKey.CONVERT);
-    }
     try {
       PKCS8EncodedKeySpec key =
-          switch (block.label()) {
-            case "PRIVATE KEY" -> new PKCS8EncodedKeySpec(block.bytes());
-            case "ENCRYPTED PRIVATE KEY" ->
-                new EncryptedKey(file, Der.decode(block.bytes())).decrypt(password);
-            default -> toPkcs8(block.bytes(), publicKey);
-          };
+          new PKCS8EncodedKeySpec(
+              block.label().equals("PRIVATE KEY")
+                  ? block.bytes()
+                  : converted(block, publicKey, password));
       return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(key);
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
+    } catch (GeneralSecurityException | IOException | RuntimeException e) {
+      // For a damaged key, Bouncy Castle throws unchecked exceptions of several kinds.
       throw new UnusableTlsException(
           file + " has no valid " + publicKey.getAlgorithm() + " key, as the certificate needs", e);
     }
   }
 
-  /**
-   * The JDK reads only PKCS #8, which wraps the older formats (RFC 5208 §5): a sequence of version
-   * 0, the algorithm, and the key. The public key's own sequence begins with the same algorithm.
-   */
-  private static PKCS8EncodedKeySpec toPkcs8(byte[] key, PublicKey publicKey) {
-    Der algorithm = Der.decode(publicKey.getEncoded()).part(0);
-    Der version = new Der(Der.INTEGER, new byte[1]);
-    return new PKCS8EncodedKeySpec(
-        Der.sequence(version, algorithm, new Der(Der.OCTET_STRING, key)).encode());
+  private byte[] converted(Block block, PublicKey publicKey, String password)
+      throws IOException, UnusableTlsException {
+    try {
+      return new KeyConversion(file, password).toPkcs8(block.text(), publicKey);
+    } catch (NoClassDefFoundError e) {
+      throw new UnusableTlsException(
+          file
+              + " is encrypted or not in PKCS #8 format, so it needs Bouncy Castle: add the dependency"
+              + " org.bouncycastle:bcpkix-jdk18on, or convert it with openssl pkcs8 -topk8 -nocrypt",
+          e);
+    }
   }
 }
