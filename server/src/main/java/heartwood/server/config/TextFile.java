@@ -1,9 +1,9 @@
 package heartwood.server.config;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -40,59 +40,40 @@ public final class TextFile {
    * The text with one character for each byte of its UTF-8 form. Other bytes are kept, because ACL
    * rules and PEM files may have any.
    */
-  public static String raw(byte[] bytes) {
-    if (startsWith(bytes, 0xFE, 0xFF) || startsWith(bytes, 0xFF, 0xFE)) {
-      return raw(text(bytes, 0, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8));
-    }
-    return text(bytes, startsWith(bytes, 0xEF, 0xBB, 0xBF) ? 3 : 0, StandardCharsets.ISO_8859_1);
+  public static String raw(byte[] bytes) throws IOException {
+    // No mark begins with ASCII, so a start with such a file need not load Commons IO.
+    boolean isUnmarked = bytes.length == 0 || bytes[0] >= 0;
+    return new String(
+        isUnmarked ? bytes : ByteOrderMarks.remove(new ByteArrayInputStream(bytes)).readAllBytes(),
+        StandardCharsets.ISO_8859_1);
   }
 
   /** Like {@link #lines(Path)}, but for a file that was already read. */
-  public static List<String> lines(byte[] bytes) throws CharacterCodingException {
-    List<String> lines = raw(bytes).lines().toList();
-    List<String> decoded = new ArrayList<>();
-    for (String line : withoutNul(lines)) {
-      decoded.add(decoded(line, decoded.size() + 1));
+  public static List<String> lines(byte[] bytes) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (String line : raw(bytes).lines().toList()) {
+      lines.add(decoded(line, lines.size() + 1));
     }
-    return decoded;
+    return lines;
   }
 
   private static String decoded(String line, int number) throws CharacterCodingException {
+    if (line.indexOf('\0') >= 0) {
+      throw new NotTextException(
+          "line "
+              + number
+              + " contains a NUL character: the file is damaged or not encoded in UTF-8");
+    }
     ByteBuffer bytes = ByteBuffer.wrap(line.getBytes(StandardCharsets.ISO_8859_1));
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
     } catch (CharacterCodingException e) {
       if (line.stripLeading().startsWith("#")) {
-        return line;
+        return line; // Redis accepts any bytes in a comment.
       }
       throw new NotTextException(
           "line " + number + " is not UTF-8 text: save the file in that encoding");
     }
-  }
-
-  private static List<String> withoutNul(List<String> lines) throws CharacterCodingException {
-    for (int i = 0; i < lines.size(); i++) {
-      if (lines.get(i).indexOf('\0') >= 0) {
-        throw new NotTextException(
-            "line "
-                + (i + 1)
-                + " contains a NUL character: the file is damaged or not encoded in UTF-8");
-      }
-    }
-    return lines;
-  }
-
-  private static String text(byte[] bytes, int begin, Charset charset) {
-    return new String(bytes, begin, bytes.length - begin, charset);
-  }
-
-  private static boolean startsWith(byte[] bytes, int... mark) {
-    for (int i = 0; i < mark.length; i++) {
-      if (bytes.length <= i || (bytes[i] & 0xFF) != mark[i]) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** An exception with the line and the reason in its message. */

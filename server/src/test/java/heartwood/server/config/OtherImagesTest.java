@@ -7,6 +7,7 @@ import heartwood.server.auth.ConfiguredUsers;
 import heartwood.server.command.CommandTable;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OtherImagesTest {
   private final Map<String, String> environment =
@@ -67,6 +69,16 @@ class OtherImagesTest {
     assertThatThrownBy(this::read)
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(variable);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void passwordFileFromWindowsHasTheSamePassword(String charset) throws Exception {
+    Path file = root.resolve("password");
+    Files.writeString(file, "\ufeff sésame\r\n", Charset.forName(charset));
+    environment.put("REDIS_PASSWORD_FILE", file.toString());
+
+    assertThat(read().config().get(Directives.REQUIREPASS)).isEqualTo(" sésame");
   }
 
   @Test

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.resp.Reply;
+import heartwood.server.config.ByteOrderMarks;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
-import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Executes commands one after the other and prints their replies. Confined to one thread, except
@@ -115,10 +114,10 @@ final class Shell {
 
   /** Reads the lines as ISO 8859-1, which keeps every byte of a value as it is. */
   int executeLines(InputStream in, boolean isStrict) throws IOException {
-    BufferedReader lines = new BufferedReader(new InputStreamReader(in, ISO_8859_1));
+    BufferedReader lines =
+        new BufferedReader(new InputStreamReader(ByteOrderMarks.remove(in), ISO_8859_1));
     int exitCode = ExitCode.OK;
-    String first = lines.readLine();
-    for (String line = withoutMark(first); line != null; line = lines.readLine()) {
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       List<byte[]> words = CommandWords.split(line.getBytes(ISO_8859_1));
       if (words == null) {
         out.println("Invalid argument(s)");
@@ -133,14 +132,6 @@ final class Shell {
       }
     }
     return exitCode;
-  }
-
-  /** The first line without the byte order mark that some editors write before it. */
-  private static @Nullable String withoutMark(@Nullable String line) {
-    if (line != null && (line.startsWith("\u00ff\u00fe") || line.startsWith("\u00fe\u00ff"))) {
-      throw Failure.usage("the commands are UTF-16 text: save them as UTF-8");
-    }
-    return line != null && line.startsWith("\u00ef\u00bb\u00bf") ? line.substring(3) : line;
   }
 
   /** Whether the words are a command to quit. */

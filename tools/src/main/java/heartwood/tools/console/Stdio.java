@@ -37,8 +37,8 @@ public final class Stdio {
     rawOut = new FileOutputStream(FileDescriptor.out);
     out = System.out;
     err = System.err;
-    outWriter = new PrintWriter(out, true, charsetOf("sun.stdout.encoding"));
-    errWriter = new PrintWriter(err, true, charsetOf("sun.stderr.encoding"));
+    outWriter = new PrintWriter(out, true, Charset.defaultCharset());
+    errWriter = new PrintWriter(err, true, Charset.defaultCharset());
   }
 
   private Stdio(InputStream input, OutputStream output, OutputStream errors) {
@@ -48,14 +48,6 @@ public final class Stdio {
     err = new PrintStream(errors, true, UTF_8);
     outWriter = new PrintWriter(out, true, UTF_8);
     errWriter = new PrintWriter(err, true, UTF_8);
-  }
-
-  /** Picocli's rule. JDK 17 sets the property if the stream is a terminal. */
-  private static Charset charsetOf(String property) {
-    String name = System.getProperty(property);
-    return name != null && Charset.isSupported(name)
-        ? Charset.forName(name)
-        : Charset.defaultCharset();
   }
 
   /**

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
@@ -206,9 +205,12 @@ class ShellTest {
       assertThat(shell.executeLines(new ByteArrayInputStream(lines), true)).isEqualTo(ExitCode.OK);
 
       assertThat(shown.toString(ISO_8859_1)).isEqualTo("OK\ngr\u00fc\u00df\n4\n");
-      byte[] wide = "\ufeffset k 1\n".getBytes(UTF_16LE);
-      assertThatThrownBy(() -> shell.executeLines(new ByteArrayInputStream(wide), true))
-          .hasMessage("the commands are UTF-16 text: save them as UTF-8");
+
+      shown.reset();
+      byte[] wide = "\ufeffset k gr\u00fc\u00df\r\nget k\r\nstrlen k".getBytes(UTF_16LE);
+      assertThat(shell.executeLines(new ByteArrayInputStream(wide), true)).isEqualTo(ExitCode.OK);
+
+      assertThat(shown.toString(UTF_8)).isEqualTo("OK\ngr\u00fc\u00df\n6\n");
     }
   }
 }
