@@ -10,10 +10,10 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -203,19 +203,16 @@ record CommandRequest(
    */
   String json(List<Reply> replies) {
     if (!isBatch || replies.size() <= setupCount) {
-      return json(replies.get(replies.size() - 1));
+      return JsonText.of(result(replies.get(replies.size() - 1)));
     }
-    return replies.stream()
-        .skip(setupCount)
-        .map(this::json)
-        .collect(Collectors.joining(",", "{\"results\":[", "]}"));
+    return JsonText.of(
+        Map.of("results", replies.stream().skip(setupCount).map(this::result).toList()));
   }
 
-  private String json(Reply reply) {
-    if (reply instanceof Reply.SimpleError error) {
-      return JsonText.of(Map.of("error", error.message()));
-    }
-    return "{\"reply\":" + JsonText.of(value(reply)) + "}";
+  private Map<String, @Nullable Object> result(Reply reply) {
+    return reply instanceof Reply.SimpleError error
+        ? Collections.singletonMap("error", error.message())
+        : Collections.singletonMap("reply", value(reply));
   }
 
   /**

@@ -1,5 +1,6 @@
 package heartwood.server.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReporter;
 import io.netty.buffer.Unpooled;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,7 @@ final class EventStream {
   private final ArrayDeque<byte[]> frames = new ArrayDeque<>();
 
   /** The sections of the report as they were sent last. */
-  private final Map<String, String> sent = new LinkedHashMap<>();
+  private final Map<String, JsonNode> sent = new LinkedHashMap<>();
 
   private long lastFrame;
   private int idleFrames;
@@ -89,8 +89,7 @@ final class EventStream {
     if (missed < 0) {
       write(channel, wholeReport());
       // Not a frame of its own, which the page of an older node would take for a change.
-      Map<String, @Nullable Object> past = JsonText.fields(reporter.past());
-      past.put("days", reporter.days());
+      JsonNode past = JsonText.fields(reporter.past()).putPOJO("days", reporter.days());
       write(channel, frame("past", JsonText.of(past)));
     } else {
       frames.stream().skip(frames.size() - missed).forEach(frame -> write(channel, frame));
@@ -163,24 +162,23 @@ final class EventStream {
 
   /** The sections that have changed since the last frame; null if none has. */
   private byte @Nullable [] makeFrame() {
-    Map<String, String> changed = new LinkedHashMap<>();
+    Map<String, Object> changed = new LinkedHashMap<>();
     JsonText.fields(reporter.report())
-        .forEach(
+        .forEachEntry(
             (name, section) -> {
-              String text = JsonText.of(section);
-              if (!text.equals(sent.put(name, text))) {
-                changed.put(name, text);
+              if (!section.equals(sent.put(name, section))) {
+                changed.put(name, section);
               }
             });
     List<NodeReport.Message> messages = reporter.takeMessages();
     if (!messages.isEmpty()) {
-      changed.put("messages", JsonText.of(messages));
+      changed.put("messages", messages);
     }
     if (changed.size() <= 1) {
       return null; // Only time has passed.
     }
     lastFrame++;
-    byte[] frame = frame("change", joined(changed));
+    byte[] frame = frame("change", JsonText.of(changed));
     frames.addLast(frame);
     if (frames.size() > KEPT_FRAMES) {
       frames.removeFirst();
@@ -190,14 +188,7 @@ final class EventStream {
 
   /** The report as of the last frame, so that the changes in the next frame apply to it. */
   private byte[] wholeReport() {
-    return frame("state", joined(sent));
-  }
-
-  /** Builds a JSON object from members whose values are already JSON. */
-  private static String joined(Map<String, String> members) {
-    StringJoiner object = new StringJoiner(",", "{", "}");
-    members.forEach((name, text) -> object.add('"' + name + "\":" + text));
-    return object.toString();
+    return frame("state", JsonText.of(sent));
   }
 
   private byte[] frame(String event, String data) {

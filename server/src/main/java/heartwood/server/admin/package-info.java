@@ -2,7 +2,7 @@
  * The admin port: serves a node's status to operators and monitoring tools over HTTP.
  *
  * <pre>
- *   GET /v1/status   ─┐                 ┌─ StatusText ── NodeReporter (server.status)
+ *   GET /v1/status   ─┐                 ┌─ JsonText ──── NodeReporter (server.status)
  *   GET /v1/events   ─┤  AdminHandler   ├─ EventStream, EventRelay
  *   GET /metrics     ─┼─►  AccessRules ─┼─ Metrics ───── NodeStatistics, ClusterView
  *   GET /livez       ─┤                 ├─ HealthChecks
