@@ -30,6 +30,7 @@ class HelpPagesTest {
               List<String> lines = command.getUsageMessage().lines().toList();
 
               assertThat(lines.get(0)).as(name).matches("Examples?:");
+              assertThat(command.getUsageMessage()).doesNotContain("\n\n\n");
               assertThat(lines.get(1)).startsWith("  " + name);
               assertThat(lines).as(name).allMatch(line -> line.length() <= HelpText.WIDTH);
             });
@@ -106,6 +107,16 @@ class HelpPagesTest {
               assertThat(server).contains(directive.name());
               assertThat(optionsIn(all)).containsOnlyOnce("--" + directive.name());
             });
+  }
+
+  @Test
+  void linesBreakOnlyAtSpaces() {
+    String text = "./data redis.conf s3://BUCKET/KEY 03:15:55Z ::* HOST[:PORT], --on-conflict a,b";
+    for (int length = 1; length < HelpText.WIDTH; length++) {
+      String line = "a".repeat(length) + " " + text;
+
+      assertThat(HelpText.paragraphs(line, 0).strip().replace('\n', ' ')).isEqualTo(line);
+    }
   }
 
   @Test

@@ -89,7 +89,7 @@ final class SubcommandReference {
     page.append('\n').append(table(rows));
     String synopsis = keepLines(command.usageMessage().customSynopsis());
     String notes = String.join("\n", command.usageMessage().footer()).strip();
-    String footer = keepLines(synopsis, HelpText.paragraphs(notes));
+    String footer = keepLines(synopsis, HelpText.paragraphs(notes, 0));
     page.append("\n```text\n").append(footer).append(footer.isEmpty() ? "" : "\n");
     HelpPage.examples(command).forEach(example -> page.append("Example: " + example + "\n"));
     page.append("```\n");

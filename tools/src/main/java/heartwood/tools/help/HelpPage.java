@@ -2,6 +2,11 @@ package heartwood.tools.help;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_DESCRIPTION;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_HEADER;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_SYNOPSIS;
 
 import heartwood.tools.help.SharedOptions.Topic;
 import java.lang.reflect.AnnotatedElement;
@@ -14,9 +19,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Writes the help of a command: examples, purpose, usage, options by importance. Stateless. */
 public final class HelpPage {
@@ -26,33 +34,39 @@ public final class HelpPage {
     String helpSections(CommandSpec command);
   }
 
-  private static final String SECTION_KEY = "page";
-  private static final String USAGE = "Usage: ";
-
   private HelpPage() {}
 
-  /** Makes picocli print this layout for one command. */
+  /** Makes picocli print these sections for one command. */
   public static void install(CommandLine command) {
-    command
-        .getCommandSpec()
-        .usageMessage()
-        .sectionKeys(List.of(SECTION_KEY))
-        .sectionMap(Map.of(SECTION_KEY, help -> of(help.commandSpec())));
+    UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+    Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>();
+    sections.put(SECTION_KEY_HEADER, help -> exampleSection(help.commandSpec()));
+    sections.put(SECTION_KEY_DESCRIPTION, help -> prose(" ", usage.description()));
+    sections.put(SECTION_KEY_SYNOPSIS, HelpPage::synopsis);
+    sections.put(SECTION_KEY_FOOTER, help -> prose("\n", usage.footer()));
+    sections.put(SECTION_KEY_OPTION_LIST, help -> lists(help.commandSpec()));
+    usage
+        .sectionKeys(List.copyOf(sections.keySet()))
+        .sectionMap(sections)
+        .synopsisSubcommandLabel("COMMAND");
   }
 
-  public static String of(CommandSpec command) {
+  /** The page of a command that runs without picocli. */
+  public static String of(Object annotated) {
+    CommandLine command = new CommandLine(annotated);
+    install(command);
+    return command.getUsageMessage(Help.Ansi.OFF);
+  }
+
+  private static String prose(String separator, String[] parts) {
+    String text = String.join(separator, parts).strip();
+    return text.isEmpty() ? "" : "\n" + HelpText.paragraphs(text, 0);
+  }
+
+  private static String exampleSection(CommandSpec command) {
     List<String> examples = examples(command);
-    String notes = String.join("\n", command.usageMessage().footer()).strip();
     return (examples.size() == 1 ? "Example:\n" : "Examples:\n")
-        + examples.stream().map(HelpText::command).collect(joining())
-        + "\n"
-        + HelpText.paragraphs(String.join(" ", command.usageMessage().description()))
-        + "\n"
-        + usage(command)
-        + (notes.isEmpty() ? "" : "\n" + HelpText.paragraphs(notes))
-        + (command.userObject() instanceof OwnSections own
-            ? own.helpSections(command)
-            : commands("Commands", command.subcommands().values()) + arguments(command));
+        + examples.stream().map(HelpText::command).collect(joining());
   }
 
   public static List<String> examples(CommandSpec command) {
@@ -66,35 +80,25 @@ public final class HelpPage {
     return requireNonNull(element.getAnnotation(Page.class), command.name() + " has no @Page");
   }
 
-  private static String usage(CommandSpec command) {
-    List<String> forms = new ArrayList<>(List.of(command.usageMessage().customSynopsis()));
-    if (forms.isEmpty()) {
-      forms.add(synopsis(command));
-    }
-    StringBuilder text = new StringBuilder();
-    for (String form : forms) {
-      String start = text.isEmpty() ? USAGE : " ".repeat(USAGE.length());
-      text.append(HelpText.wrap(start, form, USAGE.length() + 4, ""));
-    }
-    return text.toString();
+  /** Names only the options that are required. */
+  private static String synopsis(Help help) {
+    CommandSpec command = help.commandSpec();
+    String required =
+        command.options().stream()
+            .filter(ArgSpec::required)
+            .map(each -> term(each) + " ")
+            .collect(joining());
+    String forms =
+        command.usageMessage().customSynopsis().length > 0
+            ? help.customSynopsis()
+            : help.abbreviatedSynopsis().replace("[OPTIONS]", required + "[OPTIONS]");
+    return "\nUsage: " + HelpText.paragraphs(forms.strip(), "Usage: ".length()).stripLeading();
   }
 
-  /** Names only the options that are required. */
-  private static String synopsis(CommandSpec command) {
-    List<String> words = new ArrayList<>(List.of(command.qualifiedName()));
-    List<OptionSpec> options = shown(command.options());
-    options.stream().filter(ArgSpec::required).forEach(option -> words.add(term(option)));
-    if (!options.stream().allMatch(ArgSpec::required)) {
-      words.add("[OPTIONS]");
-    }
-    for (ArgSpec parameter : shown(command.positionalParameters())) {
-      String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
-      words.add(parameter.required() ? label : "[" + label + "]");
-    }
-    if (!commands("", command.subcommands().values()).isEmpty()) {
-      words.add("COMMAND");
-    }
-    return String.join(" ", words);
+  private static String lists(CommandSpec command) {
+    return command.userObject() instanceof OwnSections own
+        ? own.helpSections(command)
+        : commands("Commands", command.subcommands().values()) + arguments(command);
   }
 
   /** A section with the first sentence about each command. */

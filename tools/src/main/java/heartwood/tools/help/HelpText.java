@@ -3,26 +3,46 @@ package heartwood.tools.help;
 import static java.util.stream.Collectors.joining;
 
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Column;
+import picocli.CommandLine.Help.Column.Overflow;
+import picocli.CommandLine.Help.TextTable;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Wraps the parts of a help page. It breaks lines only at spaces. Stateless. */
+/** Lays out the parts of a help page in picocli's tables. Stateless. */
 public final class HelpText {
-  public static final int WIDTH = 80;
+  public static final int WIDTH = UsageMessageSpec.DEFAULT_USAGE_WIDTH;
 
   /** The meaning of a longer term begins on the next line. */
   private static final int MAX_TERM_CHARS = 24;
 
-  private static final String CONTINUATION = " \\";
+  /** Picocli would break {@code ./data} or a URL at these places, unless they have glue. */
+  private static final Pattern INSIDE_WORD =
+      Pattern.compile("(?<=[\\p{Punct}&&[^-]])(?=\\S)|(?<=\\w)(?=[(\\[])");
+
+  private static final String GLUE = "\ufeff";
+
+  /** The words that fit beside the indent and the backslash, or one longer word. */
+  private static final Pattern COMMAND_PART = Pattern.compile("(^.{1,76}|\\S.{0,71}|\\S+)(?= |$)");
 
   private HelpText() {}
 
   /** Each line of the text is a paragraph. */
-  public static String paragraphs(String text) {
-    return text.lines().map(line -> wrap("", line, 0, "")).collect(joining());
+  public static String paragraphs(String text, int indent) {
+    TextTable table = table(new Column(WIDTH, indent, Overflow.WRAP));
+    table.addRowValues(glued(text));
+    return text.isEmpty() ? "" : table.toString().replace(GLUE, "");
   }
 
-  /** An indented command line, which a shell still reads as one. */
+  /** An indented command line. A shell must still read it as one, so picocli cannot wrap it. */
   public static String command(String line) {
-    return wrap("  ", line, 6, CONTINUATION);
+    return COMMAND_PART
+        .matcher(line)
+        .results()
+        .map(MatchResult::group)
+        .collect(joining(" \\\n      ", "  ", "\n"));
   }
 
   /** Terms beside their meanings, after an empty line and a heading. Empty without rows. */
@@ -33,36 +53,21 @@ public final class HelpText {
             .filter(chars -> chars <= MAX_TERM_CHARS)
             .max()
             .orElse(2);
-    int indent = termChars + 4;
-    StringBuilder text = new StringBuilder(rows.isEmpty() ? "" : "\n" + heading + ":\n");
-    rows.forEach(
-        (term, meaning) -> {
-          boolean isLong = term.length() > termChars;
-          text.append(isLong ? wrap("  ", term, 4, "") : "");
-          String start = isLong ? "" : "  " + term;
-          text.append(wrap(start + " ".repeat(indent - start.length()), meaning, indent, ""));
-        });
-    return text.toString();
+    TextTable table =
+        table(
+            new Column(termChars + 2, 2, Overflow.SPAN),
+            new Column(WIDTH - termChars - 2, 2, Overflow.WRAP));
+    rows.forEach((term, meaning) -> table.addRowValues(term, glued(meaning)));
+    return rows.isEmpty() ? "" : "\n" + heading + ":\n" + table.toString().replace(GLUE, "");
   }
 
-  /**
-   * @param start the first line's beginning
-   * @param indent of the further lines
-   * @param lineEnd follows all lines but the last
-   */
-  public static String wrap(String start, String text, int indent, String lineEnd) {
-    StringBuilder lines = new StringBuilder();
-    StringBuilder line = new StringBuilder(start);
-    String separator = "";
-    for (String word : text.strip().split("\\s+", -1)) {
-      if (!separator.isEmpty() && line.length() + 1 + word.length() + lineEnd.length() > WIDTH) {
-        lines.append(line).append(lineEnd).append('\n');
-        line.setLength(0);
-        separator = " ".repeat(indent);
-      }
-      line.append(separator).append(word);
-      separator = " ";
-    }
-    return lines + line.toString().stripTrailing() + "\n";
+  private static String glued(String text) {
+    return INSIDE_WORD.matcher(text).replaceAll(GLUE);
+  }
+
+  private static TextTable table(Column... columns) {
+    TextTable table = TextTable.forColumns(Help.defaultColorScheme(Help.Ansi.OFF), columns);
+    table.indentWrappedLines = 0;
+    return table;
   }
 }

@@ -31,7 +31,7 @@ public final class DirectiveHelp {
     String names = rest.stream().map(Directive::name).sorted().collect(joining(", "));
     return groups
         + "\nOther directives, which heartwood help directives explains:\n"
-        + HelpText.wrap("  ", names, 2, "");
+        + HelpText.paragraphs(names, 2);
   }
 
   /** The page of {@code heartwood help directives}. */

@@ -87,7 +87,7 @@ public sealed class ServerCommand implements Callable<Integer>, HelpPage.OwnSect
 
   private int run(Runnable beforeFailedStop) throws IOException, InterruptedException {
     if (asksForHelp(arguments)) {
-      Stdio.out().print(HelpPage.of(CommandSpec.forAnnotatedObject(this)));
+      Stdio.out().print(HelpPage.of(this));
       return ExitCode.OK;
     }
     jvm.onHangUp(() -> {}); // The JVM would exit.

@@ -39,7 +39,7 @@ public final class VerifyCommand implements Callable<Integer>, HelpPage.OwnSecti
   @Override
   public Integer call() throws IOException {
     if (ServerCommand.asksForHelp(arguments)) {
-      Stdio.out().print(HelpPage.of(CommandSpec.forAnnotatedObject(this)));
+      Stdio.out().print(HelpPage.of(this));
       return ExitCode.OK;
     }
     if (BackupCheck.takes(arguments)) {
