@@ -28,6 +28,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.ReferenceCounted;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +43,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +80,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private final NodeReporter reporter;
   private final EventStream events;
   private final EventRelay relay;
-  private final Metrics metrics;
+  private final Supplier<String> metrics;
   private final BiFunction<CommandRequest, HeapReservation, CompletableFuture<List<Reply>>>
       commands;
 
@@ -102,7 +104,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       NodeReporter reporter,
       EventStream events,
       EventRelay relay,
-      Metrics metrics,
+      Supplier<String> metrics,
       BiFunction<CommandRequest, HeapReservation, CompletableFuture<List<Reply>>> commands,
       HeapReservation reservation,
       FaultRequests faults) {
@@ -228,7 +230,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       case PAST -> ok(JSON, JsonText.of(reporter.past()) + "\n");
       case DAYS -> ok(JSON, JsonText.of(reporter.days()) + "\n");
       case EVENTS -> stream(context, request, uri.parameters().getOrDefault("node", List.of()));
-      case METRICS -> ok(MetricsText.TYPE, metrics.text());
+      case METRICS -> ok(PrometheusTextFormatWriter.CONTENT_TYPE, metrics.get());
       default -> text(HttpResponseStatus.NOT_FOUND, "Not found.\n");
     };
   }

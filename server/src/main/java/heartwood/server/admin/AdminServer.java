@@ -62,7 +62,7 @@ public final class AdminServer implements AutoCloseable {
   private final NodeReporter reporter;
   private final AccessRules rules;
   private final UserAccess users;
-  private final Metrics metrics;
+  private final Supplier<String> metrics;
   private final Faults faults;
   private final ProxyCaller proxy;
 
@@ -98,7 +98,8 @@ public final class AdminServer implements AutoCloseable {
                     && config.current().get(TlsDirectives.AUTH_CLIENTS).equals("yes"));
     this.faults = faults;
     this.proxy = proxy;
-    this.metrics = new Metrics(reporter, view, statistics);
+    // Linking that class loads Prometheus' library, which a start does not need.
+    this.metrics = () -> new Metrics(reporter, view, statistics).text();
   }
 
   /** Listens on the configured addresses. Without an admin port, it only says how to get one. */
@@ -217,7 +218,7 @@ public final class AdminServer implements AutoCloseable {
         "days",
         () -> JsonText.of(reporter.days()),
         "metrics",
-        metrics::text);
+        metrics);
   }
 
   /** The port that the server listens on, or 0 if it is not listening. */

@@ -1,6 +1,7 @@
 package heartwood.tests.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -18,6 +19,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import heartwood.resp.ByteText;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
 import heartwood.server.pubsub.PubSubRequest;
@@ -40,6 +42,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** What may know what: the invariants of the map in docs/internals/architecture.md. */
@@ -85,13 +89,14 @@ class ArchitectureTest {
   }
 
   @Test
-  void rdbDependsOnlyOnTheJdk() {
+  void rdbDependsOnlyOnTheJdkAndByteText() {
     classes()
         .that()
         .resideInAPackage("heartwood.rdb")
         .should()
         .onlyDependOnClassesThat(
-            resideInAnyPackage("heartwood.rdb", "java..", "org.jspecify.annotations"))
+            resideInAnyPackage("heartwood.rdb", "java..", "org.jspecify.annotations")
+                .or(equivalentTo(ByteText.class)))
         .check(classes);
   }
 
@@ -488,6 +493,26 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.lmdbjava..")
+        .check(classes);
+  }
+
+  /** A node's start must not load these libraries, and an embedded node may lack the first. */
+  @ParameterizedTest
+  @CsvSource({
+    "org.bouncycastle.., net.tls.KeyConversion",
+    "org.apache.commons.io.., config.ByteOrderMarks",
+    "com.fasterxml.jackson.., admin.(JsonText|EventStream)",
+    "io.prometheus.., admin.(MetricFamilies|Metrics|ProcessMetrics|AdminHandler)"
+  })
+  void libraryThatIsLoadedLateHasFewUsersInANode(String library, String users) {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.server..")
+        .and()
+        .haveNameNotMatching("heartwood.server." + users + "(\\$.*)?")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(library)
         .check(classes);
   }
 

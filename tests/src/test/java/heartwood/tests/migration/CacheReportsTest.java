@@ -37,11 +37,11 @@ class CacheReportsTest {
 
       assertThat(get(cluster, follower, "/metrics").lines())
           .contains(
-              "heartwood_cache_keys 1",
-              "heartwood_cache_max_bytes 20480",
-              "heartwood_cache_hits_total 2",
-              "heartwood_cache_misses_total 1",
-              "heartwood_cache_evicted_keys_total 1");
+              "heartwood_cache_keys 1.0",
+              "heartwood_cache_max_bytes 20480.0",
+              "heartwood_cache_hits_total 2.0",
+              "heartwood_cache_misses_total 1.0",
+              "heartwood_cache_evicted_keys_total 1.0");
       assertThat(get(cluster, leader, "/v1/status"))
           .contains("\"keys\":1,\"isCounted\":true,\"hits\":1,\"misses\":0,\"evictedKeys\":1}");
       assertThat(status(cluster, leader))
@@ -64,14 +64,14 @@ class CacheReportsTest {
       cluster.awaitInfo(1, "clients", "total_blocking_keys", 2);
 
       cluster.call(1, "CONFIG", "SET", "cache-keys", "c:*");
-      awaitText(cluster, "/metrics", "\nheartwood_cache_has_queue 1\n");
+      awaitText(cluster, "/metrics", "\nheartwood_cache_has_queue 1.0\n");
       assertThat(status(cluster, 1)).contains("probably a queue", "c:jobs in database 0");
       assertThat(Replied.text(stranger.call("INFO")) + get(cluster, 1, "/v1/status"))
           .contains("CacheHasQueue", "cache_enabled:1")
           .doesNotContain("c:jobs");
 
       cluster.call(1, "CONFIG", "SET", "cache-keys", "page:*");
-      awaitText(cluster, "/metrics", "\nheartwood_cache_has_queue 0\n");
+      awaitText(cluster, "/metrics", "\nheartwood_cache_has_queue 0.0\n");
 
       cluster.call(1, "RPUSH", "page:backlog", "job");
       cluster.call(1, "BLPOP", "page:backlog", "0");
@@ -154,7 +154,7 @@ class CacheReportsTest {
       cluster.awaitInfo(1, "cache", "cache_max_bytes", 20_480);
 
       cluster.call(1, "SET", "lasting", "v".repeat(30_000));
-      awaitText(cluster, "/metrics", "\nheartwood_cache_over_limit 1\n");
+      awaitText(cluster, "/metrics", "\nheartwood_cache_over_limit 1.0\n");
 
       cluster.call(1, "CONFIG", "SET", "max-data-bytes", "20mb");
       cluster.call(1, "CONFIG", "SET", "cache-max-bytes", "21mb");

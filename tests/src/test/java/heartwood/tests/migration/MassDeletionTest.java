@@ -37,7 +37,7 @@ class MassDeletionTest {
           .doesNotContain("flush", "--command");
       awaitText(cluster, "/v1/status", text -> text.contains("deleted 2,000 keys in database 0"));
       assertThat(status(cluster, 1, "--json")).contains("\"deletions\"").doesNotContain("flushes");
-      assertThat(get(cluster, "/metrics")).contains(GAUGE).doesNotContain(GAUGE + "0\n");
+      assertThat(get(cluster, "/metrics")).contains(GAUGE).doesNotContain(GAUGE + "0.0\n");
       assertThat(cluster.info(1, "history").get("history_deletion0")).doesNotContain("127.0.0.1");
 
       undo(cluster, 1, "--match", "k:1*");
@@ -48,7 +48,7 @@ class MassDeletionTest {
       assertThat(cluster.integer(1, "INCR", "orders")).isEqualTo(21);
       assertThat(cluster.integer(1, "STRLEN", "k:7")).isEqualTo("newer".length());
       assertThat(status(cluster, 1)).doesNotContain("deleted");
-      assertThat(get(cluster, "/metrics")).contains(GAUGE + "0\n");
+      assertThat(get(cluster, "/metrics")).contains(GAUGE + "0.0\n");
       awaitText(cluster, "/v1/status", text -> text.contains("\"isUndone\":true"));
     }
   }

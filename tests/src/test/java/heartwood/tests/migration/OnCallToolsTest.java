@@ -75,7 +75,7 @@ class OnCallToolsTest {
               "requirepass (redacted)",
               "us EVAL 127.0.0.1",
               "errorstat_MISCONF:",
-              "heartwood_started_after_crash 1",
+              "heartwood_started_after_crash 1.0",
               "n1 started after a crash",
               "n1 ran SCRIPT FLUSH (user default, client <b>",
               "n1 ran CONFIG SET requirepass (",

@@ -203,7 +203,7 @@ class AdminPortTest {
         .startsWith("text/plain; version=0.0.4");
     assertThat(metrics.body().lines())
         .allMatch(line -> line.matches("# (HELP|TYPE) .+|[a-z_]+(\\{.+\\})? [-0-9.E]+"))
-        .contains("heartwood_raft_role{role=\"leader\"} 1")
+        .contains("heartwood_raft_role{role=\"leader\"} 1.0")
         .contains("heartwood_command_duration_seconds_count{cmd=\"set\"} 1");
   }
 

@@ -188,7 +188,7 @@ class RivalClustersTest {
     requireMixedVoters();
     if (hasAdminPorts) {
       assertThat(HttpCall.to(second.adminPort, "/metrics").get().body())
-          .containsPattern("heartwood_foreign_voter\\S* 1\n");
+          .containsPattern("heartwood_foreign_voter\\S* 1\\.0\n");
       assertThat(HttpCall.to(second.adminPort, "/v1/status").get().body())
           .doesNotContain("Start n1 again");
     }
@@ -509,7 +509,7 @@ class RivalClustersTest {
   private static void requireFailedStatus(Machine machine) {
     assertThat(machine.awaitStatus("Warning: " + SPLIT).exitCode()).isEqualTo(ExitCode.UNHEALTHY);
     assertThat(HttpCall.to(machine.adminPort, "/metrics").get().body())
-        .containsPattern("heartwood_rival_cluster\\S* 1\n");
+        .containsPattern("heartwood_rival_cluster\\S* 1\\.0\n");
   }
 
   private void keep(String kept) {
