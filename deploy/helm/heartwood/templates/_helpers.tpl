@@ -57,9 +57,9 @@ heartwood/secret-checksum: {{ cat (include "heartwood.passwordHash" .) (.Values.
 {{- .Values.clusterId | default (printf "%s.%s" (include "heartwood.name" .) .Release.Namespace) -}}
 {{- end -}}
 
-{{/* Not empty if the chart creates the rollout policy. After --reuse-values, an older release lacks the value. */}}
+{{/* Not empty if the chart creates the rollout policy. */}}
 {{- define "heartwood.hasPolicy" -}}
-{{- if and (ge (int .Values.replicas) 3) (ne (toString (.Values.rolloutPolicy).create) "false") }}yes{{ end -}}
+{{- if and (ge (int .Values.replicas) 3) .Values.rolloutPolicy.create }}yes{{ end -}}
 {{- end -}}
 
 {{/* A policy belongs to no namespace. */}}

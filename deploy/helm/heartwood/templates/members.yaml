@@ -15,8 +15,6 @@ outlive the release.
 {{- end }}
 {{- if $dropped }}
 {{- fail (printf "replicas: %d would drop members, which count against the quorum. Remove them with RAFT REMOVE first. Then confirm that with: kubectl -n %s delete configmap %s" $replicas .Release.Namespace (join " " $dropped)) }}
-{{- else if and (lt $replicas (int $live.peers)) (not (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-0-is-a-member" $name))) }}
-{{- fail (printf "replicas: this release has no markers of its members yet. Upgrade with replicas=%d first" (int $live.peers)) }}
 {{- end }}
 
 {{- range until $replicas }}

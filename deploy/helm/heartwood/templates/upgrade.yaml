@@ -19,9 +19,7 @@
 
 {{- /* Helm creates a missing policy only after it has changed the StatefulSet. */}}
 {{- if $live.blockers }}
-{{- /* From Kubernetes 1.37 on, the pods that are not ready need revision-policy.yaml, which older charts lack. */}}
-{{- $binding := print (ternary "revision." "" (semverCompare ">=1.37-0" .Capabilities.KubeVersion.Version)) (include "heartwood.policyName" .) }}
-{{- if not (and (include "heartwood.hasPolicy" .) (lookup "admissionregistration.k8s.io/v1" "ValidatingAdmissionPolicyBinding" "" $binding)) }}
+{{- if not (and (include "heartwood.hasPolicy" .) (lookup "admissionregistration.k8s.io/v1" "ValidatingAdmissionPolicyBinding" "" (include "heartwood.policyName" .))) }}
 {{- fail (printf "not ready: %s. An upgrade would stop another pod, and risk the quorum. Repair that first, or stop all nodes with stopped=true" (join ", " $live.blockers)) }}
 {{- end }}
 {{- end }}
