@@ -1,11 +1,10 @@
 """Measures what it costs to record who wrote a SET, in CPU time, in bytes of the state and in memory.
 
-  authors      the user and the client's name. All nodes are of this build, and cluster-version-max decides what they record
-  senders      the address and the connection, beside the last release
+  senders      the address and the connection, beside 0.10.0, which records neither
   reconnects   the same with one connection for each request
   memory       the heap of a node, while each write comes on a new connection
 
-Except for authors, each of the 50 clients has its own loopback address, which costs the most.
+Each of the 50 clients has its own loopback address, which costs the most.
 No timer causes a checkpoint: a merge of history on only one node would outweigh the difference.
 """
 from __future__ import annotations
@@ -18,16 +17,15 @@ import time
 from collections.abc import Callable, Sequence
 
 from rig import BOUND_SECONDS, Rig, require
+from rig.builds import RELEASE_0_10
 from rig.costs import CLIENTS, Costs, Waves
 from rig.heap import await_merges, live_bytes
 from rig.servers import Node, force_checkpoint, start_server
 
 KEYS, VALUE_BYTES = 100_000, 100
-MAX_AUTHOR_CPU_RATIO, MAX_AUTHOR_BYTES = 1.03, 4
 MAX_SENDER_BYTES, MAX_NEW_SENDER_BYTES = 6, 16
 MAX_HEAP_GROWTH_BYTES = 2 << 20
 CONNECTIONS, MEMORY_SAMPLES = 1_000_000, 5
-VERSION_WITHOUT_AUTHORS, VERSION_WITHOUT_SENDERS = 3, 10
 NO_TIMERS = '--checkpoint-idle-seconds', 0, '--replay-max-seconds', 0
 
 
@@ -58,7 +56,7 @@ def write(waves: Waves, count: int, depth: int, reconnects: bool) -> None:
     force_checkpoint(*waves.nodes)
 
 
-def measure(costs: Costs, row: str, waves: Waves, count: int, depth: int, reconnects: bool = False) -> float:
+def measure(costs: Costs, row: str, waves: Waves, count: int, depth: int, reconnects: bool) -> float:
     """Adds each node's CPU time for one request to the row. Returns how many bytes more the first node stores for it."""
     totals = []
     for part in count // 2, count:  # The first part warms up.
@@ -73,20 +71,6 @@ def measure(costs: Costs, row: str, waves: Waves, count: int, depth: int, reconn
 def expect_bytes(rig: Rig, row: str, added: Sequence[float], most: int) -> None:
     print(text := f'{row}: {statistics.median(added):.1f} bytes more for each write (at most {most})')
     rig.verdict.expect(statistics.median(added) <= most, text)
-
-
-def authors(rig: Rig, costs: Costs) -> None:
-    new, other = ([*rig.heartwood, 'server', '--cluster-version-max', str(each)] for each in (VERSION_WITHOUT_SENDERS, VERSION_WITHOUT_AUTHORS))
-    for depth in costs.options.pipelines:
-        row, added = f'authors, pipeline {depth}', []
-        for nodes in costs.rounds(*NO_TIMERS, new=new, other=other):
-            waves = Waves(nodes)
-            waves.send([b'CLIENT SETNAME billing-v2-7d9f8c6b5-%05d\r\n' % number for number in range(CLIENTS)], 1)
-            fill(nodes)
-            added.append(measure(costs, row, waves, costs.options.count * min(depth, 2), depth))
-            assert nodes[0].info('history_authors') >= CLIENTS
-        expect_bytes(rig, row, added, MAX_AUTHOR_BYTES)
-    costs.report(MAX_AUTHOR_CPU_RATIO)
 
 
 def compare_with_release(rig: Rig, costs: Costs, row: str, count: int, depth: int, reconnects: bool) -> None:
@@ -115,7 +99,6 @@ def new_connections(rig: Rig, costs: Costs) -> None:
 def memory(rig: Rig, costs: Costs) -> None:
     require('jcmd')
     node = start_server(rig, 'memory')
-    node.await_version()
     fill([node])
     waves, heaps, each = Waves([node]), [], costs.options.connections // MEMORY_SAMPLES
     for sample in range(1, MEMORY_SAMPLES + 1):
@@ -129,7 +112,7 @@ def memory(rig: Rig, costs: Costs) -> None:
     rig.verdict.expect(heaps[-1] - heaps[0] <= MAX_HEAP_GROWTH_BYTES, f'the heap grows with the connections: {heaps}')
 
 
-PARTS: dict[str, Callable[[Rig, Costs], None]] = {'authors': authors, 'senders': senders, 'reconnects': new_connections, 'memory': memory}
+PARTS: dict[str, Callable[[Rig, Costs], None]] = {'senders': senders, 'reconnects': new_connections, 'memory': memory}
 
 
 def author_cost(rig: Rig) -> None:
@@ -137,7 +120,7 @@ def author_cost(rig: Rig) -> None:
     rig.option('--pipelines', [1, 16], 'requests in flight for each client', type=int)
     rig.option('--count', 200_000, 'requests in each round; twice as many with a pipeline, and a quarter with new connections')
     rig.option('--connections', CONNECTIONS, 'for the part memory', least=CLIENTS * MEMORY_SAMPLES)
-    costs = Costs(rig)
+    costs = Costs(rig, against=RELEASE_0_10)
     if costs.options.count < CLIENTS * max(costs.options.pipelines):
         rig.parser.error(f'a --count below one pipeline for each of {CLIENTS} clients would judge nothing')
     for name in costs.options.parts:

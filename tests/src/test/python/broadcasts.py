@@ -11,10 +11,9 @@ from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from rig import ROOT, Rig, require_linux, run
-from rig.builds import LAST_RELEASE, launcher_of
 from rig.cluster import Cluster, three_members
 from rig.pubsub import Publisher, Subscribers
-from rig.servers import Member, Node, Server, allow_files, cluster_version_of, encode, start_server
+from rig.servers import Member, Node, Server, allow_files, encode, start_server
 
 SUBSCRIBE = "SUBSCRIBE", "news"
 # Subscribers, messages, bytes of each, and whether they are in a transaction.
@@ -106,7 +105,6 @@ def bursts(rig: Rig) -> None:
         name = f"{memory}-{processors}-processors"
         with rig.part(name) as part:
             node = start_server(part, "alone", program=program(rig, memory, processors))
-            node.await_version()
             judge_bursts(rig, f"{name}, one node", node, node)
         with cluster(rig, f"{name}-cluster", memory, processors) as (nodes, leader, follower):
             judge_bursts(rig, f"{name}, at a follower", leader, follower)
@@ -248,21 +246,7 @@ def crowds(rig: Rig) -> None:
                 rig.verdict.expect(not failed_count, f"{load}, at the {place}: {failed_count} clients failed")
 
 
-def mixed(rig: Rig) -> None:
-    """The last release knows nothing of a node that is behind. Its messages and answers must still pass."""
-    with rig.part("mixed") as part:
-        nodes = three_members(part, "--cluster-version-max", cluster_version_of(part, launcher_of(LAST_RELEASE)))
-        old, new, busy = nodes
-        old.program = [*launcher_of(LAST_RELEASE), "server"]
-        nodes.start()
-        for leader, other in (new, old), (old, new):
-            nodes.make_leader(leader)
-            lost = burst_of_messages(other, busy, 200, 3000, 1000) + burst_of_messages(busy, old, 5, 100, 1000)
-            print(f"under a leader of {'the last release' if leader is old else 'this build'}: {lost} were disconnected")
-            rig.verdict.expect(not lost, "a cluster of two releases has disconnected subscribers")
-
-
-PARTS = {"bursts": bursts, "flood": flood, "bystanders": bystanders, "crowds": crowds, "mixed": mixed}
+PARTS = {"bursts": bursts, "flood": flood, "bystanders": bystanders, "crowds": crowds}
 
 
 def broadcasts(rig: Rig) -> None:

@@ -26,7 +26,6 @@ def finish_flows(flows: Process, node: Server, where: str) -> None:
 def flows_beside_scripts(rig: Rig, options: argparse.Namespace) -> None:
     """ioredis sends a script's text once for each connection, and misses a NOSCRIPT inside EXEC."""
     alone = start_server(rig, "alone", *options.rest)
-    alone.await_version()
     finish_flows(start_flows(rig, "flows-alone", alone), alone, "on one node")
     alone.process.kill()
 
@@ -43,7 +42,6 @@ def flows_beside_scripts(rig: Rig, options: argparse.Namespace) -> None:
 def large_drain(rig: Rig, options: argparse.Namespace) -> None:
     """One script deletes all waiting jobs."""
     node = start_server(rig, "drain", *options.rest)
-    node.await_version()
     run(*bullmq_command(), "drain", node.port, DRAINED_JOBS, is_shown=True)
     node.process.kill()
 

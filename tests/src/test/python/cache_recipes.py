@@ -19,7 +19,6 @@ def cache_recipes(rig: Rig) -> None:
     for name in options.parts:
         with rig.part(name) as part:
             node = start_server(part, "node")
-            node.await_version()
             node.call("SET", "order", "paid")
             parts[name](node, options)
             assert node.call("GET", "order") == b"paid"

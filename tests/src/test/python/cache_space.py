@@ -86,7 +86,6 @@ def start(rig: Rig, mix: Mix, options: argparse.Namespace) -> tuple[Node, int]:
         nodes[-1].directory.chmod(0o700)
     nodes.start()
     leader: Node = nodes[0]
-    leader.await_version()
     if mix.cap == "follower":
         nodes.make_leader(nodes[0])
     elif mix.cap == "quota":

@@ -59,7 +59,6 @@ def cache_speed(rig: Rig) -> None:
 def start_cache(rig: Rig, name: str, program: Sequence[str] = ()) -> Node:
     """The keys of redis-benchmark's SET are its cache. It has no limit yet."""
     node = start_server(rig, name, "--busy-poll-us", 0, "--checkpoint-idle-seconds", 0, program=program)
-    node.await_version()
     node.call("CONFIG", "SET", "cache-keys", "key:*")
     return node
 

@@ -69,7 +69,6 @@ def cleanup(rig: Rig) -> None:
 def clean_stream(rig: Rig, options: argparse.Namespace) -> None:
     flags = f"HEARTWOOD_OPTS={os.environ.get('HEARTWOOD_OPTS', '')} -Xmx1g"
     node = start_server(rig, "node", program=["env", flags, *rig.heartwood, "server"])
-    node.await_version()
     node.call("XGROUP", "CREATE", "jobs", "g", 0, "MKSTREAM")
     for first in range(1, options.pending + 1, BATCH):
         node.call("EVAL", ADD, 1, "jobs", first, min(first + BATCH - 1, options.pending))

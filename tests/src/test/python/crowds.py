@@ -195,7 +195,6 @@ def hoard(rig: Rig, name: str, requests: dict[str, Callable[[], bytes]], has_lar
     """Fills a new node with each kind of request in turn, and then sends the largest writes."""
     node = start_server(rig, name, "--cluster-allow-cross-slot", "yes",
                         program=["env", "HEARTWOOD_OPTS=-Xmx512m", *rig.heartwood, "server"])
-    node.await_version()
     for what, request in requests.items():
         for count in range(200):
             client, = node.sockets(1)

@@ -87,7 +87,6 @@ class Trial:
         rig.allow_errors("state differs from another node's")  # Both sides log that, before they know which is right.
         self.start(*self.nodes)
         self.intact[0].await_reply()
-        self.intact[0].await_version()
         self.write(self.intact[0], KEYS)
         self.first_revision, self.first_model = self.intact[0].call("TIMELINE", "NOW")[0], dict(self.model)
         self.await_repair()

@@ -47,7 +47,6 @@ def show_cost(rig: Rig) -> None:
     large = rig.parse().elements
     require_linux()
     node = start_server(rig, "node", "--busy-poll-us", 0)
-    node.await_version()
     call = raw_client(node).execute_command
     for name, (fill, change) in LOADS.items():
         revisions = collections.defaultdict(list)

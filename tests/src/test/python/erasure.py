@@ -29,7 +29,6 @@ def restart_and_write(node: Node, memory: str, count: int) -> None:
 
 def erase_many(rig: Rig, count: int) -> None:
     node = start_server(rig, "erased", program=server_of("512m", rig.heartwood))
-    node.await_version()
     node.call("SET", "other", "x" * 5000)  # A large value makes the search for orphans read all keys.
     send_all(node, (["EVAL", script, 0, first, min(first + BATCH, count) - 1, MARKER]
                     for script in (FILL, DELETE) for first in range(0, count, BATCH)))

@@ -99,7 +99,6 @@ def history_size(rig: Rig) -> None:
     options = rig.parse()
     nodes = [start_server(rig, name, "--checkpoint-idle-seconds", 1) for name in options.cases]
     for node in nodes:
-        node.await_version()
         node.call("CONFIG", "SET", "history-max-bytes", options.limit * MB)
     with ThreadPoolExecutor(len(nodes)) as pool:
         results = list(pool.map(lambda node: CASES[node.name](node, options), nodes))

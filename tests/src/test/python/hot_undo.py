@@ -14,7 +14,6 @@ def hot_undo(rig: Rig) -> None:
     require_linux()
     require("redis-benchmark")
     node = start_server(rig, "node")
-    node.await_version()
 
     def increment(count: int) -> None:
         for command in ["INCR", "hits"], ["HINCRBY", "totals", "hits", "1"]:

@@ -123,7 +123,6 @@ def collections(rig: Rig) -> None:
     if "cpu" in options.parts:
         require_linux()
         node = start_server(rig, "node")
-        node.await_version()
         redis = start_server(rig, "redis", "--appendonly", "yes", "--appendfsync", "always", "--save", "",
                              "--auto-aof-rewrite-percentage", 0, program=[program])
         table = run_shown(*java, "heartwood.server.command.data.CollectionCpuTimes", node.port, node.process.pid,

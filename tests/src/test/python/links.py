@@ -90,7 +90,6 @@ def start_pods(rig: Rig, check: str) -> tuple[argparse.Namespace, Cluster[Pod]]:
         pod.start()
     for pod in pods:
         pod.await_ready()
-        pod.await_version()
     return options, pods
 
 

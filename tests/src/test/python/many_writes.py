@@ -45,7 +45,6 @@ def writers(rig: Rig) -> None:
     count = rig.parse().changes
     require("redis-benchmark", "jcmd")
     node = start_server(rig, "node", "--checkpoint-idle-seconds", 1, "--history-max-bytes", "8gb", "--long-read-max-ms", 300_000)
-    node.await_version()
 
     def search(since: str, until: str) -> float:
         began = time.monotonic()

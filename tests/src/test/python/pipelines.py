@@ -79,7 +79,6 @@ def pipelines(rig: Rig) -> None:
     rig.option("--repeats", 40, "of each pair in its pipeline")
     options = rig.parse()
     alone = start_server(rig, "alone", "--save", "", program=[*rig.heartwood, "redis-server"])
-    alone.await_version()
     count_pairs("on a node alone", alone, alone, options.repeats)
     print()
     for events, name in itertools.product(("", "KEA"), WRITES):

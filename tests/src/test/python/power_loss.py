@@ -202,7 +202,6 @@ def journal(machine: Machine) -> Iterator[object]:
         node.enrol(nodes, "bootstrap")
         node.start()
     nodes[0].await_reply()
-    nodes[0].await_version()
     for has_election in itertools.cycle([False, True]):
         before = len(writes.acknowledged)
         with writes.running(nodes[0]):

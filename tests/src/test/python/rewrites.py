@@ -14,14 +14,13 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple, Union
 
 from rig import HOST, Rig, peer, run
-from rig.builds import launcher_of
+from rig.builds import RELEASE_0_9, launcher_of
 from rig.costs import Costs
 from rig.servers import Node, force_checkpoint, start_server
 
 MB = 1 << 20
 MAX_BYTES, MAX_CPU_RATIO, MIN_REACH_GAIN, MAX_FILE_GROWTH = 400, 1.1, 5, 1.1
 PAGE_NOISE = 1.01  # Two nodes with the same rows differ by some pages.
-MAX_ONCE_GROWTH = 1.35  # Release 0.10.0 compressed such rows even if that saved less than a third.
 BATCH_BYTES, CHECKPOINT_BYTES = MB // 4, 8 * MB
 WRITES_A_KEY = 30
 FIELD_BYTES, CHUNK_BYTES = 50, 4032
@@ -181,21 +180,20 @@ def cost(rig: Rig, costs: Costs) -> None:
         print(f"| {name} | {new.stored_bytes:,.0f} | {old.stored_bytes:,.0f}"
               f" | {2 * new.early_micros / (old.early_micros + twin.early_micros):.2f} |")
         load = LOADS[name]()
-        limit = MAX_BYTES if load.is_small else (MAX_ONCE_GROWTH if load.writes_a_key == 1 else PAGE_NOISE) * old.stored_bytes
+        limit = MAX_BYTES if load.is_small else PAGE_NOISE * old.stored_bytes
         rig.verdict.expect(new.stored_bytes <= limit, f"{name}: a write takes {new.stored_bytes:.0f} bytes (expected: at most {limit:.0f})")
     costs.report(MAX_CPU_RATIO, "a Redis that syncs" if redis else "")
 
 
 def start_limited(rig: Rig, name: str, limit_mb: int, program: Sequence[str] = ()) -> Node:
     node = start_server(rig, name, program=program)
-    node.await_version()
     node.call("CONFIG", "SET", "history-max-bytes", limit_mb * MB)
     return node
 
 
 def reach(rig: Rig, options: argparse.Namespace) -> None:
-    """Counts the writes since the horizon, and undoes them. At a fixed rate, their number is a time."""
-    old = [*launcher_of(options.against), "server"]
+    """Counts the writes since the horizon, beside 0.9.0, and undoes them. At a fixed rate, their number is a time."""
+    old = [*launcher_of(RELEASE_0_9), "server"]
     nodes = [start_limited(rig, "reach-new", options.limit), start_limited(rig, "reach-old", options.limit, old)]
     load, writers = LOADS["2.1KB"](), Writers(nodes)
     keys = list(range(200))
@@ -242,7 +240,6 @@ def level(rig: Rig, options: argparse.Namespace) -> None:
 def erase(rig: Rig) -> None:
     """Each version has a secret of its own. It is random, so a delta cannot refer to other bytes for much of it."""
     node = start_server(rig, "erase")
-    node.await_version()
     secrets = []
 
     def rewrite(key: str, value_bytes: int, is_secret: bool = True) -> str:

@@ -6,10 +6,10 @@ import subprocess
 
 from rig import BOUND_SECONDS, HOST, Rig, run
 from rig.builds import BUILD_HELP, LAST_RELEASE, RELEASE_0_8, launcher_of
-from rig.servers import Member, Node, cluster_version_of
+from rig.servers import Node, cluster_version_of
 from rig.surefire import junit
 
-PARTS = ["model", "orders", "processes", "old-status"]
+PARTS = ["model", "orders", "processes"]
 SHORT_LIVED = ["env", "HEARTWOOD_START_ARCHIVE=no", "HEARTWOOD_MEMORY=1g", "HEARTWOOD_OPTS=-XX:TieredStopAtLevel=1"]
 
 
@@ -90,49 +90,6 @@ def processes(rig: Rig, old: list[str], rounds: int) -> None:
     assert second.call("GET", "side") == b"old"
 
 
-def promote(rig: Rig, node: Member, build: list[str], members: list[Member]) -> None:
-    """Recovers a stopped node under a new name. It then lists only itself."""
-    config = rig.directory / f"{node.name}.conf"
-    config.write_text(f'dir "{node.directory}" ' + " ".join(map(str, node.flags)).replace("--", "\n"))
-    run(*SHORT_LIVED, *build, "recover", config, "--new-cluster-id", "west", "--yes")
-    node.flags = [flag for flag in node.flags if flag not in [each.address for each in members if each is not node]]
-    node.start("--cluster-id", "west", program=[*SHORT_LIVED, *build, "server"])
-    node.await_reply()
-
-
-def old_status(rig: Rig, old: list[str]) -> None:
-    """This build's status asks nodes of the last release. Their reports lack the cluster's id, and their INFO lacks the votes."""
-    def status(node: Member) -> subprocess.CompletedProcess[str]:
-        return subprocess.run([*rig.heartwood, "status", "-p", str(node.port)], capture_output=True, text=True, timeout=BOUND_SECONDS)
-
-    members = [Member(rig, number, "split-") for number in (1, 2, 3)]
-    for member in members:
-        admin_port = next(rig.ports)
-        member.flags += ["--admin-port", admin_port]
-        member.address = member.address.removesuffix("0") + str(admin_port)
-    voter, standby = pair = [Member(rig, number, "standby-") for number in (1, 2)]
-    for member in members:
-        member.enrol(members, "bootstrap")
-    voter.enrol([voter], "bootstrap")
-    standby.enrol(pair, "join")
-    for member in *members, *pair:
-        member.start(program=[*SHORT_LIVED, *old, "server"])
-    for member in *members, voter:
-        member.await_reply("SET", "side", "old")
-    voter.call("RAFT", "ADD", standby.address, "LEARNER")
-    standby.await_reply("SET", "side", "old")
-
-    standby.process.stop()
-    promote(rig, standby, old, pair)
-    calm = status(voter)
-    rig.verdict.expect(calm.returncode == 0 and "2 of 2" in calm.stdout, f"a false alarm for a promoted standby: {calm}")
-    members[0].process.stop()
-    promote(rig, members[0], rig.heartwood, members)
-    members[1].await_reply("SET", "side", "old")
-    split = status(members[1])
-    rig.verdict.expect(split.returncode == 3 and "different clusters" in split.stdout, f"no alarm for two leaders: {split}")
-
-
 def rivals(rig: Rig) -> None:
     rig.option("--parts", PARTS, "what to run", choices=PARTS)
     rig.option("--seeds", 5000, "of the model")
@@ -141,8 +98,6 @@ def rivals(rig: Rig) -> None:
     options = rig.parse()
     if "processes" in options.parts:
         processes(rig, launcher_of(options.release), options.rounds)
-    if "old-status" in options.parts:
-        old_status(rig, launcher_of(options.release))
     if "model" in options.parts:
         junit(rig, "server", "RivalsModelTest", f"-Drivals.seeds={options.seeds}")
     if "orders" in options.parts:

@@ -14,7 +14,6 @@ from collections.abc import Sequence
 
 import repeated_scripts
 from rig import Rig, require_linux
-from rig.builds import BUILD_HELP, LAST_RELEASE
 from rig.cluster import Cluster, three_members
 from rig.servers import Member, Node, encode, has_reply, start_server
 from rig.writer import Writer
@@ -70,7 +69,6 @@ def start_writer(node: Node) -> Writer:
 
 def alone(rig: Rig, options: Namespace) -> None:
     node = start_server(rig, "node")
-    node.await_version()
     check_retries(Cluster([node]), node, options)
 
 
@@ -218,7 +216,6 @@ def transaction(rig: Rig, options: Namespace) -> None:
     """Each script is short, but together they would take about an hour."""
     require_linux()
     node = start_server(rig, "node")
-    node.await_version()
     for first in range(0, options.keys, 1000):
         node.call("EVAL", "for i=ARGV[1],ARGV[1]+999 do redis.call('SET','user:'..i..':name',i) end", 0, first)
     usual_seconds, usual_cpu_seconds = restart(node)
@@ -369,7 +366,6 @@ def runaway(rig: Rig) -> None:
     rig.option("--queued", 50_000, "scripts in the transaction")
     rig.option("--clients", 100, "that send endless scripts in crowd and no-trials")
     rig.option("--starved-seconds", 180, "for which starved retries its script")
-    rig.option("--against", LAST_RELEASE, f"the other release in mixed: {BUILD_HELP}")
     options = rig.parse()
     for case in options.cases:
         with rig.part(case) as part:

@@ -68,7 +68,6 @@ def search_answers(rig: Rig) -> None:
     if not options.file:
         raise Skipped("it needs a file of answers, as its argument or in SEARCH_ANSWERS")
     node = start_server(rig, "node")
-    node.await_version()
     client: Any = node.client()
     differences, count, data_set = collections.defaultdict(list), 0, ""
     with gzip.open(options.file) as lines:

@@ -1,4 +1,4 @@
-"""Upgrades three nodes with data and a password from an earlier release. upgrade() lists the steps."""
+"""Upgrades three nodes with data and a password from the last release. upgrade() lists the steps."""
 import os
 import re
 import time
@@ -6,11 +6,11 @@ from pathlib import Path
 
 import redis
 
-from rig import ROOT, Rig, run
-from rig.builds import BUILD_HELP, LAST_RELEASE, RELEASE_0_7, launcher_of
+from rig import BOUND_SECONDS, ROOT, Rig, run
+from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.kinds import require_every_kind
 from rig.rollout import PASSWORD, SHORT_LIVED, TYPES, Data, Rollout
-
-JSON_AND_AUTHORS_VERSION, SENDERS_VERSION = 4, 11
+from rig.servers import Member
 
 CONVERSATIONS = ROOT / 'server/engine/src/test/resources'
 MAY_BLOCK = re.compile(rb'^B[LRZ]|\bBLOCK\b', re.IGNORECASE)
@@ -58,7 +58,18 @@ class Upgrade(Rollout):
             assert leader.call('TIMELINE', 'NOW')[0] - first_revision > count / 4 > 0, 'too few commands were logged'
             leader.call('FLUSHALL')
             print(f'equal digests after {count} commands to a leader of the {release} release')
+            self.require_forwarding(first, third)
+            self.require_forwarding(third, first)
         self.replace(third, self.old)
+
+    def require_forwarding(self, sender: Member, listener: Member) -> None:
+        """One of the two follows the other release."""
+        require_every_kind(sender)
+        with listener.client() as client, client.pubsub() as subscriber:
+            subscriber.subscribe('both')
+            assert subscriber.get_message(timeout=BOUND_SECONDS)
+            assert sender.call('PUBLISH', 'both', sender.name) == 1
+            assert (message := subscriber.get_message(timeout=BOUND_SECONDS)) and message['data'] == sender.name.encode(), message
 
     def require_bug_report(self) -> None:
         """Only n3 runs the new release."""
@@ -73,7 +84,7 @@ class Upgrade(Rollout):
         for node in upgraded:
             self.replace(node, self.new, '--cluster-version-max', self.old_version)
         held = third.info('raft_last_log_index')
-        self.stop(third)
+        third.process.stop()
 
         def is_log_gone() -> bool:
             upgraded[0].call('SET', 'filler', os.urandom(1_000_000))
@@ -114,10 +125,9 @@ class Upgrade(Rollout):
         admin = self.nodes[1]
         admin.call('SET', 'marker', 'upgraded')
         authors = [version[-2:] for version in admin.call('HISTORY', 'marker', 'WITHAUTHOR')]
-        earlier = [name if self.old_version >= JSON_AND_AUTHORS_VERSION else None for name in (b'default', b'n1')]
-        assert authors == [[b'default', b'n2'], earlier, earlier], authors
+        assert authors == [[b'default', b'n2'], [b'default', b'n1'], [b'default', b'n1']], authors
         addresses = [version[-2] for version in admin.call('HISTORY', 'marker', 'WITHCONNECTION')]
-        assert [bool(each) for each in addresses] == [True, *[self.old_version >= SENDERS_VERSION] * 2], addresses
+        assert len(addresses) == 3 and all(addresses), addresses
         admin.call('ACL', 'SETUSER', 'app', 'on', '>app', '+ping')
         admin.call('ACL', 'SETUSER', 'default', '>second')
         for node in self.nodes:
@@ -167,24 +177,16 @@ class Upgrade(Rollout):
         self.await_password('edited', 'second')
 
 
-def older_upgrade(rig: Rig) -> None:
-    """The last release may have this build's cluster version and state format. From this one, both rise."""
-    upgrade(rig, RELEASE_0_7, must_rise=True)
-
-
-def upgrade(rig: Rig, release: str = LAST_RELEASE, must_rise: bool = False) -> None:
-    rig.option('--from', release, BUILD_HELP, dest='old')
+def upgrade(rig: Rig) -> None:
+    rig.option('--from', LAST_RELEASE, BUILD_HELP, dest='old')
     rig.option('--keys', 2000, 'of each type')
     options = rig.parse()
     rollout = Upgrade(rig, launcher_of(options.old))
     rollout.apply_conversations()
-    types = [name for name in TYPES if name != 'json' or rollout.old_version >= JSON_AND_AUTHORS_VERSION]
-    data = Data(rollout.nodes[0], options.keys, types)
+    data = Data(rollout.nodes[0], options.keys, list(TYPES))
     rollout.try_and_go_back()
     data.require_in(rollout.nodes)
     rollout.upgrade_under_load()
-    has_risen = rollout.nodes[0].info('raft_cluster_version') > rollout.old_version
-    rig.verdict.expect_judged(has_risen or not must_rise, f'the cluster version has stayed at {rollout.old_version}')
     rollout.require_authors_and_users()
     rollout.require_tls_and_change_ca()
     rollout.end_load()

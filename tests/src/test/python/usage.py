@@ -34,7 +34,6 @@ def prefixes(rig: Rig) -> None:
     rig.option("--keys", 1_000_000, "how many small keys there are")
     count = rig.parse().keys
     node = start_server(rig, "node")
-    node.await_version()
     expected = {}
     for prefix, keys, size in ("app:user:", count * 9 // 10, 40), ("tmp", count // 10, 10), ("app:gone:", count // 20, 800):
         send_all(node, (["MSET", *(word for n in range(first, first + 100) for word in (f"{prefix}{n:07}", secrets.token_hex(size // 2)))]
@@ -75,7 +74,6 @@ def reclaim(rig: Rig) -> None:
     run("mount", "-t", "tmpfs", "-o", f"size={options.megabytes}m,mode=700", "tmpfs", disk)
     rig.callback(run, "umount", disk)
     node = start_server(rig, "node")
-    node.await_version()
     client, count = node.client(), 0
     client.set("kept", "old")
     node.call("TIMELINE", "PIN", "before", "now")

@@ -135,7 +135,6 @@ def waiting(rig: Rig) -> None:
 
     # The checkpoint of these writes would fall into one of the cases.
     ours = start_server(rig, "idle", *flags, "--checkpoint-idle-seconds", 0)
-    ours.await_version()
     pipeline = ours.client().pipeline(transaction=False)
     for stream in STREAMS:  # Each has a pending entry, which is not idle for long enough.
         pipeline.xadd(stream, {"f": "v"}).xgroup_create(stream, "g", 0).xreadgroup("g", "other", {stream: ">"})

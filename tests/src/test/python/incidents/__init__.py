@@ -50,7 +50,6 @@ def incidents(rig: Rig) -> None:
 
 def on_one_node(rig: Rig, seeds: range, totals: Counter[str]) -> None:
     node = start_server(rig, "node")
-    node.await_version()
     for seed in seeds:
         play(rig, seed, [node], totals)
 

@@ -90,7 +90,6 @@ def request(choices: random.Random, sessions: list[str]) -> Command:
 def healthy(rig: Rig, seed: int, minutes: int) -> None:
     require("ruby", "sidekiq")
     node = start_server(rig, "node")
-    node.await_version()
     hosts = [Host(rig, node, number) for number in range(1, HOSTS + 1)]
     choices, added = random.Random(seed), 0
     sessions: list[str] = []

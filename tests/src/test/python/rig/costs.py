@@ -26,20 +26,19 @@ MIN_ROUNDS = 3  # Fewer say too little about the noise.
 class Costs:
     """Adds its options to those of the case, and parses them."""
 
-    def __init__(self, rig: Rig, rounds: int = 5) -> None:
-        rig.option("--against", LAST_RELEASE, BUILD_HELP)
+    def __init__(self, rig: Rig, rounds: int = 5, against: str = LAST_RELEASE) -> None:
+        rig.option("--against", against, BUILD_HELP)
         rig.option("--rounds", rounds, f"of each load; fewer than {MIN_ROUNDS} judge nothing")
         self.rig, self.options = rig, rig.parse()
         require_linux()
         self.rows: dict[str, list[Sequence[float]]] = collections.defaultdict(list)
 
-    def rounds(self, *flags: object, new: Sequence[str] = (), other: Sequence[str] = (),
-               peer: Sequence[str] = ()) -> Iterator[list[Node]]:
+    def rounds(self, *flags: object, other: Sequence[str] = (), peer: Sequence[str] = ()) -> Iterator[list[Node]]:
         """Yields this build, the other one twice, and then the peer, which is the command of another product."""
         other = other or [*launcher_of(self.options.against), "server"]
         for _ in range(self.options.rounds):
             nodes = [start_server(self.rig, name, *flags, program=program)
-                     for name, program in (("new", new), ("old", other), ("twin", other))]
+                     for name, program in (("new", ()), ("old", other), ("twin", other))]
             for node in nodes:
                 node.await_version()
             nodes += [start_server(self.rig, "peer", program=peer)] if peer else []

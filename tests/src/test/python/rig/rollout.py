@@ -1,14 +1,12 @@
 """Three nodes with data and a password, which change their release one at a time."""
 import collections
 import hashlib
-import subprocess
+from collections.abc import Sequence
 
-from rig import BOUND_SECONDS, Rig
+from rig import Rig
 from rig.cluster import Cluster, three_members
 from rig.servers import Member
 from rig.writer import Writer
-
-OLD_STOP_SECONDS = 45
 
 # For each type: the command that makes a key, the one that changes it, and the one that reads it.
 TYPES = {
@@ -65,35 +63,22 @@ class Data:
 class Rollout:
     """Three nodes that begin with the old release."""
 
-    def __init__(self, rig: Rig, old: list[str]) -> None:
+    def __init__(self, rig: Rig, old: list[str], *first_flags: object, flags: Sequence[object] = ()) -> None:
+        """Later starts have the flags, but not the first flags."""
         self.rig = rig
         self.old, self.new = ([*SHORT_LIVED, *launcher, 'server'] for launcher in (old, rig.heartwood))
-        self.nodes = three_members(rig, '--requirepass', PASSWORD, '--log-max-bytes', '1mb', *STEADY_FLAGS)
-        self.upgraded: set[Member] = set()
+        self.nodes = three_members(rig, '--requirepass', PASSWORD, '--log-max-bytes', '1mb', *STEADY_FLAGS, *flags)
         self.loads: dict[Member, Writer] = {}
         self.writers: list[Writer] = []  # Also those that have ended.
         for node in self.nodes:
             node.login = {'password': PASSWORD, 'client_name': node.name}
-            node.start(program=self.old)
+            node.start(*first_flags, program=self.old)
         self.nodes.await_ready()
         self.old_version = self.nodes[0].info('raft_cluster_version')
 
-    def stop(self, node: Member) -> None:
-        """Kills a node of the old release that hangs at its stop."""
-        is_old = node not in self.upgraded
-        node.process.terminate()
-        try:
-            node.process.finish(OLD_STOP_SECONDS if is_old else BOUND_SECONDS)
-        except subprocess.TimeoutExpired:
-            if not is_old:
-                raise
-            print(f'{node.name} of the old release did not stop, and is killed')
-            node.process.kill()
-
     def replace(self, node: Member, program: list[str], *flags: object) -> None:
-        self.stop(node)
+        node.process.stop()
         node.start(*flags, program=program)
-        self.upgraded = self.upgraded - {node} if program == self.old else self.upgraded | {node}
         node.await_reply()
         committed = max(each.info('raft_applied_index') for each in self.nodes)
         self.rig.until(f'{node.name} has caught up', lambda: node.info('raft_applied_index') >= committed)

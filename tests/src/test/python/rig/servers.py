@@ -87,6 +87,7 @@ class Server:
         return int(self.call("CONFIG", "GET", "cluster-version-max")[1])
 
     def await_version(self) -> None:
+        """For an upgrade, or a new cluster of an earlier release. Their version rises some time after the start."""
         highest = self.highest_version()
         self.rig.until(f"cluster version {highest}", lambda: self.info("raft_cluster_version") == highest)
 

@@ -127,7 +127,6 @@ class Target:
         self.node.start(program=["env", f"HEARTWOOD_OPTS=-Xmx{HEAP_BYTES} -Xbatch {os.environ.get('HEARTWOOD_OPTS', '')}",
                                  *self.rig.heartwood, "server"])
         self.node.await_reply()
-        self.node.await_version()
         self.admin: Any = self.node.client(decode_responses=True)
         self.admin.response_callbacks.clear()
         self.call("CONFIG", "SET", "history-max-bytes", "1gb")
