@@ -1,17 +1,27 @@
 """Two of three cluster-members found a cluster, and must serve every kind of command with all first values.
 
-The third comes later, to a new cluster in each part. It joins, or it is refused, gets no entries, and joins after the remedy.
+The third comes later, to a new cluster in each part. If it is refused, it must get no entries, and join after the printed remedy.
+
+  equal       it is like the others
+  smaller     it has a smaller heap, so the command budget falls
+  old         it runs the last release
+  held        its cluster-version-max is below the cluster's version
+  too-small   its heap is too small for an entry of the log
 """
+import re
 import secrets
-from typing import NamedTuple
 
 from rig import Rig
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.cluster import Cluster, three_members
 from rig.kinds import require_every_kind
-from rig.servers import Member, cluster_version_of
+from rig.rollout import status_of
+from rig.servers import Member
 
-HEAP_MB = 1024  # Of the founders. The command budget is a quarter of the smallest heap.
+HEAP_MB, SMALL_HEAP_MB = 1024, 192
+SMALL_BUDGET = (SMALL_HEAP_MB << 20) // 4
+# It holds ARGV[1] bytes.
+LARGE_SCRIPT = "local held = {} for i=1,ARGV[1]/1e5 do held[i] = string.rep('x',1e5) end return redis.call('INCR','large')"
 WAIT_SECONDS = 30
 REFUSED_SECONDS = 3  # Peers connect again several times meanwhile.
 
@@ -25,22 +35,6 @@ FIRST_VALUES = {
 }
 # A wildcard in place of an escape would also match the keys with an underscore.
 HAS_HISTORY = {"order": True, "page:1": False, "view 1": False, "view_1": True, "token 1": False, "token_1": True}
-
-
-class Latecomer(NamedTuple):
-    heap_mb: int = HEAP_MB
-    is_old: bool = False  # Whether it runs the last release.
-    is_held: bool = False  # Whether its cluster-version-max is that of the last release.
-    reason: str = ""  # A part of its refusal, if it is refused.
-
-
-PARTS = {
-    "equal": Latecomer(),
-    "smaller": Latecomer(heap_mb=768),
-    "old": Latecomer(is_old=True, reason="cluster version"),
-    "held": Latecomer(is_held=True, reason="cluster-version-max"),
-    "too-small": Latecomer(heap_mb=192, reason="heap"),
-}
 
 
 def server(launcher: list[str], heap_mb: int = HEAP_MB) -> list[str]:
@@ -68,61 +62,91 @@ def has_on_disk(node: Member, text: str) -> bool:
     return any(text.encode() in file.read_bytes() for file in node.directory.rglob("*") if file.is_file())
 
 
-def require_refusal(founders: Cluster[Member], late: Member, reason: str) -> None:
-    """A node of the last release may not know the reason, so a founder's log counts too."""
-    def refusals() -> list[str]:
-        return [f"{node.name}: {line}" for node in (late, *founders) for line in node.process.log.read_text().splitlines()
-                if " WARN " in line and reason in line]
+class Founding:
+    """Its constructor founds the cluster. The other methods bring the third node."""
 
-    print(founders.until(f"a refusal that says {reason}", refusals, WAIT_SECONDS)[0])
-    budget = founders.leader().info("raft_command_budget")
-    founders.pause(REFUSED_SECONDS)
-    require_every_kind(founders[0])
-    assert founders.leader().info("raft_command_budget") == budget, "a refused node has changed the budget"
-    late.process.stop()
+    def __init__(self, rig: Rig, release: list[str]) -> None:
+        flags = [word for name, value in FIRST_VALUES.items() for word in (f"--{name}", value)]
+        self.nodes = three_members(rig, "--election-timeout-ms", 1000, "--leader-wait-ms", 60_000, *flags, program=server(rig.heartwood))
+        self.rig, self.release, self.founders, self.late = rig, release, Cluster(self.nodes[:2]), self.nodes[2]
+        for node in self.founders:
+            node.start()
+        for node in self.founders:
+            self.founders.until(f"{node.name} serves without the third node", lambda: node.accepts("EXISTS", "any"), WAIT_SECONDS)
+            require_first_values(node)
+            require_every_kind(node)
+            assert node.info("raft_cluster_version") == node.highest_version(), f"{node.name} is not at the newest version"
+        self.marker = secrets.token_hex()
+        self.founders[0].call("SET", "marker", self.marker)
+
+    def equal(self) -> None:
+        self.late.start()
+
+    def smaller(self) -> None:
+        assert self.founders.leader().info("raft_command_budget") > SMALL_BUDGET
+        self.late.start(program=server(self.rig.heartwood, SMALL_HEAP_MB))
+        self.late.await_reply()
+        self.nodes.until("a lower budget", lambda: all(0 < node.info("raft_command_budget") <= SMALL_BUDGET for node in self.nodes))
+
+    def old(self) -> None:
+        self.late.start(program=server(self.release))
+        self.await_refusal(r"n3 runs an earlier heartwood.*Install this release on n3")
+        self.late.process.stop()
+        self.late.start()
+
+    def held(self) -> None:
+        self.late.start("--cluster-version-max", self.founders[0].highest_version() - 1)
+        remedy = self.await_refusal(r"cluster-version-max of n3 is below.*Run (CONFIG SET cluster-version-max \d+) on n3")
+        self.late.call(*remedy[1].split())
+
+    def too_small(self) -> None:
+        small = server(self.rig.heartwood, SMALL_HEAP_MB)
+        self.founders[0].call("EVAL", LARGE_SCRIPT, 0, 2 * SMALL_BUDGET)
+        self.late.start(program=small)
+        remedy = self.await_refusal(r"The heap of n3 .*Start n3 once with a larger heap, as in HEARTWOOD_OPTS=-Xmx(\d+)m")
+        self.late.process.stop()
+        self.late.start(program=server(self.rig.heartwood, int(remedy[1])))
+        self.late.await_reply()
+        self.nodes.await_equal_digests()
+        self.late.process.stop()
+        self.late.start(program=small)
+
+    def await_refusal(self, pattern: str) -> re.Match[str]:
+        """The leader's log and the status must have the reason and the remedy."""
+        leader = self.founders.leader()
+        refusal: re.Match[str] = self.founders.until(pattern, lambda: re.search(pattern, leader.process.log.read_text()), WAIT_SECONDS)
+        print(refusal[0])
+        status = status_of(leader)
+        assert status.returncode == 3 and re.search(pattern, " ".join(status.stdout.split())), status
+        self.founders.pause(REFUSED_SECONDS)
+        for node in self.founders:
+            require_every_kind(node)
+        assert not has_on_disk(self.late, self.marker), "the refused node has got entries"
+        return refusal
+
+    def require_third(self) -> None:
+        self.late.await_reply()
+        self.nodes.await_equal_digests()
+        assert has_on_disk(self.late, self.marker)
+        self.nodes.make_leader(self.late)
+        require_first_values(self.late)
+        require_every_kind(self.late)
+        self.nodes.await_equal_digests()
+        self.nodes.until("the end of the warning", lambda: not any("warning_PeerRefused" in node.call("INFO", "server") for node in self.nodes))
+        print(f"the third node has joined, and the command budget is {self.late.info('raft_command_budget') >> 20} MB")
 
 
-def found_and_join(rig: Rig, latecomer: Latecomer, release: list[str], old_version: int) -> None:
-    nodes = three_members(rig, "--election-timeout-ms", 1000, "--leader-wait-ms", 60_000,
-                          *(word for name, value in FIRST_VALUES.items() for word in (f"--{name}", value)), program=server(rig.heartwood))
-    founders, late, marker = Cluster(nodes[:2]), nodes[2], secrets.token_hex()
-    for node in founders:
-        node.start()
-    for node in founders:
-        founders.until(f"{node.name} serves without the third node", lambda: node.accepts("EXISTS", "any"), WAIT_SECONDS)
-        require_first_values(node)
-        require_every_kind(node)
-        assert node.info("raft_cluster_version") == node.highest_version(), f"{node.name} is not at the newest version"
-    founders[0].call("SET", "marker", marker)
-    first_budget = founders.leader().info("raft_command_budget")
-
-    late.start(*["--cluster-version-max", old_version] * latecomer.is_held,
-               program=server(release if latecomer.is_old else rig.heartwood, latecomer.heap_mb))
-    if latecomer.reason:
-        require_refusal(founders, late, latecomer.reason)
-        assert not has_on_disk(late, marker), "the refused node has got entries"
-        late.start()
-    late.await_reply()
-    nodes.await_equal_digests()
-    assert has_on_disk(late, marker)
-    if latecomer.heap_mb < HEAP_MB and not latecomer.reason:
-        nodes.until("a lower budget", lambda: all(0 < node.info("raft_command_budget") <= (latecomer.heap_mb << 20) // 4 for node in nodes))
-    nodes.make_leader(late)
-    require_first_values(late)
-    require_every_kind(late)
-    nodes.await_equal_digests()
-    print(f"the third node has joined, and the budget went from {first_budget >> 20} to {late.info('raft_command_budget') >> 20} MB")
+PARTS = {"equal": Founding.equal, "smaller": Founding.smaller, "old": Founding.old, "held": Founding.held, "too-small": Founding.too_small}
 
 
 def founding(rig: Rig) -> None:
-    rig.option("--parts", list(PARTS), "the third nodes", choices=PARTS)
-    rig.option("--release", LAST_RELEASE, f"for the parts old and held: {BUILD_HELP}")
+    rig.option("--parts", list(PARTS), "what the third node is like", choices=PARTS)
+    rig.option("--release", LAST_RELEASE, f"for the part old: {BUILD_HELP}")
     options = rig.parse()
-    release, old_version = [], 0
-    if any(PARTS[name].is_old or PARTS[name].is_held for name in options.parts):
-        release = launcher_of(options.release)
-        old_version = cluster_version_of(rig, release)
+    release = launcher_of(options.release) if "old" in options.parts else []
     for name in options.parts:
-        print(f"{name}:")
         with rig.part(name) as part:
-            found_and_join(part, PARTS[name], release, old_version)
+            cluster = Founding(part, release)
+            print(f"{name}: two nodes serve each kind of command, with all first values")
+            PARTS[name](cluster)
+            cluster.require_third()

@@ -20,13 +20,13 @@ import redis
 from rig import BOUND_SECONDS, HOST, Rig
 from rig.builds import RELEASE_0_10, RELEASE_0_11, launcher_of
 from rig.kinds import require_every_kind
-from rig.rollout import PASSWORD, SHORT_LIVED, TYPES, Data, Rollout
+from rig.rollout import PASSWORD, SHORT_LIVED, TYPES, Data, Rollout, status_of
 from rig.servers import Member, attempt
 
 FLOOR = 11
 HOLD = "--cluster-version-max", FLOOR - 1
-REMEDY = f"raft_cluster_version:{FLOOR}"
-REFUSED_SECONDS = 8  # A member counts as silent after five.
+WAIT_SECONDS = 30
+REFUSED_SECONDS = 7  # A member counts as silent after five.
 
 
 class RefusedUpgrade(Rollout):
@@ -36,6 +36,7 @@ class RefusedUpgrade(Rollout):
         """The holder is the number of the node that has cluster-version-max, if any."""
         super().__init__(rig, launcher_of(release), *HOLD * bool(holder), flags=("--election-timeout-ms", 1000))
         self.holder = self.nodes[holder - 1] if holder else None
+        self.remedy = f"CONFIG SET cluster-version-max {FLOOR} on n{holder}" if holder else f"raft_cluster_version:{FLOOR}"
         self.admin_ports = {node: next(rig.ports) for node in self.nodes}
         for node in self.nodes:
             node.flags += ["--admin-port", self.admin_ports[node]]
@@ -56,12 +57,12 @@ class RefusedUpgrade(Rollout):
         node.process.stop()
         offset = node.process.log.stat().st_size
         node.start(program=self.new)
-        self.rig.until(f"the remedy in the log of {node.name}", lambda: REMEDY.encode() in node.process.log.read_bytes()[offset:], seconds=30)
+        self.rig.until(f"the remedy in the log of {node.name}", lambda: self.remedy.encode() in node.process.log.read_bytes()[offset:],
+                       seconds=WAIT_SECONDS)
         node.await_reply("INFO")
-        status = subprocess.run([*SHORT_LIVED, *self.rig.heartwood, "status", "-h", HOST, "-p", str(node.port), "-a", PASSWORD],
-                                capture_output=True, text=True, timeout=BOUND_SECONDS)
-        print(status.stdout, status.stderr)
-        assert status.returncode == 3 and REMEDY in status.stdout, status
+        status = status_of(node, "-a", PASSWORD)
+        print(status.stdout)
+        assert status.returncode == 3 and self.remedy in " ".join(status.stdout.split()), status
         self.require_loading(node)
 
     def require_loading(self, node: Member) -> None:
@@ -99,7 +100,7 @@ class RefusedUpgrade(Rollout):
         print("the old release has opened the same directories, and serves all data")
 
     def await_floor(self) -> None:
-        self.nodes.until(REMEDY, lambda: all(attempt(lambda: node.info("raft_cluster_version") >= FLOOR) for node in self.nodes))
+        self.nodes.until("the floor", lambda: all(attempt(lambda: node.info("raft_cluster_version") >= FLOOR) for node in self.nodes))
 
     def release_hold(self) -> None:
         assert self.holder
@@ -177,12 +178,12 @@ def held_upgraded(rig: Rig, keys: int) -> None:
     start = subprocess.run([*upgrade.new, "--bind", HOST, "--dir", first.directory, *map(str, [*first.flags, *HOLD])],
                            capture_output=True, text=True, timeout=BOUND_SECONDS)
     print(refusal := start.stdout + start.stderr)
-    assert start.returncode != 0 and "cluster-version-max" in refusal and REMEDY in refusal, start
+    assert start.returncode != 0 and "cluster-version-max" in refusal and "Remove the setting" in refusal, start
     assert files() == before, "the refused start has changed a file"
     first.start(*HOLD, program=upgrade.old)
     upgrade.require_old_cluster()
     first.process.stop()
-    first.start(program=upgrade.new)  # The operator only removes the line.
+    first.start(program=upgrade.new)  # Without the setting.
     upgrade.await_floor()
     upgrade.finish(*others)
 

@@ -1,9 +1,10 @@
 """Three nodes with data and a password, which change their release one at a time."""
 import collections
 import hashlib
+import subprocess
 from collections.abc import Sequence
 
-from rig import Rig
+from rig import BOUND_SECONDS, Rig
 from rig.cluster import Cluster, three_members
 from rig.servers import Member
 from rig.writer import Writer
@@ -24,6 +25,12 @@ MAKE, CHANGE, READ = range(3)
 SHORT_LIVED = ['env', 'HEARTWOOD_START_ARCHIVE=no', 'HEARTWOOD_MEMORY=2g', 'HEARTWOOD_OPTS=-XX:TieredStopAtLevel=1']
 STEADY_FLAGS = ['--election-timeout-ms', 3000, '--leader-wait-ms', 60_000, '--disk-stall-max-ms', 60_000]
 PASSWORD = 'configured'
+
+
+def status_of(node: Member, *flags: str) -> subprocess.CompletedProcess[str]:
+    """Runs this build's heartwood status, which may fail."""
+    return subprocess.run([*SHORT_LIVED, *node.rig.heartwood, 'status', '-h', node.host, '-p', str(node.port), *flags],
+                          capture_output=True, text=True, timeout=BOUND_SECONDS)
 
 
 class Data:
