@@ -53,6 +53,7 @@ import heartwood.server.report.SlowLog;
 import heartwood.server.trace.Tracer;
 import heartwood.server.types.DataCommands;
 import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.NodeLimits;
 import heartwood.storage.Applied;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
@@ -214,7 +215,10 @@ public final class DispatchRig implements NodeListener {
     return new DispatchRig(ClusterVersion.LATEST, 1_000_000, 1 << 30, flags);
   }
 
-  /** A cluster that keeps an old version until {@link #upgrade}. All others have the latest. */
+  /**
+   * A cluster that keeps a version until {@link #upgrade}. All others have the latest. Below the
+   * floor it serves no client: {@link OldCluster} fills such a state.
+   */
   public static DispatchRig atVersion(int version) {
     return new DispatchRig(version, 1_000_000, 1 << 30);
   }
@@ -223,7 +227,7 @@ public final class DispatchRig implements NodeListener {
     return new DispatchRig(ClusterVersion.LATEST, 1_000_000, bytes);
   }
 
-  /** A cluster of an old version, whose node has these values in its configuration. */
+  /** The same, and its node has these values in its configuration. */
   public static DispatchRig atVersion(int version, Map<SharedSetting, String> firstValues) {
     return new DispatchRig(version, 1_000_000, 1 << 30, firstValues);
   }
@@ -551,14 +555,20 @@ public final class DispatchRig implements NodeListener {
     settle();
   }
 
-  /** Becomes leader, by the vote of node 2, and logs the time and the command budget. */
+  /** Becomes leader after the peers have reported, and logs the time and the command budget. */
   public DispatchRig lead() {
+    hearPeers();
+    return elect().report();
+  }
+
+  /** Becomes leader, by the vote of node 2. */
+  public DispatchRig elect() {
     isPeerUp = true;
     for (int i = 0; i < MAX_TICKS && !node.isLeader(); i++) {
       node.tick();
       settle();
     }
-    return report();
+    return this;
   }
 
   /** All members say that they know the latest version of the cluster, and it is raised. */
@@ -569,10 +579,22 @@ public final class DispatchRig implements NodeListener {
 
   /** The peers report the version and the budget that they accept. */
   public DispatchRig report() {
-    engine.onGossip(PEER, clockMillis, version, budgetBytes);
-    engine.onGossip(RIVAL, clockMillis, version, budgetBytes);
+    hearPeers();
     tick();
     return this;
+  }
+
+  private void hearPeers() {
+    hear(PEER, budgetBytes);
+    hear(RIVAL, budgetBytes);
+  }
+
+  /** One peer reports the rig's version, and this budget. */
+  public void hear(NodeId peer, long peerBudgetBytes) {
+    engine.onGossip(
+        peer,
+        clockMillis,
+        new NodeLimits(version, peerBudgetBytes, Long.MAX_VALUE, NodeLimits.OldData.RAISES));
   }
 
   /** Node 3 shows itself as leader of a later term. */
@@ -598,10 +620,13 @@ public final class DispatchRig implements NodeListener {
   }
 
   public void followNext(List<CommandBatch> batches, long stampMillis) {
+    followNext(new EntryProposal(batches, 0, version, stampMillis, 1, outcome -> {}).payload());
+  }
+
+  /** The present leader, node 3, adds this entry to the log and commits it. */
+  public void followNext(byte[] payload) {
     long term = node.core().currentTerm();
     long last = node.core().lastIndex();
-    byte[] payload =
-        new EntryProposal(batches, 0, version, stampMillis, 1, outcome -> {}).payload();
     LogEntry entry = new LogEntry(last + 1, term, EntryKind.COMMANDS, payload);
     node.receive(
         RIVAL,
