@@ -55,7 +55,6 @@ import heartwood.server.threads.NodeThreads;
 import heartwood.server.threads.Relay;
 import heartwood.server.trace.Tracer;
 import heartwood.server.types.DataCommands;
-import heartwood.server.version.Feature;
 import java.time.Clock;
 import java.util.Set;
 import java.util.TreeSet;

@@ -121,16 +121,6 @@ public final class EntryProposal implements Proposal {
     EntryFormat.seal(payload, allFlags, version, stampMillis, seed, count);
   }
 
-  /** Creates a proposal without commands that sets the memory that one command may hold. */
-  public EntryProposal(
-      long budgetBytes, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {
-    this.batches = new ArrayList<>();
-    this.tries = List.of();
-    this.onFate = onFate;
-    payload = EntryFormat.withBudget(budgetBytes);
-    EntryFormat.seal(payload, EntryFormat.BUDGET, version, stampMillis, seed, 0);
-  }
-
   /** Creates a proposal without commands that carries encoded reports of subscribers. */
   public EntryProposal(
       byte[] reports, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {

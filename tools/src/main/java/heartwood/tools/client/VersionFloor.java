@@ -1,6 +1,9 @@
 package heartwood.tools.client;
 
+import static heartwood.server.version.ClusterVersion.FLOOR_RELEASE;
+
 import heartwood.resp.Reply;
+import heartwood.server.report.NodeReport;
 import heartwood.server.version.ClusterVersion;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Waiting;
@@ -16,16 +19,11 @@ import java.util.regex.Pattern;
  * needs to repair such a cluster do not check. Stateless.
  */
 public final class VersionFloor {
-  /** The warning of a node whose cluster cannot rise to the floor. */
-  public static final String WARNING = "BelowFloor";
-
-  /** Release 0.N.0 has brought cluster version N. */
-  public static final String RELEASE = "0." + ClusterVersion.FLOOR + ".0";
 
   public static final String REMEDY =
       ("Upgrade all nodes to %s, remove a lower cluster-version-max, and wait until INFO shows"
               + " raft_cluster_version:%d. See docs/operate/upgrading.md.")
-          .formatted(RELEASE, ClusterVersion.FLOOR);
+          .formatted(FLOOR_RELEASE, ClusterVersion.FLOOR);
 
   private static final Pattern MINOR = Pattern.compile("0\\.(\\d{1,9})\\..*");
 
@@ -59,7 +57,7 @@ public final class VersionFloor {
     Map<String, String> info = ask(node);
     String release = info.getOrDefault("heartwood_version", "");
     if (isTooOld(release)) {
-      throw refusal(node, "runs release " + release, RELEASE);
+      throw refusal(node, "runs release " + release, FLOOR_RELEASE);
     }
     while (isBelowFloor(info) && mayRise(info) && System.nanoTime() - endNanos < 0) {
       Waiting.pause(POLL_MILLIS);
@@ -83,7 +81,7 @@ public final class VersionFloor {
   /** Whether the cluster is new, or is raising its data and has found no obstacle. */
   private static boolean mayRise(Map<String, String> info) {
     return (versionIn(info).equals("0") || "1".equals(info.get("loading")))
-        && !info.containsKey("warning_" + WARNING);
+        && !info.containsKey("warning_" + NodeReport.Warning.BELOW_FLOOR);
   }
 
   private static String versionIn(Map<String, String> info) {

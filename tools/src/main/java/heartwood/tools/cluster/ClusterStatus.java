@@ -179,7 +179,10 @@ record ClusterStatus(
   /** Whether the members work and serve data, and no pattern matches every key by mistake. */
   boolean isHealthy() {
     return areMembersWorking()
-        && !warnsOf(VersionFloor.WARNING, NodeReport.Warning.PATTERN_MISREAD);
+        && !warnsOf(
+            NodeReport.Warning.BELOW_FLOOR,
+            NodeReport.Warning.PEER_REFUSED,
+            NodeReport.Warning.PATTERN_MISREAD);
   }
 
   /** Whether all members reply, know a leader, are fit, are not blocked, and are one cluster. */

@@ -69,7 +69,7 @@ class VersionFloorTest {
 
   @Test
   void nodeAtTheFloorIsAskedOnce() throws IOException {
-    infos = List.of(info(VersionFloor.RELEASE, FLOOR));
+    infos = List.of(info(ClusterVersion.FLOOR_RELEASE, FLOOR));
 
     check(PATIENCE);
 
@@ -78,7 +78,7 @@ class VersionFloorTest {
 
   @Test
   void clusterThatIsHeldBelowTheFloorIsRefusedAtOnce() {
-    infos = List.of(info(VersionFloor.RELEASE, FLOOR - 1));
+    infos = List.of(info(ClusterVersion.FLOOR_RELEASE, FLOOR - 1));
 
     assertThatThrownBy(() -> check(PATIENCE))
         .isInstanceOf(Failure.class)

@@ -2,33 +2,23 @@ package heartwood.server.version;
 
 /**
  * The changes of behaviour that depend on the cluster version, each with the first version that has
- * it. Nodes also apply entries that an older release wrote, and work beside nodes of that release.
- * So code asks before it uses a change, as in {@code keyspace.has(Feature.PIN_OWNERS)}.
+ * it. Nodes replay entries that older releases wrote, and serve at the version before the latest.
+ * So code that applies an entry asks before it uses a change, as in {@code
+ * keyspace.has(Feature.PIN_OWNERS)}. A feature that only chooses how to serve is deleted once
+ * {@link ClusterVersion#FLOOR} has it.
  *
  * <p>A new command needs no feature: its command file gives its first version. The version of a
  * released feature never changes.
  */
 public enum Feature {
-  /** The cluster has transactions, pub/sub, scripts, lists, sets and sorted sets. */
-  TRANSACTIONS(1),
-
-  /** The cluster has keyspace notifications and client-side caching. */
-  NOTIFICATIONS(1),
-
   /** Floats may be hexadecimal, as in Redis. */
   HEXADECIMAL_FLOATS(1),
 
   /** A revision that changes too many bytes is discarded. */
   REVISION_LIMIT(1),
 
-  /** The cluster has streams, geospatial members, HyperLogLog, SORT and blocking commands. */
-  QUEUES(2),
-
   /** A write that collects too much is discarded, including what it has written. */
   DISCARDED_LARGE_RESULTS(2),
-
-  /** The log keeps large payloads in its journal. */
-  JOURNAL_PAYLOADS(2),
 
   /** The command budget comes from the log, and replaces the fixed limits. */
   COMMAND_BUDGET(3),
@@ -36,17 +26,8 @@ public enum Feature {
   /** The cluster has ACL users. */
   USERS(3),
 
-  /** A large REWIND runs in slices. */
-  SLICED_REWIND(3),
-
-  /** The cluster has ONCE and its tokens. */
-  ONCE(3),
-
   /** CONFIG SET changes the limits that all nodes share. */
   SHARED_LIMITS(3),
-
-  /** The importer restores large streams in parts. */
-  STREAM_PARTS(3),
 
   /** Small collections are packed into their metadata row. */
   PACKED_COLLECTIONS(3),
@@ -99,21 +80,6 @@ public enum Feature {
   /** Scripts have the table {@code server}, and {@code cjson} encodes large keys as Redis does. */
   REDIS_SCRIPT_LIBRARIES(3),
 
-  /** A recovery or a restore gives the cluster a new incarnation. */
-  NEW_INCARNATION(3),
-
-  /** The configuration counts the node numbers that it has given out. */
-  COUNTED_NODES(3),
-
-  /** A leader logs the tickets of forwarded writes, and learns their clients and traces. */
-  FORWARDED_ORIGINS(3),
-
-  /** Frames to peers may be compressed. */
-  COMPRESSED_FRAMES(3),
-
-  /** The reply to a forwarded command says whether the command ran. */
-  REPLY_KINDS(4),
-
   /** An entry that stores many keys or elements also removes more expired and deleted ones. */
   PROPORTIONAL_SWEEP(4),
 
@@ -150,12 +116,6 @@ public enum Feature {
   /** REWIND can copy an old value to another key. */
   REWIND_AS(4),
 
-  /** A transaction can watch keys since an earlier moment. */
-  WATCH_SINCE(4),
-
-  /** The log has the protocol of each write's client, because JSON commands depend on it. */
-  LOGGED_PROTOCOL(4),
-
   /** RESTORE reads the payloads of RDB version 15. */
   RDB_15(4),
 
@@ -168,8 +128,6 @@ public enum Feature {
   /** A JSON filter tests every match of its paths, and selects only children. */
   CORRECTED_JSON_FILTERS(5),
 
-  /** An entry has a budget of steps, after which further commands are skipped. */
-  STEP_BUDGET(5),
   /** History records whether a write replaces a value, and an undo takes doubt as a conflict. */
   WRITE_MARKS(5),
   /** REWIND DB without CONFIRM is refused if a key has that very name. */
@@ -177,12 +135,6 @@ public enum Feature {
 
   /** Arithmetic on an integer in a JSON array is exact up to 2^64 - 1. */
   UNSIGNED_JSON_ARITHMETIC(5),
-
-  /** A node with a damaged log starts as a suspect, and asks its leader for a new term. */
-  SUSPECT_LOGS(5),
-
-  /** A heartbeat asks for a promise only if a lease needs it. */
-  EARLY_VOTES(5),
 
   /** A write records its footprint, and the name of the feed with diffs is reserved. */
   DIFFS(5),
@@ -284,18 +236,11 @@ public enum Feature {
   /** A purge also clears what the rows of the current value keep of removed elements. */
   PURGED_REMAINS(7),
 
-  /** An entry can skip revisions and keep the incarnation, as a restored copy needs. */
-  COPY_GAPS(9),
-
   /** A purge reaches rows that no kept version points to, and a revision leaves fewer of them. */
   PURGED_ORPHANS(8),
 
-  /** The retry of a blocked client can name a key, and then runs only if that key has elements. */
-  KEYED_RETRIES(8),
   /** A blocked XREADGROUP with CLAIM goes on searching after a batch of pending entries. */
   CONTINUED_CLAIMS(8),
-  /** An entry with commands can also sweep. Its step budget then starts no backfill. */
-  CARRIED_SWEEPS(8),
   /** Scripts may call WAIT and WAITAOF. */
   WAIT_IN_SCRIPTS(8),
   /** A script that raises a table without {@code err} fails with Redis' text. */
@@ -317,9 +262,6 @@ public enum Feature {
 
   /** The commands of an entry draw random numbers that are independent of each other. */
   INDEPENDENT_RANDOM(9),
-
-  /** A logged command can have a cap on its scripts' steps. Beyond it, the log is cut before it. */
-  SCRIPT_CAPS(9),
 
   /** A node of a sorted set splits in the middle, unless the whole set has grown at its end. */
   EVEN_SCORE_SPLITS(9),
@@ -350,9 +292,6 @@ public enum Feature {
 
   /** History gives way to max-data-bytes. */
   QUOTA_LIMIT(10),
-
-  /** The cache gives way to the disks of followers too. */
-  CACHE_FITS_FOLLOWERS(11),
 
   /** An eviction deletes the chunks of strings itself, and does not queue them for the sweep. */
   DIRECT_EVICTION(11),

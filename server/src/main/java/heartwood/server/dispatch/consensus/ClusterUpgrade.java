@@ -27,9 +27,9 @@ import java.util.Map;
  * </ul>
  *
  * <p>The leader decides only after it has applied the no-op of its term, and so all earlier entries
- * (Raft §8). If no state exists at the end of the log, the log has no command, and {@link WritePath} holds
- * all other proposals back. So a state has the values of one node from its beginning, however many
- * leaders die meanwhile, and a state that exists never gets them again.
+ * (Raft §8). If no state exists at the end of the log, the log has no command, and {@link
+ * WritePath} holds all other proposals back. So a state has the values of one node from its
+ * beginning, however many leaders die meanwhile, and a state that exists never gets them again.
  */
 public final class ClusterUpgrade {
   private final RaftNode node;

@@ -1,9 +1,9 @@
 package heartwood.tests.process.members;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static heartwood.server.version.ClusterVersion.FLOOR;
 import static heartwood.server.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
