@@ -27,7 +27,7 @@ final class MetricFamilies {
 
   /** Takes the samples of a gauge or counter. */
   interface Samples {
-    void add(double value, String... labels);
+    void add(Number value, String... labels);
   }
 
   MetricFamilies(String prefix) {
@@ -45,17 +45,17 @@ final class MetricFamilies {
   }
 
   void gauge(String name, String help, Number value) {
-    gauges(name, help).add(value.doubleValue());
+    gauges(name, help).add(value);
   }
 
   void counter(String name, String help, Number value) {
-    counters(name, help).add(value.doubleValue());
+    counters(name, help).add(value);
   }
 
   Samples gauges(String name, String help) {
     GaugeSnapshot.Builder family = add(GaugeSnapshot.builder(), name, help);
     return (value, labels) ->
-        family.dataPoint(new GaugeDataPointSnapshot(value, Labels.of(labels), null));
+        family.dataPoint(new GaugeDataPointSnapshot(value.doubleValue(), Labels.of(labels), null));
   }
 
   Samples counters(String name, String help) {
@@ -63,7 +63,8 @@ final class MetricFamilies {
     // The library refuses a negative count, by which the JVM says that it does not know one.
     return (value, labels) ->
         family.dataPoint(
-            new CounterDataPointSnapshot(Math.max(0, value), Labels.of(labels), null, 0));
+            new CounterDataPointSnapshot(
+                Math.max(0, value.doubleValue()), Labels.of(labels), null, 0));
   }
 
   <B extends MetricSnapshot.Builder<B>> B add(B family, String name, String help) {

@@ -31,11 +31,9 @@ class TlsInputsTest {
   private static final Map<String, String> RARE_KEYS =
       Map.of("p521", P_521, "ed25519", "ed25519", "pss", "rsa-pss -pkeyopt rsa_keygen_bits:2048");
 
-  private final Path directory;
   private final OpenSslFiles files;
 
   TlsInputsTest(@TempDir Path directory) {
-    this.directory = directory;
     files = new OpenSslFiles(directory);
     files.issue("node", "ca", P_256, PEER);
   }
