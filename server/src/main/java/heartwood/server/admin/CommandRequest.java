@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  *
  * <p>{@code POST /v1/commands} takes a batch, which runs on one connection. Its fields {@code
- * length} divide the words into commands, and {@code timeout} is in seconds. It has a path of its
- * own, because an older node would run all the words as one command.
+ * length} divide the words into commands, and {@code timeout} is in seconds.
  *
  * @param commands the commands to run in this order
  * @param setupCount how many of them only log in and select the database

@@ -40,7 +40,7 @@ public final class ScriptedClient implements MemorySocket.Peer {
   /** The ticket that the client's node adds to the commands that it forwards. */
   public Ticket ticket = Ticket.NONE;
 
-  /** Whether that node marks them as lone writes. A node of release 0.10.0 never does. */
+  /** Whether that node marks them as lone writes. */
   public boolean promisesLoneWrites;
 
   private final DispatchRig rig;

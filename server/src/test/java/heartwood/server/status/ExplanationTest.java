@@ -69,7 +69,6 @@ class ExplanationTest {
                 + " voters answer, 2 must answer; silent: n3 for 4000 s; n1 has no connection to n3.");
   }
 
-  /** A leader of release 0.2.0 reports only the failed members. */
   @Test
   void followerSaysWhatItsLeaderHasNotReported() {
     assertThat(following(null, Set.of(N3)))

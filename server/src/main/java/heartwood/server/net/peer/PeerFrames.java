@@ -26,7 +26,7 @@ import java.util.List;
  *   MESSAGE  one Raft message                              see {@code MessageCodec}
  *   FORWARD, REPLIES                                       see {@code ForwardFormat}, {@code ReplyRecord}
  *   FRAGMENT kind(1) isLast(1) bytes                       a body that is longer than a frame
- *   NEWS     facts about the sender, see {@link PeerGossip}  on a control connection
+ *   NEWS     about the sender, see {@link PeerGossip}      on a control connection
  *   PUBSUB_REQUEST, PUBSUB_ANSWER                          see {@link PubSubRequestFormat}; likewise
  *   PROBE    a probe or its answer, see {@code ProbeFormat} the only frame of a connection of its own
  *   SUBSCRIBERS see {@code SubscriberSync}                 on a control connection

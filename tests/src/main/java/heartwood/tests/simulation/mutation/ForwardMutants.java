@@ -42,7 +42,7 @@ final class ForwardMutants {
             "reads the outcome from a script's error",
             CLIENT,
             "case RESULTS, PAUSED -> null;",
-            "case RESULTS, PAUSED -> UnmarkedReplies.claimOf(bytes, start, end);"),
+            "case RESULTS, PAUSED -> noResultWithText(Arrays.copyOfRange(bytes, start, end));"),
         forward(
             "does not wait for the log",
             CLIENT,
