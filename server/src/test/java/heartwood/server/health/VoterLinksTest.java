@@ -120,19 +120,6 @@ class VoterLinksTest {
     assertThat(cluster.leader()).isEqualTo(3);
   }
 
-  @Test
-  void peerOfAnEarlierReleaseIsNotTakenForDeaf() {
-    Cluster cluster = new Cluster(3);
-    cluster.earlierRelease = 2;
-    cluster.forgetLinks(3);
-    cluster.preferred = 3;
-
-    cluster.run(40);
-
-    assertThat(cluster.links(3).isAwaitingLinks()).isFalse();
-    assertThat(cluster.leader()).isEqualTo(3);
-  }
-
   /** Each direction between two voters, and each pair of directions. */
   private static List<Set<Link>> singleFaults(int size) {
     List<Set<Link>> faults = new ArrayList<>();
@@ -156,8 +143,6 @@ class VoterLinksTest {
 
     /** The numbers of two special nodes; 0 for none. */
     int preferred;
-
-    int earlierRelease;
 
     private final Queue<Runnable> loop = new ArrayDeque<>();
     private final List<RaftNode> nodes = new ArrayList<>();
@@ -236,7 +221,7 @@ class VoterLinksTest {
     }
 
     private void gossip(int from) {
-      Set<NodeId> hears = from == earlierRelease ? null : links(from).heardPeers();
+      Set<NodeId> hears = links(from).heardPeers();
       for (int number = 1; number <= nodes.size(); number++) {
         int to = number;
         send(

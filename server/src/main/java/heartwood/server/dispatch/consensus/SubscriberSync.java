@@ -10,7 +10,6 @@ import heartwood.server.pubsub.SubscriberReport;
 import heartwood.server.pubsub.SubscriberReporter;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.version.ClusterVersion;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -195,7 +194,7 @@ public final class SubscriberSync {
 
   private void maybeLog() {
     // Clients may subscribe while the state is below the floor. Their reports wait for the raise.
-    if (pending.size() > 0 && applied.clusterVersion() >= ClusterVersion.FLOOR) {
+    if (pending.size() > 0 && applied.isAtFloor()) {
       ByteArrayOutputStream reports = pending;
       pending = new ByteArrayOutputStream(); // A proposal may call this method again.
       if (!writes.tryProposeSubscribers(reports.toByteArray(), this::forgetReports)) {

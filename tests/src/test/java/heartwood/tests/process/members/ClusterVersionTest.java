@@ -26,7 +26,7 @@ class ClusterVersionTest {
       assertThatThrownBy(() -> cluster.call(2, "EVAL", "redis.call('DEL','jobs') error('x')", "0"))
           .hasMessageContaining("ERR user_script");
       assertThat(cluster.integer(2, "LLEN", "jobs")).isEqualTo(1);
-      assertThat(cluster.raft(leader, "raft_cluster_version")).isEqualTo(LATEST);
+      cluster.awaitVersion();
 
       cluster.start(3, "--" + MAX, Integer.toString(FLOOR));
       cluster.awaitLog(leader, "Run CONFIG SET cluster-version-max 12 on n3");
