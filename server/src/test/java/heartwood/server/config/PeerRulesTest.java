@@ -51,7 +51,7 @@ class PeerRulesTest {
     assertThat(
             reasons(
                 "--cluster-peers a:1 a:1 --node-id 2 --cluster-bootstrap yes --cluster-join yes"
-                    + "  --cluster-announce-port 1"))
+                    + " --cluster-announce-port 1"))
         .map(reason -> reason.split("[: ]", 2)[0])
         .containsExactlyInAnyOrder(
             "cluster-peers",
