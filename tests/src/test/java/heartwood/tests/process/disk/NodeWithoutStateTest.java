@@ -60,7 +60,8 @@ class NodeWithoutStateTest {
       for (int node : List.of(lost, joining)) {
         try (RawConnection client = cluster.connect(node)) {
           client.call("MULTI");
-          for (String request : List.of("RPUSH jobs 1", "EXEC", "RPUSH jobs 1", "GET filler")) {
+          assertThat(client.call("RPUSH", "jobs", "1")).isEqualTo(new Reply.SimpleString("QUEUED"));
+          for (String request : List.of("EXEC", "RPUSH jobs 1", "GET filler")) {
             assertThat(RawConnection.errorOf(client.call(request.split(" ", -1))))
                 .matches(TEMPORARY);
           }

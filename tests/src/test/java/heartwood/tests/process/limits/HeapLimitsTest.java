@@ -35,9 +35,6 @@ class HeapLimitsTest {
 
   @Test
   void smallestHeapSetsTheBudgetAndTooSmallAHeapIsReported() throws IOException {
-    TestLog.current()
-        .allowErrors(
-            "node failed, stopping", "node stopped after a failure", "node stopped at an entry");
     cluster = LocalCluster.of(3, "-Xmx256m", EXIT);
     int leader = cluster.awaitLeader();
     int small = cluster.follower();
@@ -46,8 +43,8 @@ class HeapLimitsTest {
       cluster.kill(small);
       assertThat(Replied.elements(copy(client, 30_000))).hasSize(30_000);
       cluster.launch(small, "-Xmx96m");
-      cluster.awaitExit(small);
-      assertThat(cluster.log(small)).contains("Start the node with a heap of at least");
+      cluster.awaitLog(leader, "Start n" + small + " once with a larger heap");
+      cluster.stop(small);
 
       cluster.launch(small, "-Xmx200m");
       Await.until("a budget for 200 MB", () -> budgetMb(leader) >= 40 && budgetMb(leader) <= 50);
@@ -59,6 +56,24 @@ class HeapLimitsTest {
       assertThat(Replied.text(copy(client, 3_000))).contains("more than 2 MB");
       cluster.awaitEqualStates();
     }
+  }
+
+  @Test
+  void nodeThatCannotReplayItsLogNamesTheHeapThatItNeeds() throws IOException {
+    TestLog.current()
+        .allowErrors(
+            "node failed, stopping", "node stopped after a failure", "node stopped at an entry");
+    cluster = LocalCluster.of(1, "-Xmx256m", EXIT);
+    try (RawConnection client = cluster.connect(cluster.awaitLeader())) {
+      client.call("SET", "t", "x".repeat(1_000));
+      assertThat(Replied.elements(copy(client, 30_000))).hasSize(30_000);
+    }
+    cluster.kill(1);
+
+    cluster.launch(1, "-Xmx96m");
+
+    cluster.awaitExit(1);
+    assertThat(cluster.log(1)).contains("Start the node with a heap of at least");
   }
 
   private long budgetMb(int node) {
