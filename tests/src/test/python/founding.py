@@ -103,7 +103,7 @@ class Founding:
         small = server(self.rig.heartwood, SMALL_HEAP_MB)
         self.founders[0].call("EVAL", LARGE_SCRIPT, 0, 2 * SMALL_BUDGET)
         self.late.start(program=small)
-        remedy = self.await_refusal(r"The heap of n3 .*Start n3 once with a larger heap, as in HEARTWOOD_OPTS=-Xmx(\d+)m")
+        remedy = self.await_refusal(r"The heap of n3 .*Start n3 once with a larger heap, as with -Xmx(\d+)m in HEARTWOOD_OPTS")
         self.late.process.stop()
         self.late.start(program=server(self.rig.heartwood, int(remedy[1])))
         self.late.await_reply()

@@ -164,8 +164,8 @@ public final class PeerAdmission {
     return new Refusal(
         "The heap of %s has %d MB, and the log entries that it lacks need %d MB."
             .formatted(peer, MemoryBounds.heapMegabytesFor(affordableBytes), heap),
-        ("Start %s once with a larger heap, as in HEARTWOOD_OPTS=-Xmx%dm, let it catch up, and stop"
-                + " it normally.")
+        ("Start %s once with a larger heap, as with -Xmx%dm in HEARTWOOD_OPTS. Let it catch up, and"
+                + " stop it normally.")
             .formatted(peer, heap));
   }
 }
