@@ -204,7 +204,7 @@ final class OtherImages {
       return raw(variable);
     }
     try {
-      String text = String.join("\n", TextFile.lines(Path.of(file))).replaceFirst("\n+\\z", "");
+      String text = String.join("\n", TextFile.lines(Path.of(file))).replaceFirst("\n\\s*\\z", "");
       if (text.isEmpty()) {
         throw new ConfigException(variable + "_FILE: " + file + " is empty");
       }

@@ -75,7 +75,7 @@ class OtherImagesTest {
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
   void passwordFileFromWindowsHasTheSamePassword(String charset) throws Exception {
     Path file = root.resolve("password");
-    Files.writeString(file, "\ufeff sésame\r\n", Charset.forName(charset));
+    Files.writeString(file, "\ufeff sésame\r\n \t\r\n", Charset.forName(charset));
     environment.put("REDIS_PASSWORD_FILE", file.toString());
 
     assertThat(read().config().get(Directives.REQUIREPASS)).isEqualTo(" sésame");

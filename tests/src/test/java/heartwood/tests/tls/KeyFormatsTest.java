@@ -126,6 +126,8 @@ class KeyFormatsTest {
             pem.replace('\n', ' '),
             pem.replace("\n", "\u00a0\n"),
             pem.indent(4),
+            pem.replace("=", ""),
+            pem.replace("\n", "\n> "),
             curve + pem,
             Files.readString(Path.of(files.certificate("node"))).strip() + pem)) {
       for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {

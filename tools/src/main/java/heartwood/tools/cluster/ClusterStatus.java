@@ -283,8 +283,14 @@ record ClusterStatus(
     return members.stream().flatMap(member -> member.infoWarnings().stream()).toList();
   }
 
-  /** A warning for each member whose release is below the {@link VersionFloor}. */
+  /**
+   * A warning for each member whose release is below the {@link VersionFloor}. There is none if a
+   * node refuses such a member, because that node knows the remedy better.
+   */
   List<NodeReport.Warning> releaseWarnings() {
+    if (warnsOf(NodeReport.Warning.BELOW_FLOOR, NodeReport.Warning.PEER_REFUSED)) {
+      return List.of();
+    }
     return members.stream()
         .filter(member -> VersionFloor.isTooOld(member.release()))
         .map(

@@ -178,7 +178,10 @@ public final class StatusCommand implements Callable<Integer> {
           .anyMatch(each -> each.name().equals("HistoryShort"))) {
         HistoryLines.writers(histories).ifPresent(Stdio.out()::println);
       }
-      status.infoWarnings().forEach(each -> Stdio.out().println("Warning: " + each.text()));
+      status.infoWarnings().stream()
+          .map(each -> "Warning: " + each.text())
+          .distinct()
+          .forEach(Stdio.out()::println);
       status
           .releaseWarnings()
           .forEach(each -> Stdio.out().println("Warning: " + each.text() + " " + each.remedy()));

@@ -149,6 +149,15 @@ class VersionFloorTest {
   }
 
   @Test
+  void statusPrefersTheRemedyOfANodeThatRefusesTheOldOne() {
+    infos = List.of(info("0.10.0", 10) + "warning_PeerRefused:Install this release on n3.\r\n");
+
+    assertThat(run("status --timeout 1m").text())
+        .contains("Install this release on n3.")
+        .doesNotContain(VersionFloor.REMEDY);
+  }
+
+  @Test
   void statusShowsTheNodesOwnWarningAndIsUnhealthy() {
     infos = List.of(info(CURRENT, 10) + "loading:1\r\nwarning_BelowFloor:n2 is too old.\r\n");
 

@@ -33,18 +33,26 @@ public final class PemFile {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
+  /** The lines with which OpenSSL's old format names a key's encryption. */
+  private static final Pattern HEADERS =
+      Pattern.compile("(?s)(Proc-Type: *4,ENCRYPTED).*?(DEK-Info: *[\\w-]+,\\p{XDigit}+)");
+
   private final String file;
   private final List<Block> blocks;
 
   private record Block(String label, String base64) {
     byte[] bytes() {
-      return Base64.getMimeDecoder().decode(base64);
+      return Base64.getMimeDecoder().decode(HEADERS.matcher(base64).replaceFirst(""));
     }
 
-    /** Like {@link #bytes}, it ignores what a web page adds to a copy, such as no-break spaces. */
+    /** The block without what a mail or a web page adds to a copy, which Bouncy Castle refuses. */
     String text() {
-      String ascii = base64.replaceAll("\\P{ASCII}", "");
-      return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n".formatted(label, ascii.strip());
+      Matcher headers = HEADERS.matcher(base64);
+      return "-----BEGIN %1$s-----\n%2$s%3$s\n-----END %1$s-----\n"
+          .formatted(
+              label,
+              headers.find() ? headers.group(1) + "\n" + headers.group(2) + "\n\n" : "",
+              Base64.getEncoder().encodeToString(bytes()));
     }
   }
 
