@@ -77,6 +77,7 @@ public final class EngineState {
                 threads.searchers(),
                 threads.batchReaders(),
                 threads.apply(),
+                clock::monotonicNanos,
                 settings.longReadMaxMillis(),
                 settings.parallelReads(),
                 onStateFailure));

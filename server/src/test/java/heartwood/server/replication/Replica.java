@@ -102,6 +102,7 @@ final class Replica {
                 new Readers.Pool(Runnable::run, 1),
                 readers::add,
                 Runnable::run,
+                () -> 0,
                 () -> Long.MAX_VALUE,
                 () -> policy,
                 failures::add));

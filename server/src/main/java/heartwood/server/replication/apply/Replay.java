@@ -42,6 +42,7 @@ public final class Replay {
                 inline,
                 inline,
                 () -> 0,
+                () -> 0,
                 () -> Readers.Policy.NEVER,
                 failure -> {}));
   }

@@ -2,10 +2,18 @@ package heartwood.server.replication.read;
 
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.read.Reads.Mode;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A batch whose reads may run. Its mutable fields are confined to the apply thread. */
 final class ReadBatch {
+  /**
+   * How long a follower waits for a timestamp from after a read's arrival. An older one may be that
+   * of an entry that was in flight then. After this time, it shows that the leader's clock is
+   * behind.
+   */
+  private static final long MAX_FOLLOWER_WAIT_MILLIS = 1500;
+
   final CommandBatch commands;
   final Mode mode;
 
@@ -13,6 +21,12 @@ final class ReadBatch {
   final long sinceMillis;
 
   private final long arrivalMillis;
+
+  /** The timestamp of the first entry that was applied while the reads waited; 0 before that. */
+  private long firstStampMillis;
+
+  /** When that entry was applied, by the monotonic clock. */
+  private long firstStampNanos;
 
   boolean awaitsReader;
   @Nullable PreparedReads prepared;
@@ -22,6 +36,24 @@ final class ReadBatch {
     this.mode = mode;
     sinceMillis = mode == Mode.STALE ? 0 : arrivalMillis;
     this.arrivalMillis = arrivalMillis;
+  }
+
+  /**
+   * An entry was applied while the reads waited. Returns whether they accept its timestamp,
+   * although it may be from before their arrival.
+   *
+   * <p>The wait must be over by both nodes' clocks. The leader's timestamps may jump between two
+   * entries in flight, and the follower may pause between them. The follower's log time is no
+   * measure, because it jumps too.
+   */
+  boolean tryEndWaitAt(long stampMillis, long nanos) {
+    if (firstStampMillis == 0) {
+      firstStampMillis = stampMillis;
+      firstStampNanos = nanos;
+    }
+    return mode == Mode.FOLLOWER
+        && stampMillis - firstStampMillis >= MAX_FOLLOWER_WAIT_MILLIS
+        && TimeUnit.NANOSECONDS.toMillis(nanos - firstStampNanos) >= MAX_FOLLOWER_WAIT_MILLIS;
   }
 
   /**

@@ -39,13 +39,6 @@ final class ReadScheduler {
   /** Replies leave after this many reads, so that the event loop sends while later reads run. */
   private static final int READS_PER_FLUSH = 128;
 
-  /**
-   * How long a follower waits for a stamp from after a read's arrival. An older stamp may be that
-   * of an entry that was in flight then. After this time, it shows that the leader's clock is
-   * behind.
-   */
-  private static final int MAX_FOLLOWER_WAIT_MILLIS = 1500;
-
   /** The waiting reads of one client. The limit on pending commands bounds them. */
   private static final class ClientQueue {
     final ArrayDeque<PendingRead> reads = new ArrayDeque<>();
@@ -70,6 +63,7 @@ final class ReadScheduler {
   private final LongReads longReads;
   private final Replies replies;
   private final LongSupplier clockMillis;
+  private final LongSupplier monotonicNanos;
   private final LongConsumer timeIsWanted;
 
   /** Invariant: no queue is empty. */
@@ -86,12 +80,14 @@ final class ReadScheduler {
       LongReads longReads,
       Replies replies,
       LongSupplier clockMillis,
+      LongSupplier monotonicNanos,
       LongConsumer timeIsWanted) {
     this.state = state;
     this.answers = answers;
     this.longReads = longReads;
     this.replies = replies;
     this.clockMillis = clockMillis;
+    this.monotonicNanos = monotonicNanos;
     this.timeIsWanted = timeIsWanted;
     replies.onRoom(() -> wake(AWAITS_MEMORY));
     longReads.onAnswered(() -> wake(AWAITS_LONG_READ));
@@ -241,11 +237,11 @@ final class ReadScheduler {
     if (state.stampMillis() < wantedMillis) {
       return;
     }
-    long overdueMillis = clockMillis.getAsLong() - MAX_FOLLOWER_WAIT_MILLIS;
+    long nanos = monotonicNanos.getAsLong();
     for (ClientQueue queue : queuesWith(each -> each.reason == AWAITS_TIME)) {
-      queue.reads.stream()
-          .takeWhile(read -> read.batch.sinceMillis <= overdueMillis)
-          .forEach(read -> read.isTimeSettled |= read.batch.mode == Mode.FOLLOWER);
+      for (PendingRead read : queue.reads) {
+        read.isTimeSettled |= read.batch.tryEndWaitAt(state.stampMillis(), nanos);
+      }
     }
     endWaitForTime().forEach(read -> read.retry().run());
   }

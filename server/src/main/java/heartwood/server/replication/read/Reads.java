@@ -81,7 +81,13 @@ public final class Reads {
     answers = new ReadAnswers(state, runner, replies, counters, longReads);
     scheduler =
         new ReadScheduler(
-            state, answers, longReads, replies.unobserved(), clockMillis, timeIsWanted);
+            state,
+            answers,
+            longReads,
+            replies.unobserved(),
+            clockMillis,
+            readers.monotonicNanos(),
+            timeIsWanted);
     coldPages = new ColdPages(state, table);
     dryRuns = new DryRuns(state, replies, counters, coldPages, clockMillis);
     parallelReads =

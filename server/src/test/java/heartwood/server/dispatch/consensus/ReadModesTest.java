@@ -161,16 +161,63 @@ class ReadModesTest {
   }
 
   @Test
-  void expiryFollowsTheLeadersClockNotTheFollowers() {
+  void jumpOfTheClocksDoesNotEndAFollowersWaitForLogTime() {
     DispatchRig rig = followerWith("SET foo 1 PX 100");
-    rig.clockMillis += 1000;
+    long writtenMillis = rig.clockMillis;
+    rig.advance(200);
+    ScriptedClient client = rig.proxiedClient().run("PTTL foo");
+    rig.answerReadIndex(0, 0);
+
+    jumpAllClocks(rig, 600_000);
+    rig.followNext(List.of(), writtenMillis + 50);
+    rig.followNext();
+
+    assertThat(client.heard).containsExactly(":-2");
+  }
+
+  @Test
+  void pauseOfAFollowerDoesNotEndItsWaitForLogTime() {
+    DispatchRig rig = followerWith("SET foo 1 PX 100");
+    long writtenMillis = rig.clockMillis;
+    rig.advance(200);
     ScriptedClient client = rig.proxiedClient().run("GET foo");
     rig.answerReadIndex(0, 0);
 
-    long leaderMillis = rig.clockMillis - 950;
-    rig.clockMillis += 1500;
-    rig.monotonicNanos += 1_500_000_000;
+    rig.followNext(List.of(), writtenMillis + 40);
+    rig.advance(2000);
+    rig.followNext(List.of(), writtenMillis + 50);
+    rig.followNext();
+
+    assertThat(client.heard).containsExactly("$-1");
+  }
+
+  @Test
+  void jumpBetweenTwoEntriesInFlightDoesNotEndAFollowersWaitForLogTime() {
+    DispatchRig rig = followerWith("SET foo 1 PX 600100");
+    long writtenMillis = rig.clockMillis;
+    jumpAllClocks(rig, 600_200);
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
+    rig.answerReadIndex(0, 0);
+
+    rig.followNext(List.of(), writtenMillis + 40);
+    rig.followNext(List.of(), writtenMillis + 600_050);
+    rig.followNext();
+
+    assertThat(client.heard).containsExactly("$-1");
+  }
+
+  @Test
+  void expiryFollowsTheLeadersClockNotTheFollowers() {
+    DispatchRig rig = followerWith("SET foo 1 PX 2000");
+    long leaderMillis = rig.clockMillis + 50;
+    jumpAllClocks(rig, 5000);
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
+    rig.answerReadIndex(0, 0);
+
     rig.followNext(List.of(), leaderMillis);
+    assertThat(client.heard).isEmpty();
+    rig.advance(1500);
+    rig.followNext(List.of(), leaderMillis + 1500);
 
     assertThat(client.heard).containsExactly("$1 1");
   }
@@ -394,6 +441,12 @@ class ReadModesTest {
     rig.follow();
     rig.readsAtFollower = true;
     return rig;
+  }
+
+  private static void jumpAllClocks(DispatchRig rig, long millis) {
+    rig.clockMillis += millis;
+    rig.hear(DispatchRig.PEER, rig.budgetBytes);
+    rig.hear(DispatchRig.RIVAL, rig.budgetBytes);
   }
 
   private static void call(DispatchRig rig, String command) {
