@@ -36,8 +36,10 @@ public final class JvmFlags {
   private static final String LESS_INLINING = "-XX:FreqInlineSize=150 -XX:InlineSmallCode=1000";
 
   /** G1 would mark only when garbage has filled the heap, and then grow it again. */
-  private static final String EARLY_MARKING =
-      "-XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70";
+  private static final String EARLY_MARKING = "-XX:-G1UseAdaptiveIHOP";
+
+  /** It deprecates the option's old name, which a later JDK is to refuse (JDK-8227106). */
+  private static final int FIRST_JDK_WITH_G1IHOP = 27;
 
   /**
    * G1 would grow the heap to collect less often, which is in vain with a limited young generation.
@@ -209,7 +211,11 @@ public final class JvmFlags {
     if (!choosesCollector(own + " " + given.forAllJvms())) {
       flags.addAll(words("-XX:+UseG1GC -XX:MaxTenuringThreshold=1"));
       if (!SETS_GROWTH.matcher(own + " " + given.forAllJvms()).find()) {
-        flags.addAll(words(EARLY_MARKING));
+        flags.add(EARLY_MARKING);
+        flags.add(
+            jdk < FIRST_JDK_WITH_G1IHOP
+                ? "-XX:InitiatingHeapOccupancyPercent=70"
+                : "-XX:G1IHOP=70");
         if (jdk <= LAST_JDK_WITH_LESS_GROWTH) {
           flags.add(LESS_GROWTH);
         }

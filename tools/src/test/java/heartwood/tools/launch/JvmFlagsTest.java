@@ -93,6 +93,16 @@ class JvmFlagsTest {
   }
 
   @Test
+  void eachJdkGetsItsOwnNameForTheMarkingThreshold() {
+    assertThat(new JvmFlags(Map.of(), 26).of(List.of("server")))
+        .contains("-XX:InitiatingHeapOccupancyPercent=70")
+        .noneMatch(flag -> flag.contains("G1IHOP"));
+    assertThat(new JvmFlags(Map.of(), 27).of(List.of("server")))
+        .contains("-XX:G1IHOP=70")
+        .noneMatch(flag -> flag.contains("InitiatingHeapOccupancyPercent"));
+  }
+
+  @Test
   void onlyTestedJdksGetTheTimeRatio() {
     assertThat(new JvmFlags(Map.of(), 25).of(List.of("server"))).contains("-XX:GCTimeRatio=1");
     assertThat(new JvmFlags(Map.of(), 26).of(List.of("server")))
