@@ -44,7 +44,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <lz4.version>1.16.0</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <hash4j.version>0.31.0</hash4j.version>
     <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
     <picocli.version>4.7.7</picocli.version>
