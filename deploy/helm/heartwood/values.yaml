@@ -52,6 +52,9 @@ auth:
 tls:
   # A Secret with the keys tls.crt, tls.key and ca.crt, as cert-manager writes it. Empty: no TLS.
   existingSecret: ""
+  # Accepts peers without a certificate, so any pod that reaches the peer port can read and change all data.
+  # A new cluster needs this, unless it has existingSecret and peers is require.
+  insecurePeers: false
   # "off", allow or require. Peers also have prefer.
   clients: require
   admin: require

@@ -121,6 +121,20 @@ The release as it runs now, as YAML. Empty if it has no StatefulSet.
 size={{ .Values.persistence.size }},storageClass={{ .Values.persistence.storageClass | default "" }}
 {{- end -}}
 
+{{/* yes if a peer needs no certificate, otherwise empty. */}}
+{{- define "heartwood.hasPlainPeers" -}}
+{{- if not (and .Values.tls.existingSecret (eq .Values.tls.peers "require")) }}yes{{ end -}}
+{{- end -}}
+
+{{/* The commands that create the Secret NAME-tls with a certificate for all nodes. */}}
+{{- define "heartwood.certificateCommands" -}}
+{{- $name := include "heartwood.name" . -}}
+{{- $namespace := .Release.Namespace -}}
+{{- $domain := printf "%s.svc.%s" $namespace .Values.clusterDomain -}}
+heartwood certs --out {{ $name }}-tls {{ $name }} {{ $name }}.{{ $namespace }} {{ $name }}.{{ $namespace }}.svc {{ $name }}.{{ $domain }} {{ $name }}-admin.{{ $namespace }}.svc '*.{{ $name }}-peers.{{ $domain }}'
+kubectl -n {{ $namespace }} create secret generic {{ $name }}-tls --from-file tls.crt={{ $name }}-tls/node.crt --from-file tls.key={{ $name }}-tls/node.key --from-file {{ $name }}-tls/ca.crt
+{{- end -}}
+
 {{/* How to reach the admin port: http or https. */}}
 {{- define "heartwood.adminScheme" -}}
 {{- and (not (empty .Values.tls.existingSecret)) (eq .Values.tls.admin "require") | ternary "https" "http" -}}
@@ -153,7 +167,7 @@ sentinel: 26379
 cluster-id: {{ include "heartwood.clusterId" . | quote }}
 cluster-peers: {{ join " " $peers | quote }}
 node-id: auto
-peer-insecure: {{ and (not (empty .Values.tls.existingSecret)) (eq .Values.tls.peers "require") | ternary "no" "yes" | quote }}
+peer-insecure: {{ include "heartwood.hasPlainPeers" . | default "no" | quote }}
 {{- with .Values.tls }}
 {{- if .existingSecret }}
 tls-cert-file: /etc/heartwood/tls/tls.crt

@@ -30,6 +30,12 @@ def helm(rig: Rig) -> None:
     run(ROOT / "deploy/helm/check", is_shown=True)
 
 
+def helm_peers(rig: Rig) -> None:
+    rig.parse()
+    require("git")
+    run(ROOT / "deploy/helm/check-peers", *rig.heartwood, is_shown=True)
+
+
 def helm_rollouts(rig: Rig) -> None:
     rig.parse(runs_heartwood=False)
     run(ROOT / "deploy/helm/check-rollouts", is_shown=True)

@@ -112,7 +112,7 @@ def release(rig: Rig) -> None:
     chart = f"oci://{environment['REGISTRY']}/owner/heartwood/charts/heartwood"
     assert f"`{chart}`" in github.release["body"] and github.files.pop(f"heartwood-{version}.tgz")
     objects = run(helm, "template", chart, "--version", version, "--username", "actor", "--password", TOKEN,
-                  "--set", "auth.existingSecret=any", env=environment)
+                  "--set", "auth.existingSecret=any,tls.existingSecret=any", env=environment)
     assert set(re.findall(r'(?m)^ *image: "?([^"\s]+)', objects)) == {f"{environment['REGISTRY']}/owner/heartwood:{version}"}
     print("Helm pulls the chart, which uses the release's image")
     assert github.files == {file.name: file.read_bytes() for file in files.iterdir()}
