@@ -6,7 +6,8 @@ import { address, isCluster, repeat, runOneOf } from './steps.mjs';
 async function bullmq() {
   const { Queue, Worker } = await import('bullmq');
   const { Cluster } = await import('ioredis');
-  const connection = isCluster ? new Cluster([address]) : address;
+  const { username, password } = new URL(process.env.REDIS_URL);
+  const connection = isCluster ? new Cluster([address]) : { ...address, username, password };
   const queue = new Queue('{steps}', { connection });
   const worker = new Worker(queue.name, async job => job.data, { connection });
   await repeat(async text => {
