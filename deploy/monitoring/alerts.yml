@@ -68,7 +68,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} answers {{ $value }} commands a second with {{ $labels.error }}."
-          action: "Look up the error in the manual. INFO commandstats shows which commands fail."
+          action: "Look up the error in the manual. INFO errorsources names the commands that fail, and their clients."
       - alert: HeartwoodSlowDisk
         expr: histogram_quantile(0.99, rate(heartwood_raft_fsync_duration_seconds_bucket[5m])) > 0.5
         for: 10m

@@ -354,7 +354,10 @@ final class Metrics {
         "unlogged_writes_total",
         "Writes that changed nothing, and that this leader answered without a log entry",
         traffic.unloggedWrites());
-    Samples errors = families.counters("errors_total", "Error replies, by their first word");
+    Samples errors =
+        families.counters(
+            "errors_total",
+            "Error replies, by their first word, without those to the probes of client libraries");
     statistics.executedErrors().forEach((word, count) -> errors.add(count, "error", word));
     Samples keys = families.gauges("keys", "Keys, by database");
     statistics

@@ -101,16 +101,9 @@ public final class Admission {
   @Nullable Outcome refuse(DispatchedClient client, @Nullable CommandSpec spec, Request request) {
 
     CommandTable commands = client.commands(table);
-    ClientState state = client.state();
     if (spec == null) {
       client.transaction().spoil();
-      if (!state.isAuthenticated()) {
-        return localReplies.error(client, ErrorReplies.NO_AUTH);
-      }
-      // Redis' Sentinel lacks the commands on data too.
-      return commands == table
-          ? localReplies.unknown(client, request, commands.unknown(request))
-          : localReplies.error(client, commands.unknown(request));
+      return localReplies.unknown(client, request, table);
     }
     client.onCalled(spec);
     Outcome early = access.awaitUsers(client, spec, request);

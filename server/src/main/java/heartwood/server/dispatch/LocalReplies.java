@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
@@ -147,13 +148,24 @@ public final class LocalReplies {
     return reject(client, null, message);
   }
 
-  /** The same, and reports the command if Redis has it. */
-  Outcome unknown(DispatchedClient client, Request request, String message) {
-    Outcome outcome = error(client, message);
-    if (outcome == Outcome.TAKEN) {
+  /**
+   * Refuses a request that no command of the client's port takes.
+   *
+   * @param ofData the commands of the ports for data
+   */
+  Outcome unknown(DispatchedClient client, Request request, CommandTable ofData) {
+    if (mustWait(client)) {
+      return Outcome.AWAITS_REPLIES;
+    }
+    CommandTable commands = client.commands(ofData);
+    boolean isAuthenticated = client.state().isAuthenticated();
+    String message = isAuthenticated ? commands.unknown(request) : ErrorReplies.NO_AUTH;
+    observer.rejectedAsUnknown(request, ofData.called(request), client, message);
+    // Redis' Sentinel lacks the commands on data too.
+    if (isAuthenticated && commands == ofData) {
       observer.unknown(request, client);
     }
-    return outcome;
+    return sendError(client, message);
   }
 
   /** Returns a forwarded command to its node, once the client's earlier commands are answered. */
@@ -181,9 +193,12 @@ public final class LocalReplies {
         && !BEFORE_LOGIN.matcher(spec.name()).lookingAt()) {
       observer.incidents().refusals().add(Refusal.NOAUTH, client.address(), null, "");
     }
-    client
-        .query()
-        .end(); // If this refuses the dispatcher's question, the client's command ends too.
+    return sendError(client, message);
+  }
+
+  private Outcome sendError(DispatchedClient client, String message) {
+    // If this refuses the dispatcher's question, the client's command ends too.
+    client.query().end();
     if (!client.isSilent()) {
       begin(client).error(message);
       sendBegun(client);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ public final class CommandObserver {
 
   private final CommandMeter executed = new CommandMeter();
   private final CommandMeter forwarded = new CommandMeter();
+  private final ErrorCounts refusedProbes = new ErrorCounts();
   private final SlowLog slowLog;
   private final Monitors monitors;
   private final LatencyEvents latency;
@@ -106,20 +108,20 @@ public final class CommandObserver {
    * The leader has answered a command that this node forwarded. The reply tells which commands of a
    * transaction ran or failed. Only the leader observes the commands inside a script.
    *
-   * @param nanos the time since this node took the command
+   * <p>The command counts with no time. As in Redis, all reports are about the time of execution,
+   * and this node has only waited.
    */
   public void forwarded(
       CommandSpec spec,
       Arguments args,
       Caller caller,
       int database,
-      long nanos,
       EncodedReply reply,
       int replyBytes) {
     CarriedCommands carried = spec.carried();
     if (carried != null && spec.isOnlyCarrier()) {
       carried.forEach(
-          args, (inner, its, db) -> forwarded(inner, its, caller, db, nanos, reply, replyBytes));
+          args, (inner, its, db) -> forwarded(inner, its, caller, db, reply, replyBytes));
       return;
     }
     if (carried != null && reply.isArray()) {
@@ -144,7 +146,7 @@ public final class CommandObserver {
         args,
         caller,
         database,
-        nanos,
+        0,
         countError(spec, caller, reply),
         replyBytes,
         NO_REVISION,
@@ -164,16 +166,20 @@ public final class CommandObserver {
     String word = message == null ? null : ErrorCounts.wordOf(message);
     if (word != null) {
       forwarded.error(word);
-      errorSources.add(word, spec, caller, !isAboutLeadership(word));
+      errorSources.add(word, spec.name(), caller, !isAboutLeadership(word));
     }
     return word;
   }
 
   /** Counts an error that this node has made, by its first word. */
   void failed(@Nullable CommandSpec spec, Caller caller, String word) {
+    failedByName(spec == null ? "" : spec.name(), caller, word);
+  }
+
+  private void failedByName(String command, Caller caller, String word) {
     executed.error(word);
     if (!caller.isForwarded() || !isAboutLeadership(word)) {
-      errorSources.add(word, spec, caller, false);
+      errorSources.add(word, command, caller, false);
     }
   }
 
@@ -239,7 +245,7 @@ public final class CommandObserver {
       AuditLog.ran(spec, args, caller, error, revision);
     }
     if (source.isForwarded()) {
-      return; // The leader reports it. Here, the victims of a stall are as slow as its cause.
+      return; // The leader reports it.
     }
     // A script can return any error.
     if (error != null && spec.isWrite() && !spec.has(CommandTrait.RUNS_SCRIPT)) {
@@ -263,6 +269,21 @@ public final class CommandObserver {
       incidents.refusals().onWriteError(ErrorCounts.wordOf(message));
     }
     returned(spec, caller, message);
+  }
+
+  /**
+   * A request that no command takes was answered with an error.
+   *
+   * @param known its container, or the command that it calls on the ports for data
+   */
+  public void rejectedAsUnknown(
+      Request request, @Nullable CommandSpec known, Caller caller, String message) {
+    String word = ErrorCounts.wordOf(message);
+    if (RoutineErrors.isProbe(request)) {
+      refusedProbes.count(word);
+    } else {
+      failedByName(MissingNames.shown(request, known), caller, word);
+    }
   }
 
   /** A request of a client that has logged in was refused as too large. */
@@ -334,17 +355,31 @@ public final class CommandObserver {
   public Map<String, Long> errors() {
     Map<String, Long> all = new TreeMap<>(executed.errors());
     forwarded.errors().forEach((word, count) -> all.merge(word, count, Long::sum));
+    refusedProbes.byWord().forEach((word, count) -> all.merge(word, count, Long::sum));
     return all;
+  }
+
+  /** The number of all observed errors but the {@link RoutineErrors}. */
+  public long failureCount() {
+    return Stream.of(executed, forwarded)
+        .flatMap(meter -> meter.errors().entrySet().stream())
+        .filter(each -> !RoutineErrors.WORDS.contains(each.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
   public void reset() {
     executed.reset();
     forwarded.reset();
+    refusedProbes.reset();
     errorSources.reset();
     oversizedCount.reset();
   }
 
-  /** Only the commands that this node has run or refused, so that sums over nodes are right. */
+  /**
+   * Only the commands that this node has run or refused, so that sums over nodes are right. It has
+   * no refused probes, which an alert could not tell from other errors.
+   */
   public CommandMeter executed() {
     return executed;
   }

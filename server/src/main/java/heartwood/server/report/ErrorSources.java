@@ -1,21 +1,19 @@
 package heartwood.server.report;
 
 import heartwood.server.command.Caller;
-import heartwood.server.command.CommandSpec;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Counts errors by their first word, their command and their client, in a fixed memory. Connections
  * with the same host, name and user are one client, so an application that opens a connection for
  * each request is one too. A successful command never comes here. Thread-safe.
  *
- * <p>The rest of an error's text and the name of an unknown command are not kept, because they may
- * hold a value or a password.
+ * <p>The rest of an error's text is not kept, because it may hold a value or a password. {@link
+ * RoutineErrors} are not counted.
  *
  * <p>Sources rank by their errors of the last minute, and then by their totals, so that a fault of
  * last week does not hide today's. That is why this does not use {@link HeavyKeys}, whose weights
@@ -37,7 +35,7 @@ public final class ErrorSources {
   /**
    * What failed, and for which client.
    *
-   * @param command empty if the command is unknown
+   * @param command empty for an unknown word, which may be a password
    * @param isForwarded whether the error came from the leader, which has counted it too
    */
   public record Source(
@@ -106,11 +104,14 @@ public final class ErrorSources {
   /**
    * @param word see {@link ErrorCounts#wordOf}
    */
-  void add(String word, @Nullable CommandSpec spec, Caller caller, boolean isForwarded) {
+  void add(String word, String command, Caller caller, boolean isForwarded) {
+    if (RoutineErrors.WORDS.contains(word)) {
+      return;
+    }
     add(
         new Source(
             word,
-            spec == null ? "" : spec.name(),
+            command,
             isForwarded,
             caller.host(),
             shortened(caller.name()),

@@ -147,7 +147,7 @@ public final class HotKeys {
       int from = args.offset(keys.position(i));
       int length = Math.min(args.length(keys.position(i)), MAX_KEY_BYTES);
       ByteBuffer key = ByteBuffer.wrap(Arrays.copyOfRange(args.array(), from, from + length));
-      if (options.byCpu) {
+      if (options.byCpu && nanos > 0) { // A forwarded command has no time.
         byNanos.add(key, nanos / keyCount);
       }
       if (options.byNet) {

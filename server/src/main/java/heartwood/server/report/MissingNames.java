@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -28,11 +29,32 @@ final class MissingNames {
 
   /** The listed command that a request calls, or null. */
   static @Nullable String of(Request request) {
+    return among(ALL, request);
+  }
+
+  /** The same for other names of that form. */
+  static @Nullable String among(Set<String> names, Request request) {
     String name = word(request, 0);
-    if (!ALL.contains(name) && request.count() > 1) {
+    if (!names.contains(name) && request.count() > 1) {
       name += " " + word(request, 1);
     }
-    return ALL.contains(name) ? name : null;
+    return names.contains(name) ? name : null;
+  }
+
+  /**
+   * The name of a request that no command takes, as INFO writes names; empty if it may be a secret.
+   *
+   * @param known its container, or the command that it calls on the ports for data
+   */
+  static String shown(Request request, @Nullable CommandSpec known) {
+    String missing = of(request);
+    if (missing != null) {
+      return missing.replace(' ', '|').toLowerCase(Locale.ROOT);
+    }
+    if (known != null) {
+      return known.name();
+    }
+    return word(request, 0).equals("SENTINEL") ? "sentinel" : "";
   }
 
   private static String word(Request request, int argument) {

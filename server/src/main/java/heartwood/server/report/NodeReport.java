@@ -149,7 +149,7 @@ public record NodeReport(
    * @param memoryBytes the used heap and buffers
    * @param diskBytes the size of log and state
    * @param historyBytes what history takes on disk
-   * @param errors the error replies per second
+   * @param errors the error replies per second, without routine ones
    * @param readP99Millis the time from the arrival of a read to its reply; -1 if there was none
    * @param cpuPercent the CPU time of the process; 100 is one core
    * @param cacheBytes the stored size of the cache's keys; -1 without a cache

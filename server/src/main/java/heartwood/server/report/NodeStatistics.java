@@ -90,6 +90,9 @@ public interface NodeStatistics {
   /** The number of error replies, by the first word of the error. */
   Map<String, Long> errors();
 
+  /** The number of error replies, without those that libraries get in normal operation. */
+  long failureCount();
+
   /** Like {@link #commands}, without those that this node has forwarded. */
   List<CommandStatistics> executedCommands();
 

@@ -476,6 +476,11 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public long failureCount() {
+    return commands.failureCount();
+  }
+
+  @Override
   public List<CommandStatistics> executedCommands() {
     return commands.executed().statistics();
   }

@@ -483,8 +483,7 @@ public final class StatusCollector implements NodeReporter {
     long writes = sampledWriteCount < 0 ? 0 : Math.max(0, writeCount - sampledWriteCount);
     sampledWriteCount = writeCount;
     long errorsBefore = sampledErrorCount;
-    sampledErrorCount = 0;
-    statistics.errors().values().forEach(count -> sampledErrorCount += count);
+    sampledErrorCount = statistics.failureCount();
     reads.sample();
     NodeReport.Cache cacheBefore = sampledCache;
     NodeReport.Cache cache = cache();

@@ -10,7 +10,6 @@ import { WINDOW_SECONDS, measure } from './measure.js';
 import { TABLES } from './tables.js';
 
 const MAX_ROWS = 6;
-const LEADER_ROWS = 4;
 
 /** How long the first measurement waits for the streams of all nodes. */
 const CONNECT_MILLIS = 3000;
@@ -80,9 +79,7 @@ function sectionOf(table, covered) {
   const found = parts.flatMap(part => part.rows);
   const hasLeader = covered.some(({ isLeader }, i) => isLeader && !parts[i].gap);
   const ranked = (table.merge?.(found, hasLeader) ?? found).filter(row => row[table.weight] > 0 || row.calls > 0 || row.total > 0).sort((a, b) => b[table.weight] - a[table.weight]);
-  // A follower's times include waiting for the leader, so they would rank the victims above the cause.
-  const first = table.hasWaits ? ranked.filter(row => row.isLeader).slice(0, LEADER_ROWS) : [];
-  const rows = [...new Set([...first, ...ranked.slice(0, MAX_ROWS)])].slice(0, MAX_ROWS);
+  const rows = ranked.slice(0, MAX_ROWS);
   const notes = gapsOf(parts).map(([gap, names]) => `Unknown${names.length < parts.length ? ` for ${list(names)}` : ''}. ${gap}`);
   if (rows.length === 0 && notes.length === 0) {
     notes.push(table.empty);
@@ -93,8 +90,8 @@ function sectionOf(table, covered) {
     ...notes.map(note => html('p', { class: 'note' }, note)));
 }
 
-function tableOf({ title, what, subject, columns, weight, hasWaits, isAlarm }, rows) {
-  const causes = rows.filter(row => row[weight] > 0 && (!hasWaits || row.isLeader));
+function tableOf({ title, what, subject, columns, weight, isAlarm }, rows) {
+  const causes = rows.filter(row => row[weight] > 0);
   const lineOf = row => {
     const [name, note] = subject(row);
     const bar = html('i', { 'aria-hidden': true });

@@ -6,7 +6,7 @@ import { bytes, count, list, tenths } from '../words.js';
 
 const millis = micros => `${micros < 1000 ? (micros / 1000).toFixed(2) : tenths(micros / 1000)} ms`;
 const rate = calls => (calls > 0 && calls < 10 ? tenths(calls) : count(calls));
-const timedOn = ({ node, isLeader }) => `on ${node}, ${isLeader ? 'the leader' : 'including waits for the leader'}`;
+const timedOn = ({ node, isLeader }) => `on ${node}, ${isLeader ? 'the leader' : 'without the time of forwarded commands'}`;
 const commandOf = name => name.toUpperCase().replace('|', ' ');
 const clientOf = ({ name, address }) => name || address;
 const connectionsOf = ({ clientCount, nodes }) => (clientCount ? `, ${counted(clientCount, 'connection')} to ${list([...nodes])}` : '');
@@ -19,7 +19,7 @@ const CLIENT_COLUMNS = {
 };
 
 /**
- * parts: see measure.js. hasWaits: whether a follower's times include waiting for the leader.
+ * parts: see measure.js.
  * merge: combines the rows of all nodes. weight: the field that ranks the rows. what: the head of the first column.
  * isAlarm: whether a row needs attention. subject: a row's name and a note below it. columns: its figures; the last one shows the weight.
  */
@@ -34,12 +34,12 @@ export const TABLES = [
     columns: { Latest: row => timeOf(row.lastMillis), Total: row => count(row.total), 'Last minute': row => count(row.lastMinute) }
   },
   {
-    id: 'commands', title: 'Commands', note: 'by total time, the leader first', what: 'Command', parts: ['commands'], hasWaits: true, weight: 'micros', empty: 'No command ran.',
+    id: 'commands', title: 'Commands', note: 'by total time', what: 'Command', parts: ['commands'], weight: 'micros', empty: 'No command ran.',
     subject: row => [commandOf(row.name), timedOn(row) + (row.failures > 0 ? `; ${rate(row.failures)} fail each second` : '')],
     columns: { 'Calls/s': row => rate(row.calls), Mean: row => millis(row.micros / row.calls), 'Time/s': row => millis(row.micros) }
   },
   {
-    id: 'slow', title: 'Slow commands', note: 'the longest, the leader first', what: 'Command', parts: ['slow'], hasWaits: true, weight: 'micros', empty: 'The slow log has none.',
+    id: 'slow', title: 'Slow commands', note: 'the longest', what: 'Command', parts: ['slow'], weight: 'micros', empty: 'The slow log has none.',
     subject: row => [row.words.map(quoted).join(' '), `${clientOf(row)}, user ${quoted(row.user)}, on ${row.node}`],
     columns: { When: row => timeOf(row.atMillis), Took: row => millis(row.micros) }
   },
@@ -64,7 +64,7 @@ export const TABLES = [
     columns: { Written: row => bytes(row.bytes) }
   },
   {
-    id: 'hot', title: 'Hot keys', note: 'by total time, the leader first', what: 'Key', parts: ['hot'], hasWaits: true, weight: 'micros', empty: 'No key that you may read stands out.',
+    id: 'hot', title: 'Hot keys', note: 'by total time', what: 'Key', parts: ['hot'], weight: 'micros', empty: 'No key that you may read stands out.',
     subject: row => [quoted(row.key), timedOn(row)],
     columns: { 'Time/s': row => millis(row.micros) }
   }

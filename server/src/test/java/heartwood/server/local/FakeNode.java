@@ -552,6 +552,11 @@ public final class FakeNode
   }
 
   @Override
+  public long failureCount() {
+    return 0;
+  }
+
+  @Override
   public void reset() {
     resets++;
   }

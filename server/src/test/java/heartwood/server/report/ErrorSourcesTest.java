@@ -54,7 +54,7 @@ class ErrorSourcesTest {
 
   private void fail(String name, int times) {
     for (int i = 0; i < times; i++) {
-      sources.add("ERR", null, new Client("10.0.0.1:" + i, name), false);
+      sources.add("ERR", "", new Client("10.0.0.1:" + i, name), false);
     }
   }
 

@@ -294,7 +294,7 @@ class IncidentsTest {
     for (String error : List.of("-MISCONF full\r\n", "-CLUSTERDOWN not executed\r\n")) {
       EncodedReply reply = new EncodedReply(RedisText.ascii(error), 0, error.length());
       Arguments args = Arguments.of(name, "k", "0");
-      observer.forwarded(requireNonNull(table.named(name)), args, caller, 0, 0, reply, 0);
+      observer.forwarded(requireNonNull(table.named(name)), args, caller, 0, reply, 0);
     }
     observer.abandoned(requireNonNull(table.named("get")));
     assertThat(events).isEmpty();

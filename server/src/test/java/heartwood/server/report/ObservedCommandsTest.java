@@ -7,6 +7,9 @@ import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.tracking.TrackingOptions;
 import heartwood.testsupport.LogLines;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,36 @@ class ObservedCommandsTest {
     send("FLUSHALL", "SET k later");
 
     assertThat(auditLines()).singleElement().asString().endsWith(" revision=" + (before + 1));
+  }
+
+  /** The alert HeartwoodErrorReplies reads that metric. */
+  @Test
+  void probesOfLibrariesStayOutOfTheMetricOfErrors() {
+    String probe = "client maint_notifications on";
+
+    rig.client().run(probe);
+    rig.unknownClient().run(probe);
+
+    assertThat(rig.observer.executed().errors()).isEmpty();
+    assertThat(rig.observer.errorSources().top(9, true)).isEmpty();
+    assertThat(rig.observer.errors()).containsOnly(entry("ERR", 1L), entry("NOAUTH", 1L));
+  }
+
+  @Test
+  void statusCountsNoRoutineError() {
+    send("CLIENT MAINT_NOTIFICATIONS ON", "EVALSHA " + "0".repeat(40) + " 0", "BF.ADD k v");
+
+    assertThat(rig.observer.failureCount()).isOne();
+  }
+
+  @Test
+  void alertExcludesTheRoutineErrors() throws IOException {
+    String alerts = Files.readString(Path.of("../deploy/monitoring/alerts.yml"));
+
+    String excluded =
+        alerts.replaceFirst("(?s).*heartwood_errors_total\\{error!~\"(.*?)\".*", "$1");
+
+    assertThat(excluded.split("\\|", -1)).containsExactlyInAnyOrderElementsOf(RoutineErrors.WORDS);
   }
 
   @Test

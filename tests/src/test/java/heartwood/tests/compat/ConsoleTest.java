@@ -211,12 +211,12 @@ class ConsoleTest extends ClusterPerClass {
       measureUntil(
           "#measure-deep",
           "Covers n1, n2 and n3",
-          "GET on n" + other,
+          "GET on n" + cluster.awaitLeader(),
           "GET greeting till-7, user shop",
           "till-7 127.0.0.1, user shop, 1 connection to n" + other,
           "shop 1",
           "salaries db 0",
-          "greeting on n" + other);
+          "greeting on n" + cluster.awaitLeader());
     }
   }
 

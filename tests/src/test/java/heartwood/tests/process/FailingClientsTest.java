@@ -2,7 +2,7 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.ClusterPerClass;
@@ -12,6 +12,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** INFO names the most frequent errors with their commands and clients. */
 @Tag("slow")
@@ -22,7 +24,7 @@ class FailingClientsTest extends ClusterPerClass {
 
   @BeforeAll
   void start() {
-    cluster = LocalCluster.of(2);
+    cluster = ClusterLayout.of(2).withSentinelPorts().start();
     cluster.awaitVersion();
     cluster.makeLeader(LEADER);
     cluster.call(FOLLOWER, "SET", "text", "secret-value");
@@ -69,6 +71,50 @@ class FailingClientsTest extends ClusterPerClass {
             "error=ERR,command=" + client,
             "error=WRONGPASS,command=auth" + client,
             "error=ERR,command=get" + client);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {LEADER, FOLLOWER})
+  void routineRefusalsCountOnlyInErrorstats(int node) throws IOException {
+    cluster.call(node, "XGROUP", "CREATE", "stream" + node, "group", "$", "MKSTREAM");
+
+    send(node, "CLIENT MAINT_NOTIFICATIONS ON", "COMMANDLOG LEN slow", "SENTINEL MASTERS");
+    send(node, "EVALSHA " + "0".repeat(40) + " 0", "XGROUP CREATE stream" + node + " group $");
+    try (RawConnection client = RawConnection.open(cluster.address(FOLLOWER).redirectPort())) {
+      assertThat(RawConnection.errorOf(client.call("GET", "text"))).startsWith("MOVED");
+    }
+
+    assertThat(lines(LEADER)).isEmpty();
+    assertThat(lines(FOLLOWER)).isEmpty();
+    assertThat(cluster.info(node, "errorstats"))
+        .containsEntry("errorstat_ERR", "count=3")
+        .containsEntry("errorstat_NOSCRIPT", "count=1")
+        .containsEntry("errorstat_BUSYGROUP", "count=1");
+  }
+
+  @Test
+  void unknownCommandIsNamedIfItCannotBeAPassword() throws IOException {
+    send(LEADER, "BF.ADD key secret", "module LOAD secret.so", "CLIENT secret", "secret bf.add");
+
+    assertThat(lines(LEADER))
+        .containsExactlyInAnyOrder(
+            "error=ERR,command=bf.add,count=1,forwarded=0" + UNNAMED,
+            "error=ERR,command=module|load,count=1,forwarded=0" + UNNAMED,
+            "error=ERR,command=client,count=1,forwarded=0" + UNNAMED,
+            "error=ERR,command=,count=1,forwarded=0" + UNNAMED);
+  }
+
+  @Test
+  void commandAtTheWrongPortIsNamed() throws IOException {
+    send(LEADER, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
+    try (RawConnection client = RawConnection.open(cluster.layout().sentinelPort(LEADER))) {
+      send(client, "CLIENT MAINT_NOTIFICATIONS ON", "GET text");
+    }
+
+    assertThat(lines(LEADER))
+        .containsExactlyInAnyOrder(
+            "error=ERR,command=sentinel,count=1,forwarded=0" + UNNAMED,
+            "error=ERR,command=get,count=1,forwarded=0" + UNNAMED);
   }
 
   @Test

@@ -154,6 +154,25 @@ class ProxyObservationTest extends ClusterPerClass {
     }
   }
 
+  @Test
+  void followerCountsNoTimeForTheCommandsThatItForwards() throws IOException {
+    try (RawConnection client = cluster.connect(node(false))) {
+      client.call("CONFIG", "SET", "slowlog-log-slower-than", "1");
+      client.call("CONFIG", "RESETSTAT");
+      client.call("HOTKEYS", "START", "METRICS", "2", "CPU", "NET");
+
+      client.call("APPEND", "forwarded-key", "x");
+
+      client.call("HOTKEYS", "STOP");
+      assertThat(client.call("HOTKEYS", "GET").toString())
+          .doesNotContainPattern("(?s)by-cpu-time-us.*forwarded-key.*by-net-bytes")
+          .containsPattern("(?s)by-cpu-time-us.*by-net-bytes.*forwarded-key");
+      assertThat(client.call("SLOWLOG", "GET", "-1").toString()).doesNotContain("APPEND");
+      assertThat(Replied.text(client.call("INFO", "commandstats")))
+          .contains("cmdstat_append:calls=1,usec=0,");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void blockedClientsAndTheirKeysAreCounted(boolean isLeader) throws IOException {

@@ -5,7 +5,6 @@ import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandAction.AwaitNodes;
 import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.CommandTrait;
@@ -154,14 +153,11 @@ final class ForwardedCommand {
     bytes = resolved;
   }
 
-  /** Reports the command to this node's observer. The time that it was blocked does not count. */
+  /** Reports the command to this node's observer. */
   void report(
       CommandObserver observer, DispatchedClient client, EncodedReply reply, int replyBytes) {
     Arguments args = arguments();
-    boolean hasWaited = client.isWaitingForElements() || spec.action() instanceof AwaitNodes;
-    long nanos = hasWaited ? 0 : ageNanos();
-    observer.forwarded(
-        spec, args, client, CommandHeader.database(bytes, 0), nanos, reply, replyBytes);
+    observer.forwarded(spec, args, client, CommandHeader.database(bytes, 0), reply, replyBytes);
   }
 
   long ageNanos() {
