@@ -26,6 +26,7 @@ record GossipExchange(
         clusterState.failedMembers(),
         core.network.sentinelPort(),
         sentinel.namedMaster(),
+        sentinel.unwantedMaster(),
         core.network.replicaPort(),
         users.progress(),
         core.backups.status(),

@@ -1,24 +1,26 @@
 package heartwood.server;
 
 import heartwood.raft.message.Configuration;
-import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.config.Directives;
-import heartwood.server.config.LiveConfig;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.local.NodeCommands;
 import heartwood.server.local.NodeServices;
+import heartwood.server.local.SentinelEvents;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.pubsub.Message;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
+import heartwood.server.report.ReplicationProgress;
+import heartwood.server.status.ClusterState;
 import heartwood.server.status.IsolationDetector;
 import heartwood.server.status.MasterChoice;
+import heartwood.server.status.PendingFailover;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Predicate;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,24 +32,24 @@ import org.slf4j.LoggerFactory;
 final class SentinelService {
   private static final Logger logger = LoggerFactory.getLogger(SentinelService.class);
 
-  private static final byte[] SWITCH = "+switch-master".getBytes(StandardCharsets.UTF_8);
-
-  private final LiveConfig config;
+  private final NodeCore core;
+  private final ClusterState cluster;
   private final MasterChoice choice;
-  private final Predicate<NodeId> mustYield;
+  private final PendingFailover failover;
+  private final SentinelEvents events;
   private final IsolationDetector isolation;
   private final NodeNetwork network;
   private final ClientService service;
 
-  /** The master that subscribers currently know, or null until one is chosen. */
-  private @Nullable Member told;
+  /** The request for a failover that the peers have last got from this node. */
+  private @Nullable NamedMaster toldUnwanted;
 
-  SentinelService(NodeCore core) {
-    config = core.config;
+  SentinelService(NodeCore core, ClusterState cluster) {
+    this.core = core;
+    this.cluster = cluster;
     network = core.network;
     service = core.sentinel;
-    mustYield = master -> core.node.core().isLimping(master) || core.priority.outranks(master);
-    int electionTimeoutMillis = config.get(Directives.ELECTION_TIMEOUT_MS);
+    int electionTimeoutMillis = core.config.get(Directives.ELECTION_TIMEOUT_MS);
     choice =
         new MasterChoice(
             core.self.id(),
@@ -55,6 +57,9 @@ final class SentinelService {
             core.engine.leadership(),
             core.contacts,
             electionTimeoutMillis);
+    failover = new PendingFailover(System::nanoTime, electionTimeoutMillis);
+    events =
+        new SentinelEvents(core.config.get(Directives.SENTINEL_MASTER_NAME), choice, this::publish);
     // A node without a leader keeps its Sentinel clients until their commands have stopped waiting,
     // and the other nodes have had time to name another master.
     long choiceMillis = (long) MasterChoice.SILENT_TIMEOUTS * electionTimeoutMillis;
@@ -64,9 +69,19 @@ final class SentinelService {
             () -> (core.engine.leaderWait().maxMillis() + choiceMillis) / NodeSettings.TICK_MILLIS);
   }
 
+  /** The master's number; 0 if none is known. Any thread. */
+  int master() {
+    return choice.master();
+  }
+
   /** The master that this node names in its gossip. */
   @Nullable NamedMaster namedMaster() {
     return choice.told();
+  }
+
+  /** The master that this node asks its peers to replace. */
+  @Nullable NamedMaster unwantedMaster() {
+    return failover.told(choice.present());
   }
 
   /**
@@ -74,7 +89,17 @@ final class SentinelService {
    */
   void register(NodeServices node) {
     PubSubCommands.registerSubscribing(service.commands(), service.registry());
-    NodeCommands.registerAtSentinel(service.commands(), node, choice);
+    NodeCommands.registerAtSentinel(service.commands(), node, choice, this::tryBeginFailover);
+  }
+
+  /** Called on a client's event loop. */
+  private boolean tryBeginFailover() {
+    NodeId master = choice.node();
+    if (master == null || !failover.tryBegin(master)) {
+      return false;
+    }
+    core.sendGossip(); // This also wakes an idle raft loop.
+    return true;
   }
 
   /** To be called once a tick. */
@@ -82,21 +107,34 @@ final class SentinelService {
     IsolationDetector.Disconnect which = isolation.tick(present);
     network.setSentinelIsolated(isolation.isIsolated());
     maybeDisconnect(which);
-    if (choice.refresh(configuration, mustYield)) {
+    boolean hasChosen = choice.refresh(configuration, this::mustYield);
+    failover.refresh(choice.node());
+    NamedMaster unwanted = unwantedMaster();
+    if (hasChosen || !Objects.equals(unwanted, toldUnwanted)) {
+      toldUnwanted = unwanted;
       network.transport().sendGossip();
     }
-    NodeId node = choice.node();
-    Member master = node == null ? null : configuration.member(node);
-    if (master != null && !master.equals(told)) {
-      if (told != null) {
-        announceSwitch(told, master);
+    if (present.isSelf() && failover.takeTransfer(core.self.id())) {
+      logger.info("transferring leadership for a Sentinel failover term={}", present.term());
+      core.node.transferLeadership(null);
+    }
+    if (network.sentinelPort() != 0) {
+      ReplicationProgress own = cluster.ownProgress();
+      if (own != null) {
+        choice.heard(own);
       }
-      told = master;
+      events.refresh(cluster.topology());
     }
   }
 
+  private boolean mustYield(NodeId master) {
+    return core.node.core().isLimping(master)
+        || core.priority.outranks(master)
+        || failover.replaces(master);
+  }
+
   boolean needsTicks() {
-    return isolation.needsTicks();
+    return isolation.needsTicks() || failover.needsTicks();
   }
 
   /** Without Sentinel ports, clients have nowhere else to go, so they keep their connections. */
@@ -110,18 +148,14 @@ final class SentinelService {
     network.disconnectPlainClients(which == IsolationDetector.Disconnect.ALL);
   }
 
-  private void announceSwitch(Member from, Member to) {
-    String payload =
-        String.join(
-            " ", config.get(Directives.SENTINEL_MASTER_NAME), plainAddress(from), plainAddress(to));
+  private void publish(String channel, String text) {
     service
         .registry()
-        .deliver(new Message(false, SWITCH, payload.getBytes(StandardCharsets.UTF_8)));
-  }
-
-  private static String plainAddress(Member member) {
-    int port = member.proxyPort() == 0 ? member.redirectPort() : member.proxyPort();
-    return member.host() + " " + port;
+        .deliver(
+            new Message(
+                false,
+                channel.getBytes(StandardCharsets.UTF_8),
+                text.getBytes(StandardCharsets.UTF_8)));
   }
 
   /**
@@ -135,10 +169,17 @@ final class SentinelService {
     if (failed != null) {
       isolation.heard(failed);
     }
+    if (gossip.progress() != null) {
+      choice.heard(gossip.progress());
+    }
     if (master != null) {
       choice.heard(master);
     } else if (failed != null) {
       choice.heard(new NamedMaster(failed.term(), from));
+    }
+    NamedMaster unwanted = gossip.unwantedMaster();
+    if (unwanted != null) {
+      failover.heard(unwanted, choice.present());
     }
   }
 }

@@ -233,8 +233,8 @@ public final class ServerNode implements AutoCloseable {
     core =
         new NodeCore(config, clock, data, toGossip, () -> toRivals.get().side(), this::onFailure);
     toCore.connect(core);
-    sentinel = new SentinelService(core);
     observability = new Observability(core);
+    sentinel = new SentinelService(core, observability.clusterState);
     core.engine
         .leadership()
         .divideSlotsBy(slot -> Shard.isOwn(slot, observability.clusterState.topology()));
@@ -436,6 +436,10 @@ public final class ServerNode implements AutoCloseable {
 
   public int peerPort() {
     return core.network.peerPort();
+  }
+
+  int sentinelMaster() {
+    return sentinel.master();
   }
 
   CommandTable sentinelCommands() {

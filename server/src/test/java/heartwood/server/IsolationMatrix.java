@@ -227,7 +227,8 @@ final class IsolationMatrix implements AutoCloseable {
       }
     }
     CommandSpec command = attempt.command();
-    boolean findsMaster = command.facts().group().equals(CommandTable.SENTINEL_GROUP);
+    boolean findsMaster =
+        command.facts().group().equals(CommandTable.SENTINEL_GROUP) && !command.isAudited();
     boolean isAdmin = command.has(CommandFlag.ADMIN) && !findsMaster;
     if (isAdmin && attempt.way() == 0 && !REFUSAL.matcher(replies).find()) {
       findings.put(new Finding(Harm.RUNS_ADMIN_COMMAND, command.name()), attempt.toString());

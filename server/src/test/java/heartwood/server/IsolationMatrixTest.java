@@ -258,6 +258,8 @@ class IsolationMatrixTest {
 
     assertThat(sentinel.send("alice", List.of("CLIENT LIST", "CLIENT KILL TYPE pubsub")))
         .containsSubsequence("-NOPERM", "'client|list'", "-NOPERM", "'client|kill'");
+    assertThat(sentinel.send("alice", List.of("SENTINEL FAILOVER mymaster")))
+        .contains("-NOPERM", "'failover'");
     List<String> ofClients =
         List.of(
             "CLIENT SETNAME app",

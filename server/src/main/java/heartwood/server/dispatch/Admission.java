@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
 import heartwood.server.command.ClientPause;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandAction.InTransaction;
@@ -30,6 +31,11 @@ import org.jspecify.annotations.Nullable;
  * {@link LoopDispatcher}, because they are repeated for a new leader.
  */
 public final class Admission {
+  private static final String SENTINEL_FAILOVER = "sentinel|failover";
+
+  /** The request whose right SENTINEL FAILOVER needs. */
+  private static final Arguments FAILOVER = Arguments.of("failover");
+
   /** A client with this number of unanswered commands is not read from until some are answered. */
   private static final int MAX_UNANSWERED = 10_000;
 
@@ -122,11 +128,14 @@ public final class Admission {
       return transactions.refuse(client, spec, refusal);
     }
     boolean isChecked = commands == table || needsRightsAtSentinel(spec);
-    Outcome denied = isChecked ? access.refuse(client, spec, request) : null;
+    // Rules cannot grant a command that only the Sentinel port has.
+    boolean isFailover = commands != table && spec.name().equals(SENTINEL_FAILOVER);
+    Outcome denied =
+        isChecked ? access.refuse(client, spec, isFailover ? FAILOVER : request) : null;
     if (denied != null) {
       return denied;
     }
-    Outcome ofVersion = commands == table ? versions.refuse(client, spec) : null;
+    Outcome ofVersion = isChecked ? versions.refuse(client, spec) : null;
     if (ofVersion != null) {
       return ofVersion;
     }
@@ -139,9 +148,11 @@ public final class Admission {
     return mistyped == null ? null : transactions.refuse(client, spec, mistyped);
   }
 
-  /** Every user may find the master. Listing or disconnecting other clients needs the right. */
+  /** Every user may find the master. Moving it, or listing other clients, needs the right. */
   private static boolean needsRightsAtSentinel(CommandSpec spec) {
-    return spec.has(CommandFlag.ADMIN) && !spec.facts().group().equals(CommandTable.SENTINEL_GROUP);
+    return spec.name().equals(SENTINEL_FAILOVER)
+        || (spec.has(CommandFlag.ADMIN)
+            && !spec.facts().group().equals(CommandTable.SENTINEL_GROUP));
   }
 
   /**

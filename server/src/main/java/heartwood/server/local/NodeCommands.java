@@ -18,9 +18,11 @@ public final class NodeCommands {
    * Registers the commands of the port that answers like Redis Sentinel.
    *
    * @param node the node's parts, with the client registry of the Sentinel port
+   * @param tryBeginFailover asks for another master, or returns false if that is in progress
    */
-  public static void registerAtSentinel(CommandTable table, NodeServices node, SentinelView view) {
-    SentinelCommands sentinel = new SentinelCommands(node, view);
+  public static void registerAtSentinel(
+      CommandTable table, NodeServices node, SentinelView view, BooleanSupplier tryBeginFailover) {
+    SentinelCommands sentinel = new SentinelCommands(node, view, tryBeginFailover);
     sentinel.register(table);
     new ConnectionCommands(node).registerWithoutData(table);
     new ClientCommands(node).registerWithoutData(table);

@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.local.SentinelInstance.isReached;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -12,6 +14,7 @@ import heartwood.server.report.ClusterMember.Vote;
 import heartwood.server.report.SentinelView;
 import heartwood.server.report.Topology;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +27,13 @@ import org.jspecify.annotations.Nullable;
 final class SentinelCommands {
   private final NodeServices node;
   private final SentinelView sentinel;
+  private final BooleanSupplier tryBeginFailover;
   private final String masterName;
 
-  SentinelCommands(NodeServices node, SentinelView sentinel) {
+  SentinelCommands(NodeServices node, SentinelView sentinel, BooleanSupplier tryBeginFailover) {
     this.node = node;
     this.sentinel = sentinel;
+    this.tryBeginFailover = tryBeginFailover;
     this.masterName = node.config().get(Directives.SENTINEL_MASTER_NAME);
   }
 
@@ -40,6 +45,7 @@ final class SentinelCommands {
     table.connection("sentinel|replicas", this::replicas);
     table.connection("sentinel|slaves", this::replicas);
     table.connection("sentinel|sentinels", this::sentinels);
+    table.connection("sentinel|failover", this::failover);
     table.connection("sentinel|ckquorum", this::checkQuorum);
     table.connection("sentinel|is-master-down-by-addr", this::isDown);
     table.connection(
@@ -71,7 +77,7 @@ final class SentinelCommands {
           "name="
               + masterName
               + ",status="
-              + (isReached(master) && !sentinel.isCutOff() ? "ok" : "sdown")
+              + (SentinelInstance.master(masterName, master, sentinel).isUp() ? "ok" : "sdown")
               + ",address="
               + SentinelNodeInfo.address(master)
               + ",slaves="
@@ -111,12 +117,12 @@ final class SentinelCommands {
   }
 
   private SentinelNodeInfo describe(ClusterMember master, Topology topology) {
-    return facts("master", masterName, master, SentinelNodeInfo.port(master))
+    return facts(SentinelInstance.master(masterName, master, sentinel), master)
         .with("role-reported", "master")
         .with("config-epoch", topology.term())
         .with("num-slaves", topology.members().size() - 1)
         .with("num-other-sentinels", otherSentinels(topology).size())
-        .with("quorum", voters(topology).size() / 2 + 1)
+        .with("quorum", quorum(topology))
         .with("failover-timeout", node.config().get(Directives.LEADER_WAIT_MS))
         .with("parallel-syncs", 1);
   }
@@ -128,11 +134,11 @@ final class SentinelCommands {
         topology.members().stream().filter(member -> !member.equals(master)).toList();
     reply.array(others.size());
     for (ClusterMember other : others) {
-      int replicaPort = sentinel.replicaPort(other.number());
-      int port = replicaPort == 0 ? SentinelNodeInfo.port(other) : replicaPort;
-      facts("slave", other.host() + ":" + port, other, port)
+      facts(SentinelInstance.replica(other, sentinel), other)
           .with("master-link-down-time", 0)
-          .with("master-link-status", isReached(other) ? "ok" : "err")
+          .with(
+              "master-link-status",
+              isReached(other) && !sentinel.isSilent(other.number()) ? "ok" : "err")
           .with("master-host", master.host())
           .with("master-port", SentinelNodeInfo.port(master))
           .with("slave-priority", 100)
@@ -149,7 +155,7 @@ final class SentinelCommands {
     List<ClusterMember> others = otherSentinels(topology);
     reply.array(others.size());
     for (ClusterMember other : others) {
-      facts("sentinel", other.id(), other, sentinel.port(other.number()))
+      facts(SentinelInstance.sentinel(other, sentinel), other)
           .with("last-hello-message", Math.max(0, other.lagSeconds() * 1000))
           .with("voted-leader", "?")
           .with("voted-leader-epoch", 0)
@@ -157,14 +163,13 @@ final class SentinelCommands {
     }
   }
 
-  private SentinelNodeInfo facts(String kind, String name, ClusterMember member, int port) {
-    boolean isUp = isReached(member) && (kind.equals("sentinel") || !sentinel.isCutOff());
+  private SentinelNodeInfo facts(SentinelInstance instance, ClusterMember member) {
     return new SentinelNodeInfo()
-        .with("name", name)
-        .with("ip", member.host())
-        .with("port", port)
+        .with("name", instance.name())
+        .with("ip", instance.host())
+        .with("port", instance.port())
         .with("runid", member.id())
-        .with("flags", isUp ? kind : "s_down," + kind + ",disconnected")
+        .with("flags", instance.flags())
         .with("link-pending-commands", 0)
         .with("link-refcount", 1)
         .with("last-ping-sent", 0)
@@ -173,12 +178,29 @@ final class SentinelCommands {
         .with("down-after-milliseconds", node.config().get(Directives.ELECTION_TIMEOUT_MS));
   }
 
+  /** SENTINEL FAILOVER master-name: as in Redis, the reply comes before the switch. */
+  private void failover(Arguments args, Connection connection, ReplySink reply) {
+    Topology topology = node.cluster().topology(connection);
+    ClusterMember master = requireMaster(args, topology);
+    if (!topology.isLed()
+        || voters(topology).stream()
+            .noneMatch(
+                voter ->
+                    !voter.equals(master) && SentinelInstance.replica(voter, sentinel).isUp())) {
+      reply.error("NOGOODSLAVE No suitable replica to promote");
+    } else if (tryBeginFailover.getAsBoolean()) {
+      reply.simpleString("OK");
+    } else {
+      reply.error("INPROG Failover already in progress");
+    }
+  }
+
   /** SENTINEL CKQUORUM master-name: an error says that no leader can be elected. */
   private void checkQuorum(Arguments args, Connection connection, ReplySink reply) {
     Topology topology = node.cluster().topology(connection);
     requireMaster(args, topology);
     List<ClusterMember> voters = voters(topology);
-    long usable = voters.stream().filter(SentinelCommands::isReached).count();
+    long usable = voters.stream().filter(SentinelInstance::isReached).count();
     if (usable > voters.size() / 2) {
       reply.simpleString(
           "OK " + usable + " usable Sentinels. Quorum and failover authorization can be reached");
@@ -231,11 +253,11 @@ final class SentinelCommands {
         .toList();
   }
 
-  private static List<ClusterMember> voters(Topology topology) {
-    return topology.members().stream().filter(member -> member.vote() == Vote.VOTER).toList();
+  static int quorum(Topology topology) {
+    return voters(topology).size() / 2 + 1;
   }
 
-  private static boolean isReached(ClusterMember member) {
-    return member.isConnected() && member.health() != ClusterMember.Health.FAILED;
+  private static List<ClusterMember> voters(Topology topology) {
+    return topology.members().stream().filter(member -> member.vote() == Vote.VOTER).toList();
   }
 }

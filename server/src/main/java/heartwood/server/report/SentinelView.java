@@ -14,6 +14,9 @@ public interface SentinelView {
    */
   boolean isCutOff();
 
+  /** Whether the leader has not heard from a member for so long that it could not be the master. */
+  boolean isSilent(int member);
+
   /** The port on which a member answers like Redis Sentinel; 0 if none is known. */
   int port(int member);
 

@@ -6,6 +6,8 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.report.NamedMaster;
+import heartwood.server.report.ReplicationProgress;
+import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.SentinelView;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any live member would do, since each forwards what it cannot answer. But clients drop their
  * connections when the master changes. So the leader keeps the present master, even one that no
- * longer leads, until that one limps, cannot be reached, or has a lower leader-priority. Then it
- * names itself. The followers repeat what the leader tells them, because some clients ask all nodes
- * in turn and would switch back and forth between two answers.
+ * longer leads, until that one limps, cannot be reached, has a lower leader-priority, or a {@link
+ * PendingFailover} names it. Then the leader names itself. The followers repeat what the leader
+ * tells them, because some clients ask all nodes in turn and would switch back and forth between
+ * two answers.
  */
 public final class MasterChoice implements SentinelView {
   /**
@@ -43,6 +46,9 @@ public final class MasterChoice implements SentinelView {
   private final long patienceNanos;
   private final Map<Integer, Ports> ports = new ConcurrentHashMap<>();
   private volatile @Nullable NamedMaster present;
+
+  /** The last report of a leader; null before the first one. */
+  private volatile @Nullable ReplicationProgress progress;
 
   public MasterChoice(
       NodeId self,
@@ -105,6 +111,14 @@ public final class MasterChoice implements SentinelView {
     }
   }
 
+  /** Records how long each member has been silent for a leader. Called on the raft loop. */
+  public void heard(ReplicationProgress reported) {
+    ReplicationProgress last = progress;
+    if (last == null || reported.term() >= last.term()) {
+      progress = reported;
+    }
+  }
+
   /** Records a peer's ports. Called on the raft loop. */
   public void heardPorts(NodeId peer, Ports heard) {
     ports.put(peer.number(), heard);
@@ -114,6 +128,11 @@ public final class MasterChoice implements SentinelView {
   public boolean hasSentinels() {
     return ownPorts.get().sentinel() != 0
         || ports.values().stream().anyMatch(each -> each.sentinel() != 0);
+  }
+
+  /** The master with the term of its choice; null until this node has heard of one. */
+  public @Nullable NamedMaster present() {
+    return present;
   }
 
   /** The master; null until this node has heard of one. */
@@ -132,6 +151,14 @@ public final class MasterChoice implements SentinelView {
   public boolean isCutOff() {
     Leadership now = leadership.present();
     return !now.isKnown() && System.nanoTime() - now.sinceNanos() > patienceNanos;
+  }
+
+  @Override
+  public boolean isSilent(int member) {
+    ReplicationProgress last = progress;
+    Position position = last == null ? null : last.members().get(new NodeId(member));
+    return position != null
+        && TimeUnit.MILLISECONDS.toNanos(position.silentMillis()) >= patienceNanos;
   }
 
   @Override

@@ -90,6 +90,7 @@ public final class FakeNode
   boolean isCutOff;
   String raftRole = "leader";
   int master = 1;
+  int failovers;
   int resets;
 
   public FakeNode(String... flags) throws ConfigException {
@@ -149,7 +150,7 @@ public final class FakeNode
     ConfirmTimeCommand.register(table, () -> true);
     NodeCommands.register(table, ports);
     PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());
-    NodeCommands.registerAtSentinel(sentinelTable, ports, this);
+    NodeCommands.registerAtSentinel(sentinelTable, ports, this, () -> failovers++ == 0);
   }
 
   static Topology topology(String self, String leader) {
@@ -234,6 +235,11 @@ public final class FakeNode
   @Override
   public boolean isCutOff() {
     return isCutOff;
+  }
+
+  @Override
+  public boolean isSilent(int member) {
+    return false;
   }
 
   @Override

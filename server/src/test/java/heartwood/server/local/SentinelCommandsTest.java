@@ -36,7 +36,8 @@ class SentinelCommandsTest {
   @Test
   void anotherNameIsUnknown() {
     assertThat(node.send(client, "SENTINEL GET-MASTER-ADDR-BY-NAME orders")).isEqualTo("*-1\r\n");
-    for (String command : new String[] {"MASTER", "REPLICAS", "SLAVES", "SENTINELS", "CKQUORUM"}) {
+    for (String command :
+        new String[] {"MASTER", "REPLICAS", "SLAVES", "SENTINELS", "CKQUORUM", "FAILOVER"}) {
       assertThat(node.send(client, "SENTINEL " + command + " orders"))
           .isEqualTo("-ERR No such master with that name\r\n");
     }
@@ -117,11 +118,18 @@ class SentinelCommandsTest {
   }
 
   @Test
+  void aSecondFailoverIsRefusedWhileTheFirstIsInProgress() {
+    assertThat(node.send(client, "SENTINEL FAILOVER mymaster")).isEqualTo("+OK\r\n");
+    assertThat(node.send(client, "SENTINEL FAILOVER mymaster"))
+        .isEqualTo("-INPROG Failover already in progress\r\n");
+  }
+
+  @Test
   void dataCommandsAreRefused() {
     assertThat(node.send(client, "GET k"))
         .isEqualTo("-ERR unknown command 'GET', with args beginning with: 'k' \r\n");
-    assertThat(node.send(client, "SENTINEL FAILOVER mymaster"))
-        .isEqualTo("-ERR unknown subcommand 'FAILOVER'. Try SENTINEL HELP.\r\n");
+    assertThat(node.send(client, "SENTINEL REMOVE mymaster"))
+        .isEqualTo("-ERR unknown subcommand 'REMOVE'. Try SENTINEL HELP.\r\n");
     assertThat(node.send(client, "SENTINEL HELP")).contains("GET-MASTER-ADDR-BY-NAME master-name");
   }
 

@@ -61,6 +61,7 @@ import org.jspecify.annotations.Nullable;
  *   type 47 HELD      (empty)  the hold of an undo keeps the sender's disk full; missing: none does
  *   type 45 CACHE     bytes(8)  the size of the cache that the sender's disk allows; missing: any
  *   type 48 LIMITS    affordableBytes(8) raises(1)  see {@link NodeLimits}; missing: release 0.11.0
+ *   type 49 FAILOVER  term(8) node(4)  like MASTER: a client of the sender wants it replaced
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -69,6 +70,7 @@ import org.jspecify.annotations.Nullable;
  * @param failed null if the sender does not lead
  * @param sentinelPort 0 if there is none
  * @param master null if the sender does not lead
+ * @param unwantedMaster null unless SENTINEL FAILOVER is in progress at the sender
  * @param replicaPort 0 if there is none
  * @param progress null if the sender does not lead
  * @param history null if the sender has not measured its disk
@@ -82,6 +84,7 @@ public record PeerGossip(
     @Nullable FailedMembers failed,
     int sentinelPort,
     @Nullable NamedMaster master,
+    @Nullable NamedMaster unwantedMaster,
     int replicaPort,
     UserProgress users,
     BackupStatus backups,
@@ -114,6 +117,7 @@ public record PeerGossip(
   private static final short HELD = 47;
   private static final short CACHE = 45;
   private static final short LIMITS = 48;
+  private static final short FAILOVER = 49;
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
@@ -148,6 +152,7 @@ public record PeerGossip(
                 + (leaderPriority == 0 ? 0 : HEAD_BYTES + Short.BYTES)
                 + (replicaPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
                 + (users.revision() == 0 ? 0 : HEAD_BYTES + 2 * Long.BYTES)
+                + (unwantedMaster == null ? 0 : HEAD_BYTES + MASTER_BYTES)
                 + (master == null ? 0 : HEAD_BYTES + MASTER_BYTES));
     body.putShort(CLOCK).putShort((short) Long.BYTES).putLong(clockMillis);
     body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) limits.version());
@@ -202,10 +207,8 @@ public record PeerGossip(
       body.putShort(USERS).putShort((short) (2 * Long.BYTES));
       body.putLong(users.revision()).putLong(users.durableRevision());
     }
-    if (master != null) {
-      body.putShort(MASTER).putShort((short) MASTER_BYTES);
-      body.putLong(master.term()).putInt(master.node().number());
-    }
+    putMaster(body, MASTER, master);
+    putMaster(body, FAILOVER, unwantedMaster);
     if (!backups.equals(BackupStatus.NONE)) {
       body.putShort(BACKUP).putShort((short) BACKUP_BYTES).putLong(backups.backupMillis());
       body.putLong(backups.reportMillis()).putLong(backups.archivedIndex());
@@ -219,6 +222,13 @@ public record PeerGossip(
       body.putLong(change.number()).putLong(change.millis()).putInt(change.node()).put(hash);
     }
     return body.flip();
+  }
+
+  private static void putMaster(ByteBuffer body, short type, @Nullable NamedMaster master) {
+    if (master != null) {
+      body.putShort(type).putShort((short) MASTER_BYTES);
+      body.putLong(master.term()).putInt(master.node().number());
+    }
   }
 
   /**
@@ -239,6 +249,7 @@ public record PeerGossip(
     int replicaPort = 0;
     int leaderPriority = 0;
     NamedMaster master = null;
+    NamedMaster unwantedMaster = null;
     long budgetBytes = 0;
     long affordableBytes = Long.MAX_VALUE;
     OldData oldData = OldData.SERVES;
@@ -283,6 +294,8 @@ public record PeerGossip(
           replicaPort = Short.toUnsignedInt(value.getShort());
         } else if (type == MASTER) {
           master = new NamedMaster(value.getLong(), new NodeId(value.getInt()));
+        } else if (type == FAILOVER) {
+          unwantedMaster = new NamedMaster(value.getLong(), new NodeId(value.getInt()));
         } else if (type == USERS) {
           users = new UserProgress(value.getLong(), value.getLong());
         } else if (type == BACKUP) {
@@ -308,6 +321,7 @@ public record PeerGossip(
         failed,
         sentinelPort,
         master,
+        unwantedMaster,
         replicaPort,
         users,
         backups,
