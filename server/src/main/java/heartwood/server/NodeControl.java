@@ -76,6 +76,11 @@ public record NodeControl(ServerNode node) {
     return known == null ? 0 : known.id().number();
   }
 
+  /** The number of the member that the node names to Sentinel clients; 0 if it knows none. */
+  public int sentinelMaster() {
+    return node.sentinelMaster();
+  }
+
   /** Whether the node knows this leader, and has applied the cluster version that it allows. */
   public boolean isServingUnder(ServerNode leader) {
     return isLedBy(leader) && hasVersion();

@@ -2,6 +2,7 @@ package heartwood.embedded;
 
 import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
+import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.net.socket.LoopbackPorts;
@@ -25,6 +26,11 @@ final class EmbeddedNode {
     return address;
   }
 
+  /** 0 if the user has turned it off. */
+  int sentinelPort() {
+    return config.get(Directives.SENTINEL_PORT);
+  }
+
   void start() {
     running = new NodeControl(ServerNode.start(config, null, clock));
   }
@@ -36,6 +42,9 @@ final class EmbeddedNode {
     LoopbackPorts.reserve(address.redirectPort());
     LoopbackPorts.reserve(address.proxyPort());
     LoopbackPorts.reserve(address.peerPort());
+    if (sentinelPort() != 0) {
+      LoopbackPorts.reserve(sentinelPort());
+    }
   }
 
   boolean isStarted() {

@@ -69,6 +69,7 @@ public final class Heartwood implements AutoCloseable {
     LoggerFactory.getILoggerFactory();
     threads.forEach(nodes, EmbeddedNode::start);
     elect(killable());
+    awaitMaster();
   }
 
   private static MemberAddress newAddress(int number) {
@@ -94,6 +95,18 @@ public final class Heartwood implements AutoCloseable {
     return nodes.stream().map(node -> uriOf(node.address().redirectPort())).toList();
   }
 
+  /**
+   * The addresses for Sentinel clients, one for each node. They never change. The master's name is
+   * {@code mymaster}, unless {@code sentinel-master-name} is set.
+   */
+  public List<URI> sentinelUris() {
+    return nodes.stream()
+        .map(EmbeddedNode::sentinelPort)
+        .filter(port -> port != 0)
+        .map(Heartwood::uriOf)
+        .toList();
+  }
+
   private static URI uriOf(int port) {
     return URI.create("redis://" + LoopbackPorts.HOST + ":" + port);
   }
@@ -107,13 +120,30 @@ public final class Heartwood implements AutoCloseable {
    */
   public synchronized void killLeader() {
     requireOpen();
-    EmbeddedNode leader = elect(killable());
-    threads.forEach(List.of(leader), EmbeddedNode::crash);
+    kill(elect(killable()));
+  }
+
+  /**
+   * Crashes the node that the Sentinels name as the master, and restarts it with its data once they
+   * name another one. Returns when all nodes serve again, so it may be called any number of times.
+   *
+   * <p>That closes the connections of Sentinel clients. The master may also be the node behind
+   * {@link #uri()}. A single node is crashed and restarted, and stays the master.
+   */
+  public synchronized void killMaster() {
+    requireOpen();
+    kill(awaitMaster());
+  }
+
+  private void kill(EmbeddedNode victim) {
+    threads.forEach(List.of(victim), EmbeddedNode::crash);
     if (nodes.size() > 1) {
       elect(started());
+      awaitMaster();
     }
-    threads.forEach(List.of(leader), EmbeddedNode::start);
+    threads.forEach(List.of(victim), EmbeddedNode::start);
     elect(nodes);
+    awaitMaster();
   }
 
   /**
@@ -181,6 +211,20 @@ public final class Heartwood implements AutoCloseable {
         }
       } else {
         turns.maybeCampaign();
+      }
+    }
+  }
+
+  /** Returns a started node when all started nodes name it to Sentinel clients. */
+  private EmbeddedNode awaitMaster() {
+    long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+    for (; ; pause("a master", deadlineNanos)) {
+      List<Integer> named =
+          started().stream().map(node -> node.control().sentinelMaster()).distinct().toList();
+      for (EmbeddedNode node : started()) {
+        if (named.equals(List.of(node.address().id()))) {
+          return node;
+        }
       }
     }
   }

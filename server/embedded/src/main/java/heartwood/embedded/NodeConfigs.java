@@ -5,6 +5,7 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.HeapShare;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.net.socket.LoopbackPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,6 +19,8 @@ import java.util.Map;
  * @param heapBytes the part of the heap for which each node is sized
  */
 record NodeConfigs(Map<String, List<String>> given, long heapBytes) {
+  private static final String SENTINEL_PORT = "sentinel-port";
+
   /**
    * Test machines are often overloaded, so no pause of a few seconds may cause an election or an
    * error. {@link Heartwood} starts the elections that it needs.
@@ -40,7 +43,14 @@ record NodeConfigs(Map<String, List<String>> given, long heapBytes) {
   ServerConfig of(MemberAddress self, List<MemberAddress> members, Path directory) {
     Map<String, List<String>> directives = new LinkedHashMap<>();
     DEFAULTS.forEach((name, value) -> directives.put(name, List.of(value)));
+    directives.put(SENTINEL_PORT, List.of(String.valueOf(LoopbackPorts.reserve())));
     directives.putAll(given);
+    for (String port : List.of(SENTINEL_PORT, "sentinel-replica-port")) {
+      if (members.size() > 1 && given.containsKey(port) && !given.get(port).equals(List.of("0"))) {
+        throw new IllegalArgumentException(
+            port + ": several nodes cannot share a port, so each has its own; see sentinelUris()");
+      }
+    }
     for (Map.Entry<String, List<String>> own : own(self, members, directory).entrySet()) {
       if (directives.put(own.getKey(), own.getValue()) != null) {
         throw new IllegalArgumentException(own.getKey() + ": an embedded cluster sets it itself");

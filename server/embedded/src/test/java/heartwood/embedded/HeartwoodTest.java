@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.testsupport.TestLog;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisMovedDataException;
 import redis.clients.jedis.params.SetParams;
 
@@ -36,6 +40,48 @@ class HeartwoodTest {
         assertThat(Long.parseLong(info(jedis, "raft_term"))).isGreaterThan(term);
       }
     }
+  }
+
+  @Test
+  void theSentinelsNameAnotherMasterAfterEachKill(Heartwood heartwood) {
+    for (int kills = 1; kills <= 3; kills++) {
+      URI killed = master(heartwood);
+      try (Jedis jedis = connect(killed)) {
+        jedis.incr("masters");
+
+        heartwood.killMaster();
+
+        assertThatThrownBy(jedis::ping).isInstanceOf(JedisConnectionException.class);
+      }
+      assertThat(master(heartwood)).isNotEqualTo(killed);
+      try (Jedis jedis = connect(master(heartwood))) {
+        assertThat(jedis.get("masters")).isEqualTo(String.valueOf(kills));
+      }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aSingleNodeKeepsAGivenSentinelPortAndStaysTheMaster() {
+    int port = LoopbackPorts.reserve();
+    try (Heartwood single = Heartwood.builder().set("sentinel-port", "" + port).start()) {
+      single.killMaster();
+
+      assertThat(single.sentinelUris()).extracting(URI::getPort).containsExactly(port);
+      assertThat(master(single)).isEqualTo(single.uri());
+    }
+  }
+
+  /** The master that all Sentinels name. */
+  private static URI master(Heartwood heartwood) {
+    Set<String> named = new HashSet<>();
+    for (URI sentinel : heartwood.sentinelUris()) {
+      try (Jedis jedis = connect(sentinel)) {
+        named.add(String.join(":", jedis.sentinelGetMasterAddrByName("mymaster")));
+      }
+    }
+    assertThat(named).hasSize(1);
+    return URI.create("redis://" + named.iterator().next());
   }
 
   @Test
@@ -108,6 +154,9 @@ class HeartwoodTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Heartwood.builder().set("PORT", "6379").start())
         .withMessage("port: an embedded cluster sets it itself");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Heartwood.builder().nodes(3).set("sentinel-port", "26379").start())
+        .withMessageContaining("sentinelUris()");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Heartwood.builder().set("maxclients", "many").start())
         .withMessageContaining("maxclients");
