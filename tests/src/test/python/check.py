@@ -136,6 +136,8 @@ CHECKS = {
         "applications": Case("applications", "SeaweedFS, Nchan and Redisson's expiry listener beside Redis, while leaders are killed",
                              "--only nchan redisson"),
         "init-sentinel": Case("applications", "a Sentinel client of init's cluster, with TLS, while each node dies in turn", ""),
+        "sentinel-clients": Case("sentinel_clients", "seven libraries with their defaults beside Redis, while the master is killed, frozen or switched",
+                                 "--faults kill freeze switch"),
         "connect": Case("connect", "the programs of docs/start/connect.md, while one leader is killed and another one hangs", "--only Python Go"),
         "shards": Case("shards", "the manual's recipe for two clusters behind nutcracker, while a leader is killed", ""),
         "search-clients": Case("search_clients", "Redis OM, LangGraph, LangChain and Spring AI, with each kind of query",

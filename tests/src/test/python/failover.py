@@ -57,7 +57,7 @@ class Heartwood(Product):
 class Sentinel(Product):
     """The client of a node asks the Sentinel beside it for the master."""
 
-    def __init__(self, rig: Rig, kills: int) -> None:
+    def __init__(self, rig: Rig, kills: int, down_after_millis: int = 30_000) -> None:
         self.program = peer("redis", "redis-server")
         self.nodes = [Node(rig, f"redis{node}") for node in NODES]
         self.sentinels = [Node(rig, f"sentinel{node}") for node in NODES]
@@ -66,7 +66,7 @@ class Sentinel(Product):
         for sentinel in self.sentinels:
             sentinel.directory.mkdir()
             config = sentinel.directory / "sentinel.conf"
-            config.write_text(f"sentinel monitor check {HOST} {self.master.port} 2\n")
+            config.write_text(f"sentinel monitor check {HOST} {self.master.port} 2\nsentinel down-after-milliseconds check {down_after_millis}\n")
             sentinel.start(program=[self.program, str(config), "--sentinel"])
 
     def start(self, node: int) -> Process:

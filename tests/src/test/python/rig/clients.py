@@ -35,15 +35,15 @@ def search_command(rig: Rig, library: str) -> list[object]:
     if library == "redis-py":
         return [peer("redis-py", "python"), SEARCH_SOURCES / "redis_py.py"]
     if library == "spring-ai":
-        return [JAVA, "-cp", _class_path_of(rig, SEARCH_SOURCES), SEARCH_SOURCES / "SpringAiCheck.java"]
+        return [JAVA, "-cp", class_path_of(rig, SEARCH_SOURCES), SEARCH_SOURCES / "SpringAiCheck.java"]
     if library == "redis-om-spring":  # Spring looks for class files, and the library generates some.
-        jars, classes = _class_path_of(rig, SEARCH_SOURCES / library), rig.directory / "classes"
+        jars, classes = class_path_of(rig, SEARCH_SOURCES / library), rig.directory / "classes"
         run(f"{JAVA}c", "-proc:full", "-parameters", "-cp", jars, "-d", classes, *(SEARCH_SOURCES / library).glob("*.java"))
         return [JAVA, "-cp", f"{classes}:{jars}", "check.OmSpringCheck"]
     return ["node", SEARCH_SOURCES / f"{library}.js"]
 
 
-def _class_path_of(rig: Rig, folder: Path) -> str:
+def class_path_of(rig: Rig, folder: Path) -> str:
     listing = rig.directory / "classpath.txt"
     run("mvn", "-B", "-q", "dependency:build-classpath", f"-Dmdep.outputFile={listing}", cwd=folder)
     return listing.read_text()
