@@ -314,6 +314,7 @@ final class KeyspaceClient extends SimClient implements SimPeer {
     boolean hasReason =
         !from.process().isAlive()
             || mayBeGivenUp()
+            || from.mayHaveOldCommands()
             || (halfClosedMicros != NOT_HALF_CLOSED && (!from.awaitsReplies() || from.isBlocked()));
     require(hasReason, () -> "closed too early: " + from + " in " + oldest());
     lastReturnMicros = Math.max(lastReturnMicros, events.nowMicros() + delayMicros());

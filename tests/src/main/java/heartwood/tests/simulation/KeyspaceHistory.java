@@ -39,6 +39,10 @@ final class KeyspaceHistory {
   private final List<After> applied = new ArrayList<>();
   private final Map<String, Long> indexByValue = new HashMap<>();
   private final Set<String> notExecuted = new HashSet<>();
+
+  /** The values that no further entry may write, each with the reason. */
+  private final Map<String, String> forbidden = new HashMap<>();
+
   private final Arguments arguments = new Arguments();
 
   /** The last entry that any node has begun to apply. */
@@ -131,6 +135,9 @@ final class KeyspaceHistory {
     require(
         !notExecuted.contains(value),
         () -> value + " was reported as not executed and is written by " + entry);
+    require(
+        !forbidden.containsKey(value),
+        () -> forbidden.get(value) + ", but " + value + " is written by " + entry);
     Long earlier = indexByValue.put(value, entry.index());
     require(earlier == null, () -> value + " is written at " + earlier + " and by " + entry);
   }
@@ -147,6 +154,18 @@ final class KeyspaceHistory {
     Long index = indexByValue.get(value);
     require(index == null, () -> value + " is at " + index + " and is reported as not executed");
     notExecuted.add(value);
+  }
+
+  /** No entry may write a value from now on. */
+  void forbid(String value, String reason) {
+    forbidden.put(value, reason);
+  }
+
+  /** The same, and no entry may have written it. */
+  void requireNever(String value, String reason) {
+    Long index = indexByValue.get(value);
+    require(index == null, () -> reason + ", but " + value + " is written at " + index);
+    forbid(value, reason);
   }
 
   /** Checks that a node's state is the right one for its applied index. */

@@ -88,6 +88,10 @@ final class KeyspaceProcess {
   private static final int PROXIED = 2;
 
   private static final long TURN_MICROS = 300;
+
+  /** How long a master may be silent by default. */
+  private static final long STANDSTILL_NANOS = 900_000_000;
+
   private static final int DISPATCHER_TICKS = 10;
   private static final int SAMPLE_TICKS = 100;
 
@@ -122,6 +126,8 @@ final class KeyspaceProcess {
   private final Cadence loopTicks = new Cadence(DISPATCHER_TICKS);
   private final Cadence samples = new Cadence(SAMPLE_TICKS);
   private long ticks;
+  private long lastTickNanos;
+  private long lastThawNanos = Long.MIN_VALUE;
   private int headroomLooks;
   private long quietUntilMicros;
   private boolean wasAlwaysVoter;
@@ -145,7 +151,7 @@ final class KeyspaceProcess {
     this.node = node;
     this.seed = seed;
     this.threads = threads;
-    this.clientLoop = new SimLoop(threads.clients(), node, simulation.events());
+    this.clientLoop = new SimLoop(threads.clients(), this::afterBacklog, node, simulation.events());
     clock =
         ((InstantSource) () -> Instant.ofEpochMilli(node.monotonicNanos() / 1_000_000))
             .withZone(ZoneOffset.UTC);
@@ -433,7 +439,14 @@ final class KeyspaceProcess {
   /** Runs an event of a connection's socket on the client loop. */
   void onSocketEvent(SimConnection connection, Runnable event) {
     if (!node.isPaused() && backlog.isEmpty()) {
-      clientLoop.execute(event);
+      clientLoop.execute(
+          () -> {
+            if (backlog.containsKey(connection)) {
+              connection.socket().withoutReading(event); // A pause has begun meanwhile.
+            } else {
+              event.run();
+            }
+          });
       return;
     }
     if (backlog.isEmpty()) {
@@ -444,15 +457,42 @@ final class KeyspaceProcess {
 
   /** After a pause, each connection gets a batch of its own, as if it had its own event loop. */
   private void readBacklog() {
-    List<Runnable> events = backlog.pollFirstEntry().getValue();
+    List<Map.Entry<SimConnection, List<Runnable>>> turn = new ArrayList<>();
+    turn.add(backlog.pollFirstEntry());
     // A connection whose client has left takes no turn, so that the others do not wait for it.
     while (!backlog.isEmpty() && backlog.firstKey().isGone()) {
-      events.addAll(backlog.pollFirstEntry().getValue());
+      turn.add(backlog.pollFirstEntry());
     }
     if (!backlog.isEmpty()) {
       simulation.events().schedule(TURN_MICROS, () -> clientLoop.execute(this::readBacklog));
     }
-    events.forEach(Runnable::run);
+    for (Map.Entry<SimConnection, List<Runnable>> each : turn) {
+      MemorySocket socket = each.getKey().socket();
+      each.getValue().forEach(socket::withoutReading);
+      socket.read();
+    }
+  }
+
+  /** A real loop reads all its sockets in the first turn after a pause, and then runs timers. */
+  private void afterBacklog(Runnable timer) {
+    clientLoop.execute(
+        () -> {
+          if (backlog.isEmpty()) {
+            timer.run();
+          } else {
+            simulation.events().schedule(TURN_MICROS, () -> afterBacklog(timer));
+          }
+        });
+  }
+
+  long tickCount() {
+    return ticks;
+  }
+
+  /** Whether a freeze that was long enough for a new master has lasted until about this time. */
+  boolean hasStoodStillSince(long nanos) {
+    return node.monotonicNanos() - lastTickNanos >= STANDSTILL_NANOS
+        || nanos - STANDSTILL_NANOS / 4 <= lastThawNanos;
   }
 
   /**
@@ -512,6 +552,10 @@ final class KeyspaceProcess {
 
   /** Handles a Raft tick. Called on the raft loop. */
   void onTick(int count) {
+    if (ticks > 0 && node.monotonicNanos() - lastTickNanos >= STANDSTILL_NANOS) {
+      lastThawNanos = node.monotonicNanos();
+    }
+    lastTickNanos = node.monotonicNanos();
     engine().tick(count);
     if (engine().counters().missedWakeUps.sum() > 0) {
       throw new SimulationFailure("missed wake-up at " + id());

@@ -148,7 +148,7 @@ final class KeyspaceWorkload implements Workload {
     this.queueChance = random.chance(0.3) ? 0.9 : 0.3;
   }
 
-  private String newValue() {
+  String newValue() {
     return KeyspaceRequest.value(++lastValueId);
   }
 
@@ -218,6 +218,11 @@ final class KeyspaceWorkload implements Workload {
     }
     if (feed != null && ++feedClientCount <= FEED_CLIENTS) {
       user = new ClientPair(user, new FeedClient(simulation, this, feed));
+    }
+    if (ResendingClient.isIn(simulation.seed()) && userCount == 1) {
+      for (ClientLibrary library : ClientLibrary.values()) {
+        user = new ClientPair(user, new ResendingClient(simulation, this, history, library));
+      }
     }
     if (simulation.seed() % 7 == 0 && userCount == 1) {
       user = new ClientPair(user, new IndexClient(simulation, this));

@@ -60,6 +60,7 @@ final class SimConnection implements MemorySocket.Peer {
   private final boolean hasFaults;
   private final KeyspaceProcess process;
   private final long id;
+  private final long openedNanos;
   private final SimPeer peer;
   private final MemorySocket socket;
   private final DispatchedClient atNode;
@@ -89,6 +90,7 @@ final class SimConnection implements MemorySocket.Peer {
     this.hasFaults = simulation.plan().hasFaults();
     this.process = process;
     this.id = id;
+    this.openedNanos = process.context().loop().nowNanos();
     this.peer = peer;
     socket =
         new MemorySocket(
@@ -220,6 +222,11 @@ final class SimConnection implements MemorySocket.Peer {
     leave(random.chance(0.5) ? socket::abandon : socket::close);
   }
 
+  /** Closes the connection so that the node still reads what was sent, and then a half-close. */
+  void abandon() {
+    leave(socket::abandon);
+  }
+
   /** Closes the connection so that the node knows it at once. */
   void reset() {
     leave(socket::close);
@@ -316,6 +323,15 @@ final class SimConnection implements MemorySocket.Peer {
   /** Whether the client has closed the connection, or has seen it close. */
   boolean isGone() {
     return isGone;
+  }
+
+  MemorySocket socket() {
+    return socket;
+  }
+
+  /** Whether the node may close the connection, because it has commands from before a freeze. */
+  boolean mayHaveOldCommands() {
+    return awaitsReplies() && process.hasStoodStillSince(openedNanos);
   }
 
   boolean isOpenAtNode() {

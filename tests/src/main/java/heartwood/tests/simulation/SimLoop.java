@@ -5,8 +5,12 @@ import heartwood.simulation.EventQueue;
 import heartwood.simulation.SimNode;
 import java.util.concurrent.Executor;
 
-/** The event loop of a process's clients, on the node's clock. Confined to the simulation. */
-record SimLoop(Executor tasks, SimNode node, EventQueue events) implements Loop {
+/**
+ * The event loop of a process's clients, on the node's clock. Confined to the simulation.
+ *
+ * @param timers runs a task that is due, once the loop has read its sockets
+ */
+record SimLoop(Executor tasks, Executor timers, SimNode node, EventQueue events) implements Loop {
   @Override
   public void execute(Runnable task) {
     tasks.execute(task);
@@ -14,7 +18,7 @@ record SimLoop(Executor tasks, SimNode node, EventQueue events) implements Loop 
 
   @Override
   public void schedule(Runnable task, long delayNanos) {
-    events.schedule(1 + delayNanos / 1000, () -> tasks.execute(task));
+    events.schedule(1 + delayNanos / 1000, () -> timers.execute(task));
   }
 
   @Override

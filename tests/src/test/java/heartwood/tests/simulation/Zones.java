@@ -99,6 +99,15 @@ final class Zones {
       return replies.get(0);
     }
 
+    /** Closes the connection, as a library does after a timeout. */
+    void abandon() {
+      connection.abandon();
+    }
+
+    boolean isClosed() {
+      return connection.isGone();
+    }
+
     @Override
     public void reply(SimConnection from, String text) {
       pending.removeFirst().accept(text);

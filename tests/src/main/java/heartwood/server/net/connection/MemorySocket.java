@@ -51,6 +51,7 @@ public final class MemorySocket implements ClientSocket {
   private boolean isOpen = true;
   private boolean isWritable = true;
   private boolean isReading = true;
+  private boolean isUnwatched;
   private boolean isInputShut;
   private boolean isShutdownDue;
   private boolean isPeerGone;
@@ -114,7 +115,21 @@ public final class MemorySocket implements ClientSocket {
     send();
   }
 
-  private void read() {
+  /** Runs an event of the client while the node does not look. The next read takes all input. */
+  public void withoutReading(Runnable event) {
+    isUnwatched = true;
+    try {
+      event.run();
+    } finally {
+      isUnwatched = false;
+    }
+  }
+
+  /** The node reads the input that waits. */
+  public void read() {
+    if (isUnwatched) {
+      return;
+    }
     boolean hasRead = false;
     while (isOpen && isReading && !input.isEmpty()) {
       hasRead = true;
