@@ -104,6 +104,8 @@ CHECKS = {
         "rollout": Case("health", "a rolling restart that trusts /readyz, while a follower needs a slow snapshot", "--megabytes 10"),
         "moved-peers": Case("links", "a rollout with new addresses and resolvers that are 30 seconds behind; needs root", "--lag 15"),
         "lossy-links": Case("links", "waiting workers while 1 % and 5 % of the packets between nodes are lost; needs root", "--seconds 15"),
+        "old-commands": Case("old_commands", "a thawed node overwrites nothing, and no write of a refused pipeline has run",
+                             "--seconds 1 2 --rounds 1"),
         "standby": Case("standby", "a learner behind a slow link, and its promotion", "--rounds 3 --requests 3000"),
         "lettuce": Case("java_programs", "32 threads on one Lettuce connection must be linearizable through pauses and partitions",
                         "--seconds 20"),

@@ -1,5 +1,6 @@
 package heartwood.server;
 
+import heartwood.server.status.MasterChoice;
 import heartwood.raft.core.Quorum;
 import heartwood.raft.core.Role;
 import heartwood.raft.message.Configuration;
@@ -321,8 +322,9 @@ final class NodeCore {
                 data.log(),
                 ListenAddress.hasPeers(config.current()),
                 side));
+    long maxSilenceMillis = (long) MasterChoice.SILENT_TIMEOUTS * config.get(Directives.ELECTION_TIMEOUT_MS);
     return new NodeNetwork(
-        transport, handlers, engine, sentinel, threads, config, clock, replies, tracer);
+        transport, handlers, engine, sentinel, threads, config, clock, replies, tracer, maxSilenceMillis);
   }
 
   private void registerCommands() {

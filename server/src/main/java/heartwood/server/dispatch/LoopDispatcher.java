@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.raft.message.Member;
@@ -354,7 +355,36 @@ public final class LoopDispatcher implements Dispatcher {
     return Outcome.TAKEN;
   }
 
+  /** Every command that leaves this loop passes here, also each time that it is sent again. */
   private Outcome route(DispatchedClient client, CommandSpec spec, Request request) {
+    Outcome stopped = spec.hasEffects() ? maybeStop(client, spec, request) : null;
+    if (stopped != null) {
+      return stopped;
+    }
+    long enteredCount = client.inFlight().enteredCount();
+    Outcome outcome = chooseRoute(client, spec, request);
+    if (client.inFlight().enteredCount() != enteredCount) {
+      client.pipeline().onSent(spec);
+    }
+    return outcome;
+  }
+
+  /** Stops a command that its client may send again, or has sent elsewhere. Null if it may run. */
+  private @Nullable Outcome maybeStop(DispatchedClient client, CommandSpec spec, Request request) {
+    // A blocked client expects to wait, so it has not timed out.
+    boolean isOld = client.isFromBeforeStandstill() && !client.isWaitingForElements();
+    String refusal = client.pipeline().refusal();
+    if (isOld
+        || (refusal != null
+            && leadership.present().isKnown()
+            && client.pipeline().hasRefusedForTooLong(leaderWait.nowNanos()))) {
+      client.dropRest();
+      return Outcome.AWAITS_CLOSE;
+    }
+    return refusal == null ? null : rejectForRetry(client, spec, request, refusal);
+  }
+
+  private Outcome chooseRoute(DispatchedClient client, CommandSpec spec, Request request) {
     int slot =
         client.isProxied() || spec.onlyKey() >= 0
             ? SlotRules.NONE

@@ -89,7 +89,13 @@ final class ClientServer {
             .maxMessagesPerRead(ACCEPTS_PER_TURN);
     return new ServerBootstrap()
         .group(loops)
-        .handler(OpenFiles.CLIENT_PORT)
+        .handler(
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel port) {
+                port.pipeline().addLast(new AcceptedAge(contexts.apply(port), ACCEPTS_PER_TURN), OpenFiles.CLIENT_PORT);
+              }
+            })
         .attr(Sockets.OF_CLIENTS, true)
         .childAttr(Sockets.OF_CLIENTS, true)
         .option(ChannelOption.RECVBUF_ALLOCATOR, batches)
@@ -104,18 +110,18 @@ final class ClientServer {
                 Refusal refusal = refusal(accepted);
                 if (refusal == null) {
                   sockets.keepAlive(accepted, config.get(Directives.TCP_KEEPALIVE));
-                  accepted
-                      .pipeline()
-                      .addLast(
-                          new ChannelSocket(
-                              accepted,
-                              socket ->
-                                  connections.accept(socket, contexts.apply(accepted), portKind)));
+                  serve(accepted, portKind);
                 } else {
                   refuse(accepted, refusal);
                 }
               }
             });
+  }
+
+  private void serve(Channel accepted, PortKind portKind) {
+    LoopContext context = contexts.apply(accepted);
+    long standstills = AcceptedAge.standstillsBefore(accepted);
+    accepted.pipeline().addLast(new ChannelSocket(accepted, socket -> connections.accept(socket, context, portKind, standstills)));
   }
 
   /** A Unix socket has no TLS. */

@@ -1,5 +1,6 @@
 package heartwood.server.net;
 
+import heartwood.server.net.connection.StandstillDetector;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
@@ -92,6 +93,7 @@ public final class NodeNetwork {
   private final ClientServer clientServer;
   private final ClientServer sentinelServer;
   private final PeerServer peerServer;
+  private final StandstillDetector standstills;
   private final Cadence loopTicks = new Cadence(TICKS_PER_CHECK);
   private final Cadence seconds = new Cadence(TICKS_PER_SECOND);
 
@@ -120,6 +122,7 @@ public final class NodeNetwork {
    *
    * @param sentinel for the clients of the port that answers like Redis Sentinel
    * @param clock the wall clock, for CLIENT LIST and the like
+   * @param maxSilenceMillis how long this node may be silent before another becomes the master
    */
   public NodeNetwork(
       PeerTransport outgoing,
@@ -130,7 +133,8 @@ public final class NodeNetwork {
       LiveConfig config,
       Clock clock,
       Outboxes replies,
-      Tracer tracer) {
+      Tracer tracer,
+      long maxSilenceMillis) {
     this.config = config;
     peers = outgoing.peers;
     faults = outgoing.faults;
@@ -145,6 +149,7 @@ public final class NodeNetwork {
     if (!loops.contains(raftLoop)) {
       loops.add(raftLoop);
     }
+    standstills = new StandstillDetector(System::nanoTime, engine.leadership(), maxSilenceMillis);
     LoopContext.Shared shared =
         new LoopContext.Shared(
             engine,
@@ -152,6 +157,7 @@ public final class NodeNetwork {
             pushMemory,
             MemoryBounds.MAX_BACKLOG_BYTES / loops.size(),
             tracer,
+            standstills,
             fault -> traffic.connectionFaults.increment());
     for (EventExecutor executor : loops) {
       EventLoop loop = (EventLoop) executor;
@@ -441,6 +447,7 @@ public final class NodeNetwork {
 
   /** On the raft loop, once a tick. */
   public void tick(int count) {
+    standstills.tick();
     transport.pubSub().tick();
     if (loopTicks.advance(count)) {
       for (LoopContext context : contexts.values()) {

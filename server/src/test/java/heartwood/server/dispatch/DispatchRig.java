@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.net.connection.StandstillDetector;
 import heartwood.raft.core.CoreOptions;
 import heartwood.raft.core.Role;
 import heartwood.raft.log.MemoryLog;
@@ -119,6 +120,10 @@ public final class DispatchRig implements NodeListener {
   public final Outboxes replies;
   public final LiveConfig config;
   public final LoopContext context;
+
+  /** It counts nothing until a test ticks it. */
+  public final StandstillDetector standstills;
+
   public final Connections connections;
   public final CommandEngine engine;
   public final ReplicatedKeyspace state;
@@ -322,6 +327,7 @@ public final class DispatchRig implements NodeListener {
             () -> stateSpace);
     engine = new CommandEngine(local, node, space, 1);
     config = ConnectionFamilies.register(table, engine.logins(), flags);
+    standstills = new StandstillDetector(() -> monotonicNanos, engine.leadership(), 900);
     LoopContext.Shared shared =
         new LoopContext.Shared(
             engine,
@@ -329,6 +335,7 @@ public final class DispatchRig implements NodeListener {
             pushMemory,
             backlogBytes,
             new Tracer(config),
+            standstills,
             fault -> onFault.accept(fault));
     context = new LoopContext(shared, clientLoop, leader, 4711);
     dispatcher = context.dispatcher();

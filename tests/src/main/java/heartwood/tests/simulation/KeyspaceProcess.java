@@ -1,5 +1,6 @@
 package heartwood.tests.simulation;
 
+import heartwood.server.net.connection.StandstillDetector;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.raft.core.Role;
@@ -109,6 +110,7 @@ final class KeyspaceProcess {
   private final EngineState local;
   private final long seed;
   private final SimLinks links;
+  private final StandstillDetector standstills;
   private final long maxStalenessMillis;
   private final List<SimConnection> connections = new ArrayList<>();
 
@@ -197,6 +199,7 @@ final class KeyspaceProcess {
             failure -> {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
             });
+    standstills = new StandstillDetector(node::monotonicNanos, local.leadership(), STANDSTILL_NANOS / 1_000_000);
     links = new SimLinks(simulation, this, processes, leaderWaitMillis);
   }
 
@@ -292,6 +295,7 @@ final class KeyspaceProcess {
             new PushMemory(MemoryBounds.MAX_PUSH_BYTES),
             simulation.plan().hasFaults() ? BACKLOG_BYTES : Long.MAX_VALUE,
             new Tracer(config),
+            standstills,
             this::onConnectionFault);
     ClientService service = new ClientService(table, engine.exchange().registry());
     Connections clients =
@@ -556,6 +560,7 @@ final class KeyspaceProcess {
       lastThawNanos = node.monotonicNanos();
     }
     lastTickNanos = node.monotonicNanos();
+    standstills.tick();
     engine().tick(count);
     if (engine().counters().missedWakeUps.sum() > 0) {
       throw new SimulationFailure("missed wake-up at " + id());

@@ -104,6 +104,13 @@ public final class CommandSpec {
     return action instanceof CommandAction.PubSub pubSub && !pubSub.isRepeatable();
   }
 
+  /** Whether the command has side effects, so that it must not simply be sent again. */
+  public boolean hasEffects() {
+    return writesOrPublishes()
+        || has(CommandTrait.NOT_REPEATABLE)
+        || action instanceof CommandAction.ChangeMembers;
+  }
+
   public boolean writesOrPublishes() {
     return isWrite() || publishes();
   }

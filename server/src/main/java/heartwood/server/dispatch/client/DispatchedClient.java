@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class DispatchedClient implements Client {
   private final InFlightCommands inFlight = new InFlightCommands(this);
   private final ReplyQueue replies = new ReplyQueue(this);
+  private final Pipeline pipeline = new Pipeline(inFlight);
   private final BlockedState blocked = new BlockedState();
   private final InternalQuery query = new InternalQuery();
   private final Transaction transaction = new Transaction();
@@ -130,6 +131,14 @@ public abstract class DispatchedClient implements Client {
    */
   public boolean isLone() {
     return !awaitsReplies() && !isSilent() && !query.isOpen();
+  }
+
+  /**
+   * Whether the client may have sent its current command before this node's process stood still. A
+   * command that came back is current while it is dispatched again.
+   */
+  public boolean isFromBeforeStandstill() {
+    return false;
   }
 
   /** The commands that the client can call. By default these are the data commands. */
@@ -287,6 +296,7 @@ public abstract class DispatchedClient implements Client {
     }
     if (isAsking()) { // The held command will ask again.
       query.end();
+      pipeline.onReturned();
       onAnswered(1, 0);
       loop().execute(this::wake);
     } else {
@@ -300,9 +310,16 @@ public abstract class DispatchedClient implements Client {
    */
   public final void onGaveUp() {
     hasGivenUp = true;
+    if (inFlight.hasReturned() || !hasBegunCommand()) {
+      dropRest();
+    }
+  }
+
+  /** Closes the connection after the commands in flight. No other command is dispatched. */
+  public final void dropRest() {
     if (inFlight.hasReturned()) {
       connection().close();
-    } else if (!hasBegunCommand()) {
+    } else {
       connection().closeAfterReply();
     }
   }
@@ -361,6 +378,10 @@ public abstract class DispatchedClient implements Client {
 
   public final ReplyQueue replies() {
     return replies;
+  }
+
+  public final Pipeline pipeline() {
+    return pipeline;
   }
 
   public final BlockedState blocked() {

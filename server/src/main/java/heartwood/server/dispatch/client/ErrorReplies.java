@@ -29,6 +29,11 @@ public final class ErrorReplies {
   public static final String UNCERTAIN = NoResult.UNCERTAIN.error();
   public static final String UNCERTAIN_CHANGE =
       "UNCERTAIN The leader was lost before it could answer: RAFT MEMBERS shows the result";
+
+  /** Replaces the first word of an error that libraries retry: see {@link Pipeline}. */
+  public static final String PIPELINE_MAY_HAVE_RUN =
+      "UNCERTAIN Other writes of the pipeline may have run. This command has failed: ";
+
   public static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
   public static final String NO_MASTER_ANY_MORE =
       "UNBLOCKED force unblock from blocking operation, instance state changed (master ->"

@@ -105,6 +105,11 @@ public final class InFlightCommands {
     return count;
   }
 
+  /** How often a command has entered a lane. */
+  public long enteredCount() {
+    return enteredCount;
+  }
+
   /** The commands in flight, and those that wait to be sent again. */
   int unansweredCount() {
     return returned == null ? count : count + returned.waitingCount();

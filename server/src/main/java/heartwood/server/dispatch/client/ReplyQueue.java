@@ -1,5 +1,6 @@
 package heartwood.server.dispatch.client;
 
+import static java.util.Objects.requireNonNullElse;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -74,6 +75,16 @@ public final class ReplyQueue {
 
   /** Sends a local reply in its turn. The caller may reuse the array. */
   public void add(byte[] reply, int length, PendingBytes backlog) {
+    byte[] other = replacementOf(reply, length);
+    addChecked(other == null ? reply : other, other == null ? length : other.length, backlog);
+  }
+
+  /** Only the node that a client is connected to knows its pipelines. */
+  private byte @Nullable [] replacementOf(byte[] reply, int length) {
+    return client.isForwarded() ? null : client.pipeline().checkLocal(reply, length);
+  }
+
+  private void addChecked(byte[] reply, int length, PendingBytes backlog) {
     if (!client.awaitsReplies()) {
       // If this answers a returned command, ReturnedCommands reports that with onSent.
       client.write(reply, 0, length, 1);
@@ -125,7 +136,8 @@ public final class ReplyQueue {
       client.ensure(runs.getFirst().position == answeredCount, "no reply passes a local reply");
       Run due = removeFirst();
       if (due.late != null) {
-        due.bytes = due.late.get();
+        byte[] reply = due.late.get();
+        due.bytes = requireNonNullElse(replacementOf(reply, reply.length), reply);
         due.length = due.bytes.length;
       }
       client.write(due.bytes, 0, due.length, due.count);

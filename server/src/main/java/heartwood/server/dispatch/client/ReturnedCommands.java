@@ -50,6 +50,9 @@ final class ReturnedCommands {
   }
 
   void add(UnexecutedCommand command) {
+    if (command.isLostMessage()) {
+      client.pipeline().onMessageLost();
+    }
     arrived.addLast(command);
     ensureInFlight();
     maybeBegin();
@@ -82,6 +85,7 @@ final class ReturnedCommands {
     if (client.inFlight().count() != arrived.size()) {
       return;
     }
+    client.pipeline().onReturned();
     client.inFlight().leaveLane();
     while (!arrived.isEmpty()) {
       waiting.addFirst(arrived.removeLast());

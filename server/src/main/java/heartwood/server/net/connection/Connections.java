@@ -60,15 +60,19 @@ public final class Connections implements ClientRegistry {
     rates = rates.following(config.get(Directives.USER_RATE_LIMIT));
   }
 
-  /** Makes the connection of a new socket, and returns what takes its events. On its loop. */
-  public ClientSocket.Listener accept(ClientSocket socket, LoopContext context, PortKind portKind) {
-    return newClient(socket, context, portKind).reader();
+  /**
+   * Makes the connection of a new socket, and returns what takes its events. On its loop.
+   *
+   * @param standstills how many standstills of the process certainly came before it was opened
+   */
+  public ClientSocket.Listener accept(ClientSocket socket, LoopContext context, PortKind portKind, long standstills) {
+    return newClient(socket, context, portKind, standstills).reader();
   }
 
-  SocketClient newClient(ClientSocket socket, LoopContext context, PortKind portKind) {
+  SocketClient newClient(ClientSocket socket, LoopContext context, PortKind portKind, long standstills) {
     statistics.connections.increment();
     long id = quota.lastId.incrementAndGet();
-    SocketClient client = new SocketClient(id, socket, context, portKind, this);
+    SocketClient client = new SocketClient(id, socket, context, portKind, this, standstills);
     context.dispatcher().logins().greet(client.state());
     clients.put(id, client);
     return client;

@@ -1,5 +1,6 @@
 package heartwood.server.net.connection;
 
+import heartwood.server.dispatch.client.Pipeline;
 import heartwood.resp.EncodedReply;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
@@ -98,6 +99,17 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
 
   @Override
   public final void deliver(byte[] bytes, int[] ends, int from, int to) {
+    Pipeline.Replies other = isForwarded() ? null : pipeline().check(bytes, ends, from, to);
+    if (other == null) {
+      deliverChecked(bytes, ends, from, to);
+    } else {
+      account.onArrived(other.bytes().length);
+      account.onTaken(ends[to - 1] - (from == 0 ? 0 : ends[from - 1]));
+      deliverChecked(other.bytes(), other.ends(), 0, to - from);
+    }
+  }
+
+  private void deliverChecked(byte[] bytes, int[] ends, int from, int to) {
     int start = from == 0 ? 0 : ends[from - 1];
     try {
       beforeReply();

@@ -40,6 +40,14 @@ public final class LoopContext {
   private final Consumer<Throwable> onFault;
   private final List<SocketClient> unflushed = new ArrayList<>();
   private final PushQueue pushes;
+  private final StandstillDetector detector;
+  private final SocketPolls polls;
+
+  /** The standstills of the process that this loop has noticed. */
+  private long standstills;
+
+  /** The polls reach this mark when the loop has read what waited during the last standstill. */
+  private long standstillMark = SocketPolls.NO_MARK;
   private long tickCount;
   private long lastTickNanos;
 
@@ -58,6 +66,7 @@ public final class LoopContext {
       PushMemory pushMemory,
       long backlogBytes,
       Tracer tracer,
+      StandstillDetector standstills,
       Consumer<Throwable> onFault) {}
 
   /**
@@ -73,10 +82,12 @@ public final class LoopContext {
     onFault = node.onFault();
     lastTickNanos = loop.nowNanos();
     engine = node.engine();
+    detector = node.standstills();
+    polls = new SocketPolls(loop);
     pushes = new PushQueue(this, node.pushMemory(), engine.exchange().pace());
     Origin origin =
         engine.state().forwardOutcomes().newOrigin(originSeed, new BoundedCapture(replyMemory));
-    forwarder = new Forwarder(engine, loop, origin, links, this::flushAll);
+    forwarder = new Forwarder(engine, loop, origin, links, this::flushAll, this::standstills);
     dispatcher =
         engine.dispatcher(
             loop,
@@ -84,6 +95,37 @@ public final class LoopContext {
             forwarder,
             new ReplyBuffer(replyMemory),
             new PendingBytes(node.backlogBytes()));
+    detector.onStandstill(this::wakeAfterStandstill);
+  }
+
+  /** An idle loop must poll now, or it would take the next input for old. Any thread. */
+  private void wakeAfterStandstill() {
+    if (!loop.isStopping()) {
+      loop.execute(this::standstills);
+    }
+  }
+
+  /** How often the process has stood still. Reads the clock. */
+  long standstills() {
+    long count = detector.count();
+    if (count != standstills) {
+      standstills = count;
+      standstillMark = polls.mark();
+    }
+    return count;
+  }
+
+  /** The last result of {@link #standstills}. */
+  long knownStandstills() {
+    return standstills;
+  }
+
+  boolean hasPolledSinceStandstill() {
+    return polls.isReached(standstillMark);
+  }
+
+  SocketPolls polls() {
+    return polls;
   }
 
   private void schedule(Runnable task, long delayNanos) {

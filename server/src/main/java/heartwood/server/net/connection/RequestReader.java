@@ -30,6 +30,9 @@ final class RequestReader implements ClientSocket.Listener {
   /** How much is read ahead while a request waits. */
   private static final int MAX_READ_AHEAD_BYTES = 64 * 1024;
 
+  /** A read of this size may have ended at the limit of a buffer, and not at a pause of the client. */
+  private static final int LARGE_READ_BYTES = 16 * 1024;
+
   /** Longer input is kept in pieces of this length. */
   private static final int PIECE_BYTES = 1 << 20;
 
@@ -52,6 +55,13 @@ final class RequestReader implements ClientSocket.Listener {
   private final RespDecoder decoder;
   private final ClientPace pace;
   private final RequestMemory.Share memory;
+  private final InputBursts bursts;
+
+  /** The bytes that the socket has delivered in this turn. */
+  private long turnBytes;
+
+  /** How many standstills of the process certainly came before the client's pipeline. */
+  private long pipelineStandstills;
   private @Nullable ByteBuf unread;
 
   /** Why the request at the head of the buffer is held; {@link Outcome#TAKEN} if none is. */
@@ -84,13 +94,15 @@ final class RequestReader implements ClientSocket.Listener {
   /** When the request at the head of the buffer began, or last grew by 64 KB. */
   private long lastProgressTick;
 
-  RequestReader(SocketClient client, ClientSocket socket, Connections server) {
+  RequestReader(SocketClient client, ClientSocket socket, Connections server, long standstills) {
     this.client = client;
     this.socket = socket;
     this.server = server;
     this.context = client.context();
     this.pace = new ClientPace(server, context.loop(), client.portKind(), client::wake);
     this.memory = server.requestMemory().new Share(this::onMemoryGranted);
+    this.bursts = new InputBursts(context, standstills);
+    this.pipelineStandstills = standstills;
     this.decoder = new RespDecoder(server.frameLimits(), false);
   }
 
@@ -102,6 +114,10 @@ final class RequestReader implements ClientSocket.Listener {
     lastTrafficTick = context.tickCount();
     ByteBuf rest = unread;
 
+    turnBytes += bytes.readableBytes();
+    if (bursts.onRead(rest != null) && client.pipeline().onInputAfterDrain()) {
+      pipelineStandstills = bursts.standstills();
+    }
     client.state().totals().onRead(bytes.readableBytes());
     if (rest == null
         || rest.readableBytes() % RequestMemory.SMALL_BYTES + bytes.readableBytes()
@@ -118,6 +134,8 @@ final class RequestReader implements ClientSocket.Listener {
 
   @Override
   public void onReadComplete() {
+    bursts.onReadComplete(turnBytes >= LARGE_READ_BYTES);
+    turnBytes = 0;
     context.flushAll();
   }
 
@@ -189,6 +207,7 @@ final class RequestReader implements ClientSocket.Listener {
     if (hold.isHeld()) {
       hold = Outcome.TAKEN;
       resumeCount++;
+      context.standstills(); // The request may have waited through one.
       decodeAll();
       maybeFinish();
       context.flushAll();
@@ -230,6 +249,13 @@ final class RequestReader implements ClientSocket.Listener {
     } else if (isInputOver && !hold.isHeld() && !client.isClosing()) {
       client.closeAfterReply();
     }
+  }
+
+  /** See {@link SocketClient#isFromBeforeStandstill}. */
+  boolean isFromBeforeStandstill() {
+    return client.inFlight().hasReturned()
+        ? pipelineStandstills < context.standstills()
+        : bursts.standstills() < context.knownStandstills();
   }
 
   /** Whether a request is held, or waits for memory. */
@@ -428,6 +454,7 @@ final class RequestReader implements ClientSocket.Listener {
       lastTrafficTick = context.tickCount(); // The end of the input may have waited unread.
       lastProgressTick = lastTrafficTick;
       socket.setReading(reads);
+      bursts.expectMore();
     }
   }
 

@@ -70,7 +70,7 @@ final class SocketClient extends LoopClient implements Connection {
   private boolean hasUsedCluster;
 
   SocketClient(
-      long id, ClientSocket socket, LoopContext context, PortKind portKind, Connections server) {
+      long id, ClientSocket socket, LoopContext context, PortKind portKind, Connections server, long standstills) {
     super(context);
     this.id = id;
     this.socket = socket;
@@ -81,7 +81,7 @@ final class SocketClient extends LoopClient implements Connection {
     this.lastRequestMillis = createdMillis;
     tallied = server.tally().new Share(this);
     output = new ClientOutput(socket, context.pushes().memory(), this::onDrained);
-    reader = new RequestReader(this, socket, server);
+    reader = new RequestReader(this, socket, server, standstills);
     pushes = new ClientPushes(this, server);
     deadlines = new ClientDeadlines(this, server);
   }
@@ -144,6 +144,11 @@ final class SocketClient extends LoopClient implements Connection {
   @Override
   public boolean isLeaving() {
     return deadlines.isLeaving();
+  }
+
+  @Override
+  public boolean isFromBeforeStandstill() {
+    return reader.isFromBeforeStandstill();
   }
 
   @Override

@@ -32,6 +32,9 @@
  *
  * <p>{@code PushMemory} bounds all of these.
  *
+ * <p>{@code InputBursts} knows when a client's input has drained, and whether it has waited while
+ * the process stood still. The dispatcher starts no write of such input.
+ *
  * <p>Begin with {@code RequestReader}.
  *
  * <p>Two of the invariants are that each reply answers the oldest command in flight, and that no

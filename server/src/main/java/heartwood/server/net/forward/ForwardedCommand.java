@@ -97,12 +97,8 @@ final class ForwardedCommand {
     return !spec.isRead() && !hasEffects();
   }
 
-  /** Whether the command has side effects, so that it must not simply be sent again. */
   boolean hasEffects() {
-    return spec.isWrite()
-        || spec.has(CommandTrait.NOT_REPEATABLE)
-        || spec.action() instanceof ChangeMembers
-        || isMessage();
+    return spec.hasEffects();
   }
 
   boolean isMessage() {

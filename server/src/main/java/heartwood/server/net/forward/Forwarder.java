@@ -1,5 +1,6 @@
 package heartwood.server.net.forward;
 
+import java.util.function.LongSupplier;
 import heartwood.raft.message.Member;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
@@ -49,6 +50,7 @@ public final class Forwarder implements Forwarding {
   private final Executor loop;
   private final ForwardTransport transport;
   private final Runnable flushReplies;
+  private final LongSupplier standstills;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final ForwardingClient.Shared shared;
@@ -69,17 +71,23 @@ public final class Forwarder implements Forwarding {
 
   private boolean isSendDue;
 
+  /** The standstills of the process that came before all unsent commands. */
+  private long knownStandstills;
+
   private record Unsent(ForwardingClient from, ForwardedCommand command) {}
 
   /**
    * @param flushReplies sends the replies that the loop's clients have been given
+   * @param standstills how often the process has stood still
    */
   public Forwarder(
       CommandEngine engine,
       Executor loop,
       Origin origin,
       ForwardTransport transport,
-      Runnable flushReplies) {
+      Runnable flushReplies,
+      LongSupplier standstills) {
+    this.standstills = standstills;
     this.engine = engine;
     this.loop = loop;
     this.transport = transport;
@@ -134,7 +142,7 @@ public final class Forwarder implements Forwarding {
             send();
           });
     }
-    if (unsentBytes >= MAX_FRAME_COMMANDS_BYTES) {
+    if (unsentBytes >= MAX_FRAME_COMMANDS_BYTES && standstills.getAsLong() == knownStandstills) {
       writeUnsent(leadership.present());
     }
   }
@@ -287,6 +295,11 @@ public final class Forwarder implements Forwarding {
   // ---- Sending ----
 
   private void send() {
+    long count = standstills.getAsLong();
+    if (count != knownStandstills) {
+      knownStandstills = count;
+      withdrawUnsent(); // The dispatcher decides which of them may still run.
+    }
     Leadership present = leadership.present();
     followLeader(present);
     Member leader = present.leader();

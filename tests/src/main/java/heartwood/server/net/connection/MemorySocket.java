@@ -69,7 +69,7 @@ public final class MemorySocket implements ClientSocket {
 
   /** Lets a node accept this socket, and returns the client as that node sees it. */
   public DispatchedClient connect(Connections server, LoopContext context, PortKind portKind) {
-    SocketClient client = server.newClient(this, context, portKind);
+    SocketClient client = server.newClient(this, context, portKind, context.knownStandstills());
     listener = client.reader();
     return client;
   }

@@ -14,6 +14,7 @@ public final class Catalogue {
               CoreMutants.all(),
               NodeMutants.all(),
               ConnectionMutants.all(),
+              ResendMutants.all(),
               ForwardMutants.all(),
               ReaderMutants.all(),
               TrialMutants.all(),
