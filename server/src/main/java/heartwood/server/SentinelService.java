@@ -108,6 +108,10 @@ final class SentinelService {
     network.setSentinelIsolated(isolation.isIsolated());
     maybeDisconnect(which);
     boolean hasChosen = choice.refresh(configuration, this::mustYield);
+    ReplicationProgress own = choice.hasSentinels() ? cluster.ownProgress() : null;
+    if (own != null) {
+      choice.heard(own);
+    }
     failover.refresh(choice.node());
     NamedMaster unwanted = unwantedMaster();
     if (hasChosen || !Objects.equals(unwanted, toldUnwanted)) {
@@ -116,13 +120,11 @@ final class SentinelService {
     }
     if (present.isSelf() && failover.takeTransfer(core.self.id())) {
       logger.info("transferring leadership for a Sentinel failover term={}", present.term());
-      core.node.transferLeadership(null);
+      core.transfer.handOver(
+          voter -> core.contacts.isConnected(voter) && !choice.isSilent(voter.number()));
     }
     if (network.sentinelPort() != 0) {
-      ReplicationProgress own = cluster.ownProgress();
-      if (own != null) {
-        choice.heard(own);
-      }
+
       events.refresh(cluster.topology());
     }
   }

@@ -3,6 +3,7 @@ package heartwood.server.leadership;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -13,8 +14,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
- * Hands leadership to another node when this one should not lead, because its disk is full or
- * because it is stopping.
+ * Hands leadership to another node when this one should not lead, because its disk is full, because
+ * it is stopping, or for a Sentinel failover.
  */
 public final class LeadershipTransfer {
   /** Leaves most of a supervisor's 90 seconds for the last checkpoint. */
@@ -51,6 +52,14 @@ public final class LeadershipTransfer {
     if (successor != null) {
       node.transferLeadership(successor);
     }
+  }
+
+  /** Makes the best voter that is up take over, if there is one. Called on the raft loop. */
+  public void handOver(Predicate<NodeId> isUp) {
+    node.core().configuration().voters().stream()
+        .filter(voter -> !voter.equals(self) && isUp.test(voter) && !node.core().isLimping(voter))
+        .max(Comparator.comparingLong(this::rank))
+        .ifPresent(node::transferLeadership);
   }
 
   /** A voter that lacks a link is asked last. */

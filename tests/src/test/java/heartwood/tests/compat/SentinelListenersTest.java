@@ -58,9 +58,9 @@ class SentinelListenersTest {
       cluster.pause(master);
 
       int next = awaitMaster(cluster, othersThan(master));
-      String replicas = ask(cluster, next, "REPLICAS").toString();
+      Await.until(
+          "no client is sent to the frozen node", BOUND, () -> hasDownReplica(cluster, next));
       awaitResumed(output, () -> cluster.call(next, "SET", "go", "1"));
-      assertThat(replicas).as("no client may be sent to the frozen node").contains("s_down");
     }
   }
 
@@ -136,9 +136,10 @@ class SentinelListenersTest {
       cluster.allowElections();
       for (int round = 0; round < 6; round++) {
         int master = awaitMaster(cluster, cluster.members());
-        cluster.makeLeader(round < 3 ? master : master % 3 + 1);
+        cluster.transferTo(round < 3 ? master : master % 3 + 1);
         int asked = (master + round) % 3 + 1;
         try (RawConnection subscriber = RawConnection.open(cluster.layout().sentinelPort(master))) {
+          cluster.awaitTicks(master, 2); // The events of the last round are out then.
           subscriber.call("SUBSCRIBE", "+switch-master");
 
           assertThat(ask(cluster, asked, "FAILOVER")).isEqualTo(OK);
@@ -163,7 +164,9 @@ class SentinelListenersTest {
     try (LocalCluster cluster = layout().start()) {
       cluster.allowElections();
       int master = awaitMaster(cluster, cluster.members());
-      cluster.kill(othersThan(master).get(0));
+      int dead = othersThan(master).get(0);
+      cluster.kill(dead);
+      Await.until("the master misses node " + dead, BOUND, () -> hasDownReplica(cluster, master));
 
       assertThat(ask(cluster, master, "FAILOVER")).isEqualTo(OK);
 
@@ -188,6 +191,11 @@ class SentinelListenersTest {
 
       assertThat(RawConnection.errorOf(ask(cluster, 1, "FAILOVER"))).contains("when all nodes");
     }
+  }
+
+  private static boolean hasDownReplica(LocalCluster cluster, int node) {
+    return Replied.elements(ask(cluster, node, "REPLICAS")).stream()
+        .anyMatch(replica -> Replied.texts(replica).contains("s_down,slave,disconnected"));
   }
 
   private static List<Integer> othersThan(int node) {
