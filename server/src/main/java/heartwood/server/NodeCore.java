@@ -1,6 +1,5 @@
 package heartwood.server;
 
-import heartwood.server.status.MasterChoice;
 import heartwood.raft.core.Quorum;
 import heartwood.raft.core.Role;
 import heartwood.raft.message.Configuration;
@@ -49,6 +48,7 @@ import heartwood.server.replication.read.Readers;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.LatencyEvents;
 import heartwood.server.report.SlowLog;
+import heartwood.server.status.MasterChoice;
 import heartwood.server.status.NodeParts;
 import heartwood.server.status.NodeProbe;
 import heartwood.server.status.PeerContacts;
@@ -322,9 +322,19 @@ final class NodeCore {
                 data.log(),
                 ListenAddress.hasPeers(config.current()),
                 side));
-    long maxSilenceMillis = (long) MasterChoice.SILENT_TIMEOUTS * config.get(Directives.ELECTION_TIMEOUT_MS);
+    long maxSilenceMillis =
+        (long) MasterChoice.SILENT_TIMEOUTS * config.get(Directives.ELECTION_TIMEOUT_MS);
     return new NodeNetwork(
-        transport, handlers, engine, sentinel, threads, config, clock, replies, tracer, maxSilenceMillis);
+        transport,
+        handlers,
+        engine,
+        sentinel,
+        threads,
+        config,
+        clock,
+        replies,
+        tracer,
+        maxSilenceMillis);
   }
 
   private void registerCommands() {
@@ -478,6 +488,7 @@ final class NodeCore {
   }
 
   void stopTicks() {
+    network.stopTicks();
     isStopping = true;
   }
 

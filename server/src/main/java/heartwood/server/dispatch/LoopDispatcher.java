@@ -1,6 +1,5 @@
 package heartwood.server.dispatch;
 
-import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.raft.message.Member;
@@ -50,6 +49,7 @@ import heartwood.server.replication.apply.CommitListeners;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.search.command.CursorCommand;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which way each command of an event loop's clients goes. Confined to the loop.

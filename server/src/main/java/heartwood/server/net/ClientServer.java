@@ -93,7 +93,10 @@ final class ClientServer {
             new ChannelInitializer<Channel>() {
               @Override
               protected void initChannel(Channel port) {
-                port.pipeline().addLast(new AcceptedAge(contexts.apply(port), ACCEPTS_PER_TURN), OpenFiles.CLIENT_PORT);
+                port.pipeline()
+                    .addLast(
+                        new AcceptedAge(contexts.apply(port), ACCEPTS_PER_TURN),
+                        OpenFiles.CLIENT_PORT);
               }
             })
         .attr(Sockets.OF_CLIENTS, true)
@@ -121,7 +124,11 @@ final class ClientServer {
   private void serve(Channel accepted, PortKind portKind) {
     LoopContext context = contexts.apply(accepted);
     long standstills = AcceptedAge.standstillsBefore(accepted);
-    accepted.pipeline().addLast(new ChannelSocket(accepted, socket -> connections.accept(socket, context, portKind, standstills)));
+    accepted
+        .pipeline()
+        .addLast(
+            new ChannelSocket(
+                accepted, socket -> connections.accept(socket, context, portKind, standstills)));
   }
 
   /** A Unix socket has no TLS. */

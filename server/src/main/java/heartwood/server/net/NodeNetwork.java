@@ -1,6 +1,5 @@
 package heartwood.server.net;
 
-import heartwood.server.net.connection.StandstillDetector;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
@@ -25,6 +24,7 @@ import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;
 import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.connection.PushMemory;
+import heartwood.server.net.connection.StandstillDetector;
 import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.net.peer.FrameCompressor;
 import heartwood.server.net.peer.NettyTransport;
@@ -460,6 +460,11 @@ public final class NodeNetwork {
       clients.check(System.nanoTime());
       sentinelClients.check(System.nanoTime());
     }
+  }
+
+  /** No more ticks will come. Any thread. */
+  public void stopTicks() {
+    standstills.stop();
   }
 
   /** How many ticks after the last one may be skipped. */

@@ -1,6 +1,5 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.net.connection.StandstillDetector;
 import heartwood.raft.core.CoreOptions;
 import heartwood.raft.core.Role;
 import heartwood.raft.log.MemoryLog;
@@ -37,6 +36,7 @@ import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;
 import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.connection.PushMemory;
+import heartwood.server.net.connection.StandstillDetector;
 import heartwood.server.net.connection.SteppedLoop;
 import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.net.reply.Outboxes;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * When a client library with its default options sends a whole pipeline again. Lettuce and Jedis
- * do so after no error reply.
+ * When a client library with its default options sends a whole pipeline again. Lettuce and Jedis do
+ * so after no error reply.
  */
 enum ClientLibrary {
   /** Looks only at the first reply: {@code pipelineReadCmds} and {@code shouldRetry}. */

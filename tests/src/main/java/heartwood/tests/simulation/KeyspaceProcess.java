@@ -1,6 +1,5 @@
 package heartwood.tests.simulation;
 
-import heartwood.server.net.connection.StandstillDetector;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.raft.core.Role;
@@ -38,6 +37,7 @@ import heartwood.server.net.connection.Connections;
 import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.connection.MemorySocket;
 import heartwood.server.net.connection.PushMemory;
+import heartwood.server.net.connection.StandstillDetector;
 import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.net.reply.Outboxes;
 import heartwood.server.net.reply.ReplyMemory;
@@ -199,7 +199,9 @@ final class KeyspaceProcess {
             failure -> {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
             });
-    standstills = new StandstillDetector(node::monotonicNanos, local.leadership(), STANDSTILL_NANOS / 1_000_000);
+    standstills =
+        new StandstillDetector(
+            node::monotonicNanos, local.leadership(), STANDSTILL_NANOS / 1_000_000);
     links = new SimLinks(simulation, this, processes, leaderWaitMillis);
   }
 

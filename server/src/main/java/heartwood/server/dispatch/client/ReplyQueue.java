@@ -1,6 +1,7 @@
 package heartwood.server.dispatch.client;
 
 import static java.util.Objects.requireNonNullElse;
+
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.function.Supplier;

@@ -22,14 +22,16 @@ final class RetriedErrors {
   private static final List<String> WORDS =
       List.of("CLUSTERDOWN ", "LOADING ", "TRYAGAIN ", "MASTERDOWN ", "READONLY ", "BUSY ");
 
+  private static final int FRAME_BYTES = "-\r\n".length();
+
   private RetriedErrors() {}
 
   /** The text of a reply that is such an error; null for any other reply. */
   static @Nullable String textOf(byte[] bytes, int start, int end) {
-    if (start == end || bytes[start] != '-') {
+    if (end - start < FRAME_BYTES || bytes[start] != '-') {
       return null;
     }
-    String text = new String(bytes, start + 1, end - start - "-\r\n".length(), ISO_8859_1);
+    String text = new String(bytes, start + 1, end - start - FRAME_BYTES, ISO_8859_1);
     return WORDS.stream().anyMatch(text::startsWith) ? text : null;
   }
 

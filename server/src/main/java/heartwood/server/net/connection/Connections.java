@@ -65,11 +65,13 @@ public final class Connections implements ClientRegistry {
    *
    * @param standstills how many standstills of the process certainly came before it was opened
    */
-  public ClientSocket.Listener accept(ClientSocket socket, LoopContext context, PortKind portKind, long standstills) {
+  public ClientSocket.Listener accept(
+      ClientSocket socket, LoopContext context, PortKind portKind, long standstills) {
     return newClient(socket, context, portKind, standstills).reader();
   }
 
-  SocketClient newClient(ClientSocket socket, LoopContext context, PortKind portKind, long standstills) {
+  SocketClient newClient(
+      ClientSocket socket, LoopContext context, PortKind portKind, long standstills) {
     statistics.connections.increment();
     long id = quota.lastId.incrementAndGet();
     SocketClient client = new SocketClient(id, socket, context, portKind, this, standstills);

@@ -1,9 +1,9 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.dispatch.client.Pipeline;
 import heartwood.resp.EncodedReply;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.Pipeline;
 import heartwood.server.dispatch.client.ReplyQueue;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.net.forward.ReplyReceiver;

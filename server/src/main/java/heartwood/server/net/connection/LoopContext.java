@@ -48,6 +48,7 @@ public final class LoopContext {
 
   /** The polls reach this mark when the loop has read what waited during the last standstill. */
   private long standstillMark = SocketPolls.NO_MARK;
+
   private long tickCount;
   private long lastTickNanos;
 

@@ -30,7 +30,9 @@ final class RequestReader implements ClientSocket.Listener {
   /** How much is read ahead while a request waits. */
   private static final int MAX_READ_AHEAD_BYTES = 64 * 1024;
 
-  /** A read of this size may have ended at the limit of a buffer, and not at a pause of the client. */
+  /**
+   * A read of this size may have ended at the limit of a buffer, and not at a pause of the client.
+   */
   private static final int LARGE_READ_BYTES = 16 * 1024;
 
   /** Longer input is kept in pieces of this length. */
@@ -62,6 +64,7 @@ final class RequestReader implements ClientSocket.Listener {
 
   /** How many standstills of the process certainly came before the client's pipeline. */
   private long pipelineStandstills;
+
   private @Nullable ByteBuf unread;
 
   /** Why the request at the head of the buffer is held; {@link Outcome#TAKEN} if none is. */

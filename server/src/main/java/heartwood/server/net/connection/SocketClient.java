@@ -70,7 +70,12 @@ final class SocketClient extends LoopClient implements Connection {
   private boolean hasUsedCluster;
 
   SocketClient(
-      long id, ClientSocket socket, LoopContext context, PortKind portKind, Connections server, long standstills) {
+      long id,
+      ClientSocket socket,
+      LoopContext context,
+      PortKind portKind,
+      Connections server,
+      long standstills) {
     super(context);
     this.id = id;
     this.socket = socket;

@@ -27,7 +27,10 @@ public final class StandstillDetector {
   private final long limitNanos;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-  private volatile boolean isTicking;
+  /** Whether the node had peers at its last tick. Without any, it may sleep for a second. */
+  private volatile boolean hadPeers;
+
+  private volatile boolean isStopped;
 
   /** When the process was last seen running. Invariant: it is written after {@link #count}. */
   private volatile long lastNanos;
@@ -60,7 +63,12 @@ public final class StandstillDetector {
       listeners.forEach(Runnable::run);
     }
     lastNanos = nowNanos;
-    isTicking = true;
+    hadPeers = !leadership.isAlone();
+  }
+
+  /** No more ticks will come, because the node is stopping. */
+  public void stop() {
+    isStopped = true;
   }
 
   /** The number of standstills up to now. */
@@ -72,6 +80,6 @@ public final class StandstillDetector {
   }
 
   private boolean isOverdue(long nowNanos) {
-    return isTicking && nowNanos - lastNanos >= limitNanos && !leadership.isAlone();
+    return hadPeers && nowNanos - lastNanos >= limitNanos && !isStopped;
   }
 }

@@ -6,7 +6,6 @@ import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandAction.AwaitNodes;
-import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;

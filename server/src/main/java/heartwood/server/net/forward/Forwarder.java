@@ -1,6 +1,5 @@
 package heartwood.server.net.forward;
 
-import java.util.function.LongSupplier;
 import heartwood.raft.message.Member;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
