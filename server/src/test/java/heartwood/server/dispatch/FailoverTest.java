@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FailoverTest {
   private static final String UNCERTAIN = "-" + ErrorReplies.UNCERTAIN;
   private static final String NOT_EXECUTED = "-" + ErrorReplies.NOT_EXECUTED;
+  private static final String NOT_EXECUTED_BESIDE_WRITES =
+      NOT_EXECUTED.replace("CLUSTERDOWN ", ErrorReplies.PIPELINE_MAY_HAVE_RUN);
 
   private final DispatchRig rig = new DispatchRig().lead().follow();
   private final PlayedLeader leader = rig.leader;
@@ -229,7 +231,7 @@ class FailoverTest {
 
     beginNextTerm();
 
-    assertThat(client.heard).containsExactly(NOT_EXECUTED, ":-1");
+    assertThat(client.heard).containsExactly(NOT_EXECUTED_BESIDE_WRITES, ":-1");
   }
 
   @Test
@@ -320,7 +322,7 @@ class FailoverTest {
 
     leader.breakLink();
 
-    assertThat(client.heard).containsExactly(":1", NOT_EXECUTED, ":2");
+    assertThat(client.heard).containsExactly(":1", NOT_EXECUTED_BESIDE_WRITES, ":2");
   }
 
   @Test

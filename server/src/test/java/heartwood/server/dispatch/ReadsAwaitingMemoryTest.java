@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.dispatch.client.ErrorReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.TestLog;
@@ -207,7 +208,9 @@ class ReadsAwaitingMemoryTest {
     rig.fillReplyMemory(other, false);
     rig.settle();
 
-    assertThat(client.heard.get(1)).startsWith("-CLUSTERDOWN").endsWith("not executed");
+    assertThat(client.heard.get(1))
+        .startsWith("-" + ErrorReplies.PIPELINE_MAY_HAVE_RUN)
+        .endsWith("not executed");
     assertThat(other.heard).as("a client without writes").containsExactly("$1 2");
   }
 }

@@ -1,5 +1,6 @@
 package heartwood.server.dispatch.consensus;
 
+import heartwood.server.dispatch.client.ErrorReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
@@ -125,7 +126,7 @@ class WritePathTest {
   }
 
   @Test
-  void writeWithAnUnknownOutcomeIsUncertainButItsReadsAreNot() {
+  void writeWithAnUnknownOutcomeIsUncertainAndItsReadsAreNotExecuted() {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client().send("SET foo 1", "GET foo", "PING", "INCR bar");
     rig.settle();
@@ -136,7 +137,9 @@ class WritePathTest {
 
     assertThat(client.heard).startsWith(UNCERTAIN).endsWith("+PONG", UNCERTAIN);
     assertThat(client.heard).hasSize(4).doesNotContain("$1 1");
-    assertThat(client.heard.get(1)).startsWith("-").doesNotContain("UNCERTAIN");
+    assertThat(client.heard.get(1))
+        .startsWith("-" + ErrorReplies.PIPELINE_MAY_HAVE_RUN)
+        .endsWith("not executed");
   }
 
   @Test

@@ -371,6 +371,7 @@ class LongReadsTest {
   @Test
   void readsThatWaitEndWhenTheStateIsReplaced() {
     fillHash();
+    rig.drainLoop(); // That ends the client's pipeline.
     long revision = rig.state.applied().present().revision();
     rig.areReadersStuck = true;
     client.send("HGETALL big", "HLEN big");
