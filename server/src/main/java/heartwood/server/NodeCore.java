@@ -488,6 +488,7 @@ final class NodeCore {
   }
 
   void stopTicks() {
+    network.stopTicks();
     isStopping = true;
   }
 

@@ -462,6 +462,11 @@ public final class NodeNetwork {
     }
   }
 
+  /** No more ticks will come. Any thread. */
+  public void stopTicks() {
+    standstills.stop();
+  }
+
   /** How many ticks after the last one may be skipped. */
   public int idleTicks() {
     for (LoopContext context : contexts.values()) {
