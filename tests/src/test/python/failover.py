@@ -10,27 +10,17 @@ import functools
 import statistics
 import sys
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
-from rig import HOST, Process, Rig, peer, require
+from rig import Process, Rig, require
 from rig.builds import BUILD_HELP, launcher_of
 from rig.cluster import three_members
-from rig.products import FAILURES, NODES, Etcd, Product, Write
-from rig.servers import Node, Server
+from rig.products import FAILURES, NODES, Etcd, Product, Sentinel, Write, connect_to
 from rig.writer import Writer
 
 TARGET_MILLIS = 100  # A third of the election timeout.
 LOAD_SECONDS = 1.5  # Before each kill. Meanwhile the peers reconnect to the node that was killed last.
 RETRY_SECONDS = 0.01
-
-
-@contextlib.contextmanager
-def connect_to(server: Server) -> Iterator[Write]:
-    client = server.client()
-    try:
-        yield lambda key: client.set(key, "")
-    finally:
-        client.connection_pool.disconnect()
 
 
 class Heartwood(Product):
@@ -52,50 +42,6 @@ class Heartwood(Product):
 
     def count_stored(self, node: int, keys: list[str]) -> int:
         return int(self.nodes[node].call("EXISTS", *keys))
-
-
-class Sentinel(Product):
-    """The client of a node asks the Sentinel beside it for the master."""
-
-    def __init__(self, rig: Rig, kills: int, down_after_millis: int = 30_000) -> None:
-        self.program = peer("redis", "redis-server")
-        self.nodes = [Node(rig, f"redis{node}") for node in NODES]
-        self.sentinels = [Node(rig, f"sentinel{node}") for node in NODES]
-        self.master = self.nodes[0]
-        super().__init__(rig, "Redis under Sentinel", kills)
-        for sentinel in self.sentinels:
-            sentinel.directory.mkdir()
-            config = sentinel.directory / "sentinel.conf"
-            config.write_text(f"sentinel monitor check {HOST} {self.master.port} 2\nsentinel down-after-milliseconds check {down_after_millis}\n")
-            sentinel.start(program=[self.program, str(config), "--sentinel"])
-
-    def start(self, node: int) -> Process:
-        server = self.nodes[node]
-        server.directory.mkdir(exist_ok=True)
-        server.start(*[] if server is self.master else ["--replicaof", HOST, self.master.port], program=[self.program])
-        return server.process
-
-    def await_leader(self) -> int:
-        def is_complete() -> bool:
-            views = [sentinel.info("master0") for sentinel in self.sentinels]
-            return (all((view["status"], view["slaves"], view["sentinels"]) == ("ok", 2, 3) for view in views)
-                    and all(node.info("master_link_status") == "up" for node in self.nodes if node is not self.master))
-
-        for server in self.nodes + self.sentinels:
-            server.await_reply("PING")
-        self.rig.until("two replicas and three Sentinels", is_complete)
-        return self.nodes.index(self.master)
-
-    def master_for(self, node: int) -> Node:
-        port = int(self.sentinels[node].call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "check")[1])
-        return next(server for server in self.nodes if server.port == port)
-
-    def connect(self, node: int) -> contextlib.AbstractContextManager[Write]:
-        return connect_to(self.master_for(node))
-
-    def count_stored(self, node: int, keys: list[str]) -> int:
-        self.master = self.master_for(node)
-        return int(self.master.call("EXISTS", *keys))
 
 
 def start_writer(cluster: Product, node: int, prefix: str) -> Writer:

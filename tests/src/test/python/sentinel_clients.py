@@ -9,18 +9,17 @@ The list shows the order in which the writes ran. So a number after a later ackn
 """
 from __future__ import annotations
 
-import itertools
 import re
 import signal
 import time
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from failover import Sentinel
 from rig import ROOT, Process, Rig, Skipped, peer, require, require_linux, run
 from rig.builds import JAVA
 from rig.clients import class_path_of
 from rig.cluster import three_members
+from rig.products import Sentinel
 from rig.servers import Node, Server, attempt
 
 LIBRARIES = ["redis-py", "node-redis", "ioredis", "Lettuce", "Jedis", "Redisson", "go-redis"]
@@ -152,9 +151,9 @@ def judge_writes(rig: Rig, store: Store, fault: str, library: str) -> str:
     acknowledged = {int(number) for number in store.printed(library, "acknowledged")}
     failed = store.printed(library, "failed")
     refused = {int(line.split()[0]) for line in failed if NOT_EXECUTED.search(line)}
-    newest = itertools.accumulate((number if number in acknowledged else 0 for number in ran), max)
     findings = {"are lost": acknowledged - set(ran),
-                "ran after a newer acknowledged write": {number for number, later in zip(ran, newest) if number < later},
+                "ran after a newer acknowledged write": {number for position, number in enumerate(ran)
+                                                         if number < max(acknowledged.intersection(ran[:position]), default=0)},
                 "ran although they were reported as not executed": refused & set(ran)}
     for finding, numbers in findings.items():
         rig.verdict.expect(not numbers, f"{fault}: the writes {sorted(numbers)} of {library} {finding}")

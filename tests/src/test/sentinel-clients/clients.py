@@ -57,16 +57,17 @@ def redis_py():
 class GoRedis:
     """Follows the rules of NewFailoverClient in go-redis 9.22, which neither Debian nor conda-forge has.
 
-    It asks a Sentinel before each connection, and closes its connections to other nodes at +switch-master. It sends a whole
+    It asks a Sentinel before each connection, and closes a pooled connection to another node at +switch-master. It sends a whole
     pipeline up to four times: after a timeout, a broken connection, or a first reply with one of some errors.
-    A subscriber reconnects if its PING gets no answer.
+    A subscriber reconnects only if its connection breaks. The library keeps the Sentinel that answers fastest, but this
+    class takes them in their order, so that Heartwood and Redis get the same fault.
     """
 
-    TIMEOUT_SECONDS, PING_SECONDS, ATTEMPTS = 5, 3, 4
+    TIMEOUT_SECONDS, ATTEMPTS = 5, 4
     RETRIED = ("LOADING", "READONLY", "CLUSTERDOWN", "TRYAGAIN", "MASTERDOWN", "NOREPLICAS")
 
     def __init__(self):
-        self.sentinels, self.writer, self.subscriber = list(SENTINELS), None, None
+        self.sentinels, self.writer = list(SENTINELS), None
 
     def open(self, address):
         connection = redis.Connection(*address, socket_timeout=self.TIMEOUT_SECONDS, retry=Retry(NoBackoff(), 0), protocol=2,
@@ -90,20 +91,16 @@ class GoRedis:
     def messages(self, connection, channel):
         connection.send_command("SUBSCRIBE", channel)
         while True:
-            if not connection.can_read(self.PING_SECONDS):
-                connection.send_command("PING")
-            if (reply := connection.read_response())[0] == "message":
+            if connection.can_read(self.TIMEOUT_SECONDS) and (reply := connection.read_response())[0] == "message":
                 yield reply[2]
 
     def follow_switches(self, _):
         for text in self.messages(self.open(self.sentinels[0]), "+switch-master"):
-            for connection in (self.writer, self.subscriber):
-                if connection and connection._sock and connection.port != int(text.split()[4]):
-                    connection._sock.shutdown(socket.SHUT_RDWR)
+            if (writer := self.writer) and writer._sock and writer.port != int(text.split()[4]):
+                writer._sock.shutdown(socket.SHUT_RDWR)
 
     def listen(self, _):
-        self.subscriber = self.open_master()
-        for text in self.messages(self.subscriber, CHANNEL):
+        for text in self.messages(self.open_master(), CHANNEL):
             say("go-redis message", text)
 
     def attempt(self, commands):

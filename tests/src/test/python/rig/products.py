@@ -1,4 +1,4 @@
-"""What a comparison needs from a replicated product, and three nodes of etcd as one."""
+"""What a comparison needs from a replicated product, and etcd and Redis under Sentinel as such products."""
 import abc
 import base64
 import contextlib
@@ -10,7 +10,8 @@ from typing import Any
 
 import redis
 
-from rig import BOUND_SECONDS, HOST, Process, Rig
+from rig import BOUND_SECONDS, HOST, Process, Rig, peer
+from rig.servers import Node, Server
 
 NODES = range(3)
 # etcd holds a write for 7 s if it was sent to the dead leader. An impatient client shows when it could write again.
@@ -96,3 +97,56 @@ class Etcd(Product):
     def count_stored(self, node: int, keys: list[str]) -> int:
         found = self.call(node, "kv/range", key=encoded(min(keys)), range_end=encoded(max(keys) + "\0"))
         return len({row["key"] for row in found.get("kvs", [])} & set(map(encoded, keys)))
+
+
+@contextlib.contextmanager
+def connect_to(server: Server) -> Iterator[Write]:
+    client = server.client()
+    try:
+        yield lambda key: client.set(key, "")
+    finally:
+        client.connection_pool.disconnect()
+
+
+class Sentinel(Product):
+    """The client of a node asks the Sentinel beside it for the master."""
+
+    def __init__(self, rig: Rig, kills: int, down_after_millis: int = 30_000) -> None:
+        self.program = peer("redis", "redis-server")
+        self.nodes = [Node(rig, f"redis{node}") for node in NODES]
+        self.sentinels = [Node(rig, f"sentinel{node}") for node in NODES]
+        self.master = self.nodes[0]
+        super().__init__(rig, "Redis under Sentinel", kills)
+        for sentinel in self.sentinels:
+            sentinel.directory.mkdir()
+            config = sentinel.directory / "sentinel.conf"
+            config.write_text(f"sentinel monitor check {HOST} {self.master.port} 2\nsentinel down-after-milliseconds check {down_after_millis}\n")
+            sentinel.start(program=[self.program, str(config), "--sentinel"])
+
+    def start(self, node: int) -> Process:
+        server = self.nodes[node]
+        server.directory.mkdir(exist_ok=True)
+        server.start(*[] if server is self.master else ["--replicaof", HOST, self.master.port], program=[self.program])
+        return server.process
+
+    def await_leader(self) -> int:
+        def is_complete() -> bool:
+            views = [sentinel.info("master0") for sentinel in self.sentinels]
+            return (all((view["status"], view["slaves"], view["sentinels"]) == ("ok", 2, 3) for view in views)
+                    and all(node.info("master_link_status") == "up" for node in self.nodes if node is not self.master))
+
+        for server in self.nodes + self.sentinels:
+            server.await_reply("PING")
+        self.rig.until("two replicas and three Sentinels", is_complete)
+        return self.nodes.index(self.master)
+
+    def master_for(self, node: int) -> Node:
+        port = int(self.sentinels[node].call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "check")[1])
+        return next(server for server in self.nodes if server.port == port)
+
+    def connect(self, node: int) -> contextlib.AbstractContextManager[Write]:
+        return connect_to(self.master_for(node))
+
+    def count_stored(self, node: int, keys: list[str]) -> int:
+        self.master = self.master_for(node)
+        return int(self.master.call("EXISTS", *keys))
