@@ -6,7 +6,7 @@ its connection after the timeout, as Redisson does. An idle client must keep its
 
 pipelines: clients pipeline EXISTS and INCR to a follower, while both other nodes hang. As go-redis does, they resend a
 pipeline whose first reply is an error such as CLUSTERDOWN, and report only the last attempt. An increment that was reported
-as not executed must not have run, and none may run twice.
+as not executed must not have run, none may run twice, and none may be sent again after UNCERTAIN.
 """
 from __future__ import annotations
 
@@ -107,9 +107,10 @@ def freezes(rig: Rig, lengths: Sequence[int], flags: Sequence[str]) -> None:
         node.process.kill()
 
 
-def increment(client: socket.socket, number: int, stop: threading.Event) -> dict[str, bytes]:
+def increment(rig: Rig, client: socket.socket, number: int, stop: threading.Event) -> dict[str, bytes]:
     """Returns the reply that the application sees for each key."""
-    seen, lines = {}, client.makefile("rb")
+    seen: dict[str, bytes] = {}
+    lines = client.makefile("rb")
     while not stop.wait(0.002):
         key = f"counter:{number}:{len(seen)}"
         for backoff in 0, *BACKOFF_SECONDS:
@@ -119,6 +120,7 @@ def increment(client: socket.socket, number: int, stop: threading.Event) -> dict
             assert seen[key], "the follower has closed a connection"
             if not first.startswith(RETRIED):
                 break
+            rig.verdict.expect(seen[key].startswith(RETRIED), f"{key} is sent again after {seen[key]!r}")
     return seen
 
 
@@ -129,7 +131,7 @@ def pipelines(rig: Rig, rounds: int, flags: Sequence[str]) -> None:
         follower, stop = nodes.follower_of(nodes.leader()), threading.Event()
         with ThreadPoolExecutor(PIPELINE_CLIENTS) as threads:
             try:
-                results = [threads.submit(increment, client, number * PIPELINE_CLIENTS + position, stop)
+                results = [threads.submit(increment, rig, client, number * PIPELINE_CLIENTS + position, stop)
                            for position, client in enumerate(follower.sockets(PIPELINE_CLIENTS))]
                 time.sleep(0.5)
                 with frozen([node for node in nodes if node is not follower], HANG_SECONDS):
@@ -142,7 +144,7 @@ def pipelines(rig: Rig, rounds: int, flags: Sequence[str]) -> None:
         for reply, value in zip(seen.values(), follower.call("MGET", *seen)):
             kind = "not executed" if reply.startswith(RETRIED) else "uncertain" if reply.startswith(b"-UNCERTAIN ") else "acknowledged"
             counts[kind] += 1
-            counts["wrong"] += value not in {"not executed": [None], "uncertain": [None, b"1"], "acknowledged": [b"1"]}[kind]
+            counts["wrong"] += int(value or 0) not in {"not executed": [0], "uncertain": [0, 1], "acknowledged": [1]}[kind]
     print("increments:", ", ".join(f"{counts[kind]} {kind}" for kind in ("acknowledged", "uncertain", "not executed", "wrong")))
     rig.verdict.expect(not counts["wrong"], f"{counts['wrong']} counters contradict their replies")
     rig.verdict.expect_judged(counts["not executed"] > 0, "no increment was refused")

@@ -1,8 +1,8 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.dispatch.client.ErrorReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.testsupport.TestLog;
 import org.junit.jupiter.api.Test;
 

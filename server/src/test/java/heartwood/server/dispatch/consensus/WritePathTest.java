@@ -1,10 +1,10 @@
 package heartwood.server.dispatch.consensus;
 
-import heartwood.server.dispatch.client.ErrorReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
