@@ -48,6 +48,7 @@ import heartwood.server.replication.read.Readers;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.LatencyEvents;
 import heartwood.server.report.SlowLog;
+import heartwood.server.status.MasterChoice;
 import heartwood.server.status.NodeParts;
 import heartwood.server.status.NodeProbe;
 import heartwood.server.status.PeerContacts;
@@ -321,8 +322,19 @@ final class NodeCore {
                 data.log(),
                 ListenAddress.hasPeers(config.current()),
                 side));
+    long maxSilenceMillis =
+        (long) MasterChoice.SILENT_TIMEOUTS * config.get(Directives.ELECTION_TIMEOUT_MS);
     return new NodeNetwork(
-        transport, handlers, engine, sentinel, threads, config, clock, replies, tracer);
+        transport,
+        handlers,
+        engine,
+        sentinel,
+        threads,
+        config,
+        clock,
+        replies,
+        tracer,
+        maxSilenceMillis);
   }
 
   private void registerCommands() {
@@ -476,6 +488,7 @@ final class NodeCore {
   }
 
   void stopTicks() {
+    network.stopTicks();
     isStopping = true;
   }
 

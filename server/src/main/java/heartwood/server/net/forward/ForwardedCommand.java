@@ -6,6 +6,7 @@ import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandAction.ChangeMembers;
+import heartwood.server.command.CommandAction.AwaitNodes;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
@@ -96,12 +97,8 @@ final class ForwardedCommand {
     return !spec.isRead() && !hasEffects();
   }
 
-  /** Whether the command has side effects, so that it must not simply be sent again. */
   boolean hasEffects() {
-    return spec.isWrite()
-        || spec.has(CommandTrait.NOT_REPEATABLE)
-        || spec.action() instanceof ChangeMembers
-        || isMessage();
+    return spec.hasEffects();
   }
 
   boolean isMessage() {
