@@ -231,6 +231,10 @@ final class KeyspaceWorkload implements Workload {
     if (KeyspaceProcess.hasSmallBudget(simulation) && userCount == 1) {
       user = new ClientPair(user, new TrialClient(simulation, this));
     }
+    if (Math.floorMod(simulation.seed(), 13) % 3 == 2 && userCount == 1) {
+      user = new ClientPair(user, new ImpatientPoller(simulation, this));
+      user = new ClientPair(user, new ResendingClient(simulation, this));
+    }
     return hasCache && userCount == 1
         ? new ClientPair(user, new CachingClient(simulation, this))
         : user;

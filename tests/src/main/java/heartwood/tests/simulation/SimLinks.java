@@ -5,6 +5,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.trace.Span;
@@ -92,6 +93,12 @@ final class SimLinks implements ForwardTransport {
   /** Whether a client of another node waits here for an element. */
   boolean hasWaitingClient() {
     return accepted.values().stream().anyMatch(SimWire::hasWaitingClient);
+  }
+
+  /** A follower's client as this leader sees it; null if it has forwarded nothing yet. */
+  @Nullable DispatchedClient clientOf(NodeId follower, long id) {
+    SimWire wire = accepted.get(follower);
+    return wire == null ? null : wire.client(id);
   }
 
   /** Breaks the links on which other nodes forward to this one. */

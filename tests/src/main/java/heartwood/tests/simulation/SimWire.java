@@ -1,5 +1,6 @@
 package heartwood.tests.simulation;
 
+import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.net.connection.ForwardServer;
 import heartwood.server.net.connection.ReplyLink;
 import heartwood.simulation.SimRandom;
@@ -60,6 +61,10 @@ final class SimWire implements ReplyLink {
   @Override
   public String address() {
     return follower.name() + ":16379";
+  }
+
+  @Nullable DispatchedClient client(long id) {
+    return server.clients().stream().filter(each -> each.id() == id).findAny().orElse(null);
   }
 
   boolean hasWaitingClient() {

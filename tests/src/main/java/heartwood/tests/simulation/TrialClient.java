@@ -5,7 +5,6 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.server.report.LongScripts;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,11 +56,11 @@ final class TrialClient extends SimClient {
         && any != null
         && any.state().applied().isAtFloor()
         && leader.state().applied().isAtFloor()) {
-      Session operator = new Session(leader);
+      CallbackSession operator = connect(leader);
       rounds
           .subList(Math.max(0, rounds.size() - 3), rounds.size())
           .forEach(each -> each.check(operator));
-      Round round = new Round("trial" + rounds.size(), operator, new Session(any));
+      Round round = new Round("trial" + rounds.size(), operator, connect(any));
       rounds.add(round);
       round.begin();
     }
@@ -70,12 +69,12 @@ final class TrialClient extends SimClient {
   private final class Round {
     private final String name;
     private final String guard;
-    private final Session operator;
-    private final Session writer;
+    private final CallbackSession operator;
+    private final CallbackSession writer;
     private final String routineLength = String.valueOf(100 << (3 * random.below(3)));
 
     /** Further connections of the writer's user. */
-    private final List<Session> twins = new ArrayList<>();
+    private final List<CallbackSession> twins = new ArrayList<>();
 
     private final Set<String> acknowledged = new TreeSet<>();
     private final Set<String> refused = new TreeSet<>();
@@ -83,19 +82,19 @@ final class TrialClient extends SimClient {
     /** The key's value after its user has lost its rights. */
     private @Nullable String frozen;
 
-    Round(String name, Session operator, Session writer) {
+    Round(String name, CallbackSession operator, CallbackSession writer) {
       this.name = name;
       this.guard = "{" + name + "}";
       this.operator = operator;
       this.writer = writer;
-      twins.add(new Session(writer.connection.process()));
-      twins.add(new Session(operator.connection.process()));
+      twins.add(connect(writer.connection.process()));
+      twins.add(connect(operator.connection.process()));
     }
 
     void begin() {
       operator.send(ifOk(this::logIn), "ACL", "SETUSER", name, "on", "nopass", "+@all", "~*");
       // An entry retries this client after each script that declares its key.
-      new Session(operator.connection.process()).send(reply -> {}, "BLPOP", guard + "q", "0.3");
+      connect(operator.connection.process()).send(reply -> {}, "BLPOP", guard + "q", "0.3");
     }
 
     /** A node that lags does not know the user yet. */
@@ -134,7 +133,7 @@ final class TrialClient extends SimClient {
       String[] call = {"EVAL", FAILS, "2", name, guard, letter};
       refused.add(letter);
       writer.send(outcome, call);
-      for (Session twin : twins) {
+      for (CallbackSession twin : twins) {
         twin.send(outcome, call);
       }
     }
@@ -240,7 +239,7 @@ final class TrialClient extends SimClient {
     }
 
     /** The round's connections are closed, so what is known about it no longer changes. */
-    void check(Session reader) {
+    void check(CallbackSession reader) {
       read(
           reader,
           value -> {
@@ -261,7 +260,7 @@ final class TrialClient extends SimClient {
           });
     }
 
-    private void read(Session reader, Consumer<String> onValue) {
+    private void read(CallbackSession reader, Consumer<String> onValue) {
       reader.send(
           reply -> {
             if (reply.startsWith("$")) {
@@ -281,27 +280,9 @@ final class TrialClient extends SimClient {
     };
   }
 
-  private final class Session implements SimPeer {
-    final SimConnection connection;
-    private final ArrayDeque<Consumer<String>> unanswered = new ArrayDeque<>();
-
-    Session(KeyspaceProcess process) {
-      connection = process.acceptProxied(workload::nextConnectionId, this);
-      connections.add(connection);
-    }
-
-    void send(Consumer<String> onReply, String... words) {
-      unanswered.addLast(onReply);
-      connection.send(words);
-    }
-
-    @Override
-    public void reply(SimConnection from, String text) {
-      simulation.trace().add(from.nodeNumber(), "answers", from + ": " + text, text.hashCode());
-      unanswered.removeFirst().accept(text);
-    }
-
-    @Override
-    public void disconnected(SimConnection from) {}
+  private CallbackSession connect(KeyspaceProcess process) {
+    CallbackSession session = new CallbackSession(simulation, workload, process);
+    connections.add(session.connection);
+    return session;
   }
 }
