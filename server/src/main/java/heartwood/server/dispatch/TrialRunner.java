@@ -82,4 +82,14 @@ final class TrialRunner implements TrialHost {
   public void fail(CommandBatch write, Trial trial) {
     local.threads.apply().execute(() -> local.keyspace().reads().fail(write, trial));
   }
+
+  @Override
+  public void refuse(CommandBatch write, String error, Runnable beforeReply) {
+    Runnable reply =
+        () -> {
+          beforeReply.run();
+          local.keyspace().reads().reject(write, error);
+        };
+    local.threads.apply().execute(reply);
+  }
 }

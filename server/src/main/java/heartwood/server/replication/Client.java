@@ -19,6 +19,11 @@ public interface Client extends Caller {
   /** Whether the client has disconnected. Any thread. */
   boolean isGone();
 
+  /** Whether the client has disconnected or stopped waiting. Any thread. */
+  default boolean hasLeft() {
+    return isGone();
+  }
+
   /**
    * Whether the client has closed its sending side. It may have gone, or still read. Any thread.
    */

@@ -13,6 +13,7 @@ import heartwood.server.trace.SpanIds;
 import heartwood.storage.Sender;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +116,12 @@ public final class CommandBatch {
 
   /** The write of a client for which this batch has one step; null for an ordinary batch. */
   private @Nullable SlicedWrite sliced;
+
+  /** Null unless this batch is a write that has changed nothing: see {@link #answered}. */
+  private byte @Nullable [] knownReply;
+
+  /** The executed writes whose clients had left before their replies; null if there are none. */
+  private @Nullable BitSet undelivered;
 
   /** What the leader expects the operations to cost. Belongs to the raft loop. */
   private long estimatedSteps;
@@ -247,9 +254,11 @@ public final class CommandBatch {
     return copy;
   }
 
-  /** Whether this is a step of a sliced write or one large command, which must not be copied. */
+  /**
+   * Whether it must not be copied: it is a step of a sliced write, answered, or one large command.
+   */
   public boolean staysWhole() {
-    return sliced != null || (count == 1 && bytes() >= LARGE_BYTES);
+    return sliced != null || knownReply != null || (count == 1 && bytes() >= LARGE_BYTES);
   }
 
   /** Walks over a batch to copy its operations into other batches. It never asks their clients. */
@@ -400,6 +409,27 @@ public final class CommandBatch {
     step.writeCount = 1;
     step.addName(names.get(0), senders.get(0));
     return step;
+  }
+
+  /**
+   * Returns a new batch with one write whose reply is known, and which changes nothing. It counts
+   * as a read, so it waits for an entry without being in it.
+   */
+  public CommandBatch answered(int operation, byte[] reply) {
+    CommandBatch write = copyOfRange(operation, operation + 1);
+    CommandBatch read = write.withOnly(spec(operation));
+    read.kinds[0] |= READ;
+    read.sideBytes = Arrays.copyOfRange(write.writeBytes, FIRST_WRITE, write.writeEnd);
+    read.sideLength = read.sideBytes.length;
+    read.begunNanos = begunNanos;
+    read.arrivedNanos = arrivedNanos;
+    read.knownReply = reply;
+    return read;
+  }
+
+  /** The reply of an {@link #answered} batch; null for any other. */
+  public byte @Nullable [] knownReply() {
+    return knownReply;
   }
 
   private CommandBatch withOnly(CommandSpec spec) {
@@ -568,6 +598,21 @@ public final class CommandBatch {
   /** A limit has undone an executed write. Called on the apply thread. */
   public void onUndone(int operation) {
     kinds[operation] |= UNDONE;
+  }
+
+  /** A write has taken effect, and is about to be answered. Called on the apply thread. */
+  public void onTookEffect(int operation) {
+    if (!spec(operation).isQuick() && clients[operation].hasLeft()) {
+      if (undelivered == null) {
+        undelivered = new BitSet();
+      }
+      undelivered.set(operation);
+    }
+  }
+
+  /** Whether a write that is not quick has taken effect after its client had left. */
+  public boolean isUndelivered(int operation) {
+    return undelivered != null && undelivered.get(operation);
   }
 
   public boolean isUndone(int operation) {

@@ -21,8 +21,19 @@ import heartwood.server.keyspace.job.Jobs;
  * the job that it leaves behind.
  */
 public final class SlicedWrite {
+  /** How far the write has come. */
+  public enum Progress {
+    RUNNING,
+    /** Its client gets the result, or it has failed. */
+    ENDED,
+    /** It has taken effect after its client had left. */
+    UNDELIVERED
+  }
+
   private final CommandBatch request;
   private final SliceQueue queue;
+
+  private volatile Progress progress = Progress.RUNNING;
 
   /** The id of its job, which is the revision of the first step; 0 before that is applied. */
   private long job;
@@ -85,6 +96,16 @@ public final class SlicedWrite {
     return request;
   }
 
+  /** Any thread. */
+  public Progress progress() {
+    return progress;
+  }
+
+  /** Whether it only reports what it would change. Any thread. */
+  public boolean isDryRun() {
+    return !isDrop() && SlicedRewind.isDryRun(request.arguments(0));
+  }
+
   /** Whether a step was applied. */
   public boolean hasBegun() {
     return job != 0;
@@ -92,6 +113,7 @@ public final class SlicedWrite {
 
   /** The last step was not applied here, so no step follows. */
   public void onFailed() {
+    progress = Progress.ENDED;
     queue.onStepEnded(this);
   }
 
@@ -105,6 +127,8 @@ public final class SlicedWrite {
     workNanos += System.nanoTime() - beginNanos;
     queue.onStepEnded(this);
     if (replies.isError() || !Jobs.isRunning(state.store().read(), job, state.stampMillis())) {
+      boolean isUndelivered = !replies.isError() && request.client(0).hasLeft();
+      progress = isUndelivered ? Progress.UNDELIVERED : Progress.ENDED;
       replies.end(request, 0, request.arguments(0), System.nanoTime() - workNanos);
       return;
     }
@@ -113,6 +137,7 @@ public final class SlicedWrite {
     if (refusal == null) {
       queue.add(this);
     } else {
+      progress = Progress.ENDED;
       replies.reject(request, 0, refusal);
     }
   }

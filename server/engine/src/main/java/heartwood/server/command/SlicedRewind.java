@@ -7,6 +7,7 @@ import heartwood.server.keyspace.job.JobLimits;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * The internal commands that the leader logs in place of a client's REWIND, from cluster version 3
@@ -83,6 +84,17 @@ public final class SlicedRewind {
     }
     boolean isMatch = AsciiWords.equal(rewind, 1, "match") && AsciiWords.equal(rewind, 3, "to");
     return isMatch && rewind.count() > 4 ? 4 : 0;
+  }
+
+  /** Whether a REWIND has the option DRYRUN. */
+  public static boolean isDryRun(Arguments rewind) {
+    int moment = momentOfPages(rewind);
+    if (moment == 0) {
+      return RewindAsForm.matches(rewind)
+          ? RewindAsForm.isDryRun(rewind)
+          : rewind.is(rewind.count() - 1, "dryrun");
+    }
+    return IntStream.range(moment + 1, rewind.count()).anyMatch(i -> rewind.is(i, "dryrun"));
   }
 
   /** Adds the leader's measurement to either step. */

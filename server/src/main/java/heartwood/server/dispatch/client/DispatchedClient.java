@@ -307,7 +307,7 @@ public abstract class DispatchedClient implements Client {
     }
   }
 
-  /** Whether the client has disconnected or stopped waiting. Any thread. */
+  @Override
   public final boolean hasLeft() {
     return hasGivenUp || isGone();
   }

@@ -29,6 +29,9 @@ public final class ErrorReplies {
   public static final String UNCERTAIN = NoResult.UNCERTAIN.error();
   public static final String UNCERTAIN_CHANGE =
       "UNCERTAIN The leader was lost before it could answer: RAFT MEMBERS shows the result";
+  public static final String REPEATED_CALL =
+      "UNCERTAIN This call was not run, because it repeats one whose client has left: that call may"
+          + " have taken effect, or still may";
   public static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
   public static final String NO_MASTER_ANY_MORE =
       "UNBLOCKED force unblock from blocking operation, instance state changed (master ->"

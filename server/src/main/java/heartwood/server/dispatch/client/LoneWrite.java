@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A write that may need no entry, and that was its client's only unanswered command when it
- * arrived. The raft loop may log it, and the apply thread may answer it. Whichever {@linkplain
+ * arrived. The raft loop may queue it, and the apply thread may answer it. Whichever {@linkplain
  * #claim claims} it first does so.
  */
 public final class LoneWrite {
@@ -19,9 +19,6 @@ public final class LoneWrite {
 
   /** Whether it waits for a confirmation, apart from the rest of its batch. Raft loop only. */
   public boolean isWaiting;
-
-  /** Whether it would have changed nothing at its place in the order of arrival. Raft loop only. */
-  public boolean isDispensable;
 
   /** Null once it is claimed, so that an idle client keeps no batch alive. */
   private final AtomicReference<@Nullable CommandBatch> batch;

@@ -20,13 +20,13 @@ final class EarlierWrites {
     /** It is logged after them. It may well change something there. */
     LOGGED,
     /**
-     * It is judged again after the proposed entries. These have its keys only in other no-ops. If
+     * Its look is repeated after the proposed entries. These have its keys only in other no-ops. If
      * it were logged too, clients that repeat a no-op would keep each other in the log for ever.
      */
     AFTER_ENTRIES
   }
 
-  /** The keys of a batch. A no-op among them is one that was {@link Order#LOGGED}. */
+  /** The keys of a batch. A no-op among them is one that was logged all the same. */
   record Keys(WrittenKeys ofChanges, WrittenKeys ofNoOps) {
     Keys() {
       this(new WrittenKeys(), new WrittenKeys());

@@ -27,20 +27,26 @@ import org.jspecify.annotations.Nullable;
  * to the {@link WritePath}'s queue. Confined to the raft loop, except where noted.
  *
  * <pre>
- *   lone write ─► look at the applied state ── would write ──────────────────────► log
- *                   │ no-op                                                        ▲
- *                   ├── an earlier, unapplied write has its key ───────────────────┤
- *                   ▼                                                              │
- *                 a majority confirms the leader ── its client sends more ─────────┤
- *                   ▼                                                              │
- *                 judged again, at the read index ── would write ──────────────────┘
- *                   ▼ no-op
- *                 reply
+ *   lone write ─► look at the applied state ── would write ───────────► log, in its place
+ *                   │ no-op             ▲                                ▲
+ *                   ├── a logged no-op ─┘ after that entry               │
+ *                   │   has its key                                      │
+ *                   ├── an earlier, unapplied write has its key ─────────┘
+ *                   ▼
+ *                 a majority confirms the leader ── fails ────────────► not executed
+ *                   ▼
+ *                 the reply of the look
  * </pre>
  *
- * <p>The look is only a guess, and saves a real write the round trip of a confirmation. The second
- * judgement decides, and is a linearizable read (thesis §6.4). A lease does not replace the
- * confirmation, because no write may depend on clocks.
+ * <p>A write is never logged after one that arrived later. Its client may have timed out, and an
+ * old RPOP would then take a new job. So no write overtakes a look, and the result of a look is
+ * final. It is a linearizable read (thesis §6.4): the state has all that was committed at the
+ * arrival, and the confirmation follows the arrival. A lease does not replace the confirmation,
+ * because no write may depend on clocks.
+ *
+ * <p>If the client sends more during the confirmation, the reply joins the queue ahead of the new
+ * command, and their entry confirms the leader. Holding the new command back instead would let
+ * other clients' writes overtake it.
  */
 final class LoneWrites {
   /** The raft loop looks at so many writes itself, if the apply thread is idle. */
@@ -51,17 +57,40 @@ final class LoneWrites {
   /** Each argument can be a lookup on the disk, and the raft loop sends no heartbeat meanwhile. */
   private static final int MAX_QUICK_ARGUMENTS = 8;
 
+  /** A look is repeated if entries have outdated it. After so many, its writes are logged. */
+  private static final int MAX_LOOKS = 4;
+
   /** The lone writes of a batch, in their order. */
   private final class Look {
     final CommandBatch batch;
     final List<LoneWrite> lone;
 
+    /** The commit index at their arrival. */
+    final long commitIndex = node.core().commitIndex();
+
     /** The state that was looked at; null if there was no look. */
     AppliedView.@Nullable Point seen;
+
+    int count = 1;
+
+    /** Whether the apply thread has yet to report its result. */
+    boolean isRunning;
+
+    /** Whether its writes have gone to the queue, whatever the result. */
+    boolean isLogged;
 
     Look(CommandBatch batch, List<LoneWrite> lone) {
       this.batch = batch;
       this.lone = lone;
+    }
+
+    boolean hasOnlyNoOps() {
+      return lone.size() == batch.count() && lone.stream().allMatch(write -> write.noOp != null);
+    }
+
+    /** An entry that was applied after the look is no longer among the proposed ones. */
+    boolean isCurrent(NoOp result) {
+      return result.appliedIndex() >= commitIndex && applied.present().equals(seen);
     }
 
     /** Apply thread. */
@@ -107,9 +136,8 @@ final class LoneWrites {
   void take(CommandBatch batch) {
     List<LoneWrite> lone = findLoneWrites(batch);
     boolean needsEntry = lone.size() < batch.count() || writes.isOver(batch.term());
-    // Other commands never wait for the apply thread, and never overtake a look.
-    while (needsEntry && !looks.isEmpty()) {
-      enqueueWhole(looks.removeFirst());
+    if (needsEntry) {
+      logAll();
     }
     if (lone.isEmpty()) {
       writes.enqueue(batch);
@@ -117,20 +145,29 @@ final class LoneWrites {
     }
     Look look = new Look(batch, lone);
     if (looks.isEmpty() && isQuick(batch, lone) && node.tryRunOnState(look::run)) {
-      route(look);
+      looks.addLast(look);
+      routeFinished();
     } else if (needsEntry) {
       enqueueWhole(look);
     } else {
       looks.addLast(look);
-      apply.execute(
-          () -> {
-            look.run();
-            raftLoop.execute(() -> writes.update(() -> onLooked(look)));
-          });
+      begin(look, apply);
     }
   }
 
-  /** Also logs each lone write that its client has followed with another command. */
+  /** Whether any write waits for a look. */
+  boolean isLooking() {
+    return !looks.isEmpty();
+  }
+
+  /** Ends all looks. Other commands never wait for the apply thread, and never overtake a look. */
+  void logAll() {
+    while (!looks.isEmpty()) {
+      enqueueWhole(looks.removeFirst());
+    }
+  }
+
+  /** Also queues the reply to each no-op that its client has followed with another command. */
   private List<LoneWrite> findLoneWrites(CommandBatch batch) {
     List<LoneWrite> lone = new ArrayList<>();
     boolean isBusy = batch.count() > 1 || writes.hasUnappliedCommands();
@@ -143,7 +180,7 @@ final class LoneWrites {
         if (unanswered == batch) {
           lone.remove(lone.lastIndexOf(before));
         } else if (unanswered != null && before.isWaiting) {
-          writes.enqueue(only(before, unanswered));
+          enqueueReply(before, unanswered);
         }
       }
       if (batch.isLone(i) && (!isBusy || client.noOpOdds.isWorthALook())) {
@@ -167,13 +204,74 @@ final class LoneWrites {
     return true;
   }
 
+  /**
+   * @param when runs the look on the apply thread
+   */
+  private void begin(Look look, Executor when) {
+    look.isRunning = true;
+    when.execute(
+        () -> {
+          look.run();
+          raftLoop.execute(() -> writes.update(() -> onLooked(look)));
+        });
+  }
+
   private void onLooked(Look look) {
-    if (looks.peekFirst() == look) { // Otherwise its batch is in the queue already.
-      route(looks.removeFirst());
+    if (look.isLogged) {
+      return;
+    }
+    look.isRunning = false;
+    // A real write does not wait for the repeated looks before it.
+    while (looks.getFirst() != look && !look.hasOnlyNoOps()) {
+      enqueueWhole(looks.removeFirst());
+    }
+    routeFinished();
+  }
+
+  /** Routes the looks in their order, up to the first that has no valid result. */
+  private void routeFinished() {
+    while (!looks.isEmpty() && !looks.getFirst().isRunning) {
+      if (shouldRepeat(looks.getFirst())) {
+        looks.forEach(this::maybeRepeat);
+      } else {
+        route(looks.removeFirst());
+      }
+    }
+  }
+
+  /** Whether a batch may need no entry once the proposed ones are applied. */
+  private boolean shouldRepeat(Look look) {
+    if (look.count >= MAX_LOOKS || !look.hasOnlyNoOps() || writes.isOver(look.batch.term())) {
+      return false;
+    }
+    boolean mustWait = !look.isCurrent(requireNonNull(look.lone.get(0).noOp));
+    if (!writes.hasUnappliedCommands()) {
+      return mustWait;
+    }
+    List<CommandBatch> proposed = writes.unappliedBatches();
+    if (proposed == null) {
+      return false;
+    }
+    Keys none = new Keys();
+    for (int i = 0; i < look.batch.count(); i++) {
+      Order order = earlier.orderOf(look.batch, i, none, writes.admittedBatches(), proposed);
+      if (order == Order.LOGGED) {
+        return false;
+      }
+      mustWait |= order == Order.AFTER_ENTRIES;
+    }
+    return mustWait;
+  }
+
+  private void maybeRepeat(Look look) {
+    if (!look.isRunning) {
+      look.count++;
+      begin(look, writes::afterOpenEntries);
     }
   }
 
   private void enqueueWhole(Look look) {
+    look.isLogged = true;
     look.lone.forEach(LoneWrite::claim);
     writes.enqueue(look.batch);
   }
@@ -193,8 +291,6 @@ final class LoneWrites {
     }
     Keys keys = new Keys();
     Map<@Nullable NodeId, Confirmation> confirmations = new LinkedHashMap<>();
-    // An entry that was applied after the look is no longer among the proposed ones.
-    boolean isCurrent = applied.present().equals(look.seen);
     int next = 0;
     for (int i = 0; i < batch.count(); i++) {
       boolean isLone = next < look.lone.size() && look.lone.get(next).operation == i;
@@ -204,14 +300,13 @@ final class LoneWrites {
         continue;
       }
       Order order = earlier.orderOf(batch, i, keys, writes.admittedBatches(), proposed);
-      if (order == Order.LOGGED) {
+      if (order != Order.FREE || !look.isCurrent(write.noOp)) {
         earlier.add(keys.ofNoOps(), batch, i);
       } else {
         write.isWaiting = true;
-        write.isDispensable = isCurrent && order == Order.FREE;
         confirmations
             .computeIfAbsent(write.client.forwardedBy(), peer -> new Confirmation(batch))
-            .add(write, order);
+            .add(write);
       }
     }
     enqueueRest(look, keys);
@@ -238,51 +333,28 @@ final class LoneWrites {
     }
   }
 
-  /** Logs the writes that have waited in vain, unless they were logged meanwhile. */
-  private void logLate(List<LoneWrite> unanswered) {
-    for (LoneWrite write : unanswered) {
-      CommandBatch batch = write.claim();
-      if (batch == null) {
-        continue;
-      }
-      // A client that has left may have sent a newer write since. A write that was a no-op when it
-      // arrived can be dropped instead of following that one. Any other write must still run.
-      if (write.client.isFenced() || (write.isDispensable && write.client.hasLeft())) {
-        writes.drop(List.of(only(write, batch)));
-      } else {
-        writes.enqueue(only(write, batch));
-      }
-    }
+  /** An entry confirms the leader too. If there is none, the write comes back as not executed. */
+  private void enqueueReply(LoneWrite write, CommandBatch batch) {
+    writes.enqueue(batch.answered(write.operation, requireNonNull(write.noOp).reply()));
   }
 
-  private static CommandBatch only(LoneWrite write, CommandBatch batch) {
-    return batch.copyOfRange(write.operation, write.operation + 1);
-  }
-
-  /** The no-ops of one batch that came through the same node, until they are judged again. */
+  /** The no-ops of one batch that came through the same node, until the leader is confirmed. */
   private final class Confirmation implements ReadRequest {
     private final CommandBatch batch;
     private final List<LoneWrite> noOps = new ArrayList<>();
-
-    /** How often {@link #ready} must still be called. The apply thread counts it down. */
-    private int awaitedCount = 1;
 
     Confirmation(CommandBatch batch) {
       this.batch = batch;
     }
 
-    void add(LoneWrite write, Order order) {
+    void add(LoneWrite write) {
       noOps.add(write);
-      awaitedCount = order == Order.AFTER_ENTRIES ? 2 : awaitedCount;
     }
 
     /**
      * @param peer has forwarded the writes, with tickets of this term. So it confirms the leader
      */
     void begin(@Nullable NodeId peer) {
-      if (awaitedCount > 1) {
-        writes.afterOpenEntries(this::ready);
-      }
       if (peer == null) {
         node.readIndex(this);
       } else {
@@ -292,34 +364,26 @@ final class LoneWrites {
 
     @Override
     public void ready() {
-      if (--awaitedCount > 0) {
-        return;
+      for (LoneWrite write : noOps) {
+        if (write.claim() != null) {
+          NoOp noOp = requireNonNull(write.noOp);
+          dryRuns.answer(batch, write.operation, noOp.reply(), noOp.nanos());
+        }
       }
-      List<LoneWrite> unanswered = new ArrayList<>(0);
-      dryRuns.finish(
-          () -> {
-            for (LoneWrite write : noOps) {
-              NoOp noOp = dryRuns.judgeAgain(batch, write.operation, requireNonNull(write.noOp));
-              if (noOp == null) {
-                unanswered.add(write);
-              } else if (write.claim() != null) {
-                dryRuns.answer(batch, write.operation, noOp);
-              }
-            }
-          });
-      if (!unanswered.isEmpty()) {
-        logSoon(unanswered);
-      }
+      dryRuns.flush();
     }
 
-    /** The queue returns the writes to their clients if this node no longer leads. */
     @Override
     public void failed() {
-      logSoon(noOps);
+      raftLoop.execute(() -> writes.update(this::enqueueReplies));
     }
 
-    private void logSoon(List<LoneWrite> unanswered) {
-      raftLoop.execute(() -> writes.update(() -> logLate(unanswered)));
+    private void enqueueReplies() {
+      for (LoneWrite write : noOps) {
+        if (write.claim() != null) {
+          enqueueReply(write, batch);
+        }
+      }
     }
 
     @Override
@@ -329,7 +393,7 @@ final class LoneWrites {
 
     @Override
     public boolean isQuick() {
-      return LoneWrites.isQuick(batch, noOps);
+      return true;
     }
 
     @Override

@@ -108,6 +108,7 @@ public final class WritePath {
 
   private @Nullable EntryProposal lastSweep;
   private @Nullable EntryProposal lastTime;
+  private @Nullable EntryProposal lastEviction;
 
   /** Commands sent to the leader of this term, or of an earlier one, are not executed any more. */
   private long endedTerm;
@@ -198,7 +199,7 @@ public final class WritePath {
    * writes may be neither among them nor admitted.
    */
   @Nullable List<CommandBatch> unappliedBatches() {
-    if (queue.hasTurns() || !queue.mayPropose() || blocked.get().isEntryDue()) {
+    if (queue.hasTurns() || !queue.mayPropose() || blocked.get().isEntryDue() || isEvicting()) {
       return null;
     }
     List<CommandBatch> batches = new ArrayList<>();
@@ -207,6 +208,11 @@ public final class WritePath {
       entry.blocked().forEach(retry -> batches.add(retry.batch()));
     }
     return batches;
+  }
+
+  /** A committed eviction is below the commit index, which each look must include. */
+  private boolean isEvicting() {
+    return lastEviction != null && lastEviction.outcome() == Outcome.OPEN;
   }
 
   long nextSeed() {
@@ -295,7 +301,7 @@ public final class WritePath {
     byte[] payload = EntryFormat.eviction(victims, version(), clockMillis(), seeds.nextLong());
     EntryProposal proposal = new EntryProposal(payload, this::onFate);
     proposal.followUp(onEnd);
-    propose(proposal);
+    lastEviction = propose(proposal);
   }
 
   /** Whether a sweep is proposed and not finished. Clients are served between two sweeps. */
@@ -358,6 +364,9 @@ public final class WritePath {
   }
 
   private boolean tryProposeCommands() {
+    if (loneWrites.isLooking() && blocked.get().isEntryDue()) {
+      loneWrites.logAll(); // A blocking command such as BLMOVE must not overtake a look either.
+    }
     boolean hasBatches = !queue.admitted().isEmpty();
     // Retries wait for the next round. Their own entries could keep it from ever beginning.
     boolean isDue = hasBatches || (blocked.get().isEntryDue() && !queue.hasTurns());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptCaps {
   /** About 17 million steps by default. Calls of commands take up to half a second for them. */
-  private static final int FIRST_CAP = StepBudget.BUDGET_CAP;
+  static final int FIRST_CAP = StepBudget.BUDGET_CAP;
 
   /** About a million steps by default. */
   private static final int SUSPECT_CAP = 1;

@@ -33,4 +33,11 @@ public interface TrialHost {
 
   /** Answers a batch's only write with the error of its trial. */
   void fail(CommandBatch write, Trial trial);
+
+  /**
+   * Answers a batch's only write with an error, instead of running it.
+   *
+   * @param beforeReply runs on the apply thread
+   */
+  void refuse(CommandBatch write, String error, Runnable beforeReply);
 }

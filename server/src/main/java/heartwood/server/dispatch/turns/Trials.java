@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,15 +53,20 @@ import org.jspecify.annotations.Nullable;
  * disk-min-free} is gone.
  */
 final class Trials {
-  // A client that times out and retries must not fill the queue with writes that outlive it.
+  // A client that keeps timing out must not fill the queue with writes that outlive it.
   // Each user has these limits.
   private static final int MAX_DEPARTED = 32;
   private static final long MAX_DEPARTED_BYTES = MemoryBounds.MAX_BACKLOG_BYTES / 16;
 
   private static final class Candidate {
-    final WaitingClient queue;
+    /** A retry may take the place of the first client. */
+    WaitingClient queue;
+
     final Suspect script;
     final long callHash;
+
+    /** Null if a retry of it is safe. */
+    @Nullable LongCall call;
 
     /** The number of the last trial before it came. New scripts must not overtake it for ever. */
     final long arrivalTurn;
@@ -103,8 +109,8 @@ final class Trials {
   /** It stays until its thread has ended, even if its write is no candidate any more. */
   private @Nullable Running running;
 
-  /** The client whose tried write is still to be applied. The next trial must see its effects. */
-  private @Nullable DispatchedClient logging;
+  /** The tried write that is still to be applied. The next trial must see its effects. */
+  private @Nullable Candidate logging;
 
   Trials(StepBudget budget, Turns turns, ScriptCaps caps, TrialHost host) {
     this.budget = budget;
@@ -118,8 +124,47 @@ final class Trials {
   void add(DispatchedClient client) {
     WaitingClient queue = turns.park(client);
     WriteScripts scripts = new WriteScripts(queue.first().batch(), queue.first().operation());
-    candidates.add(new Candidate(queue, caps.suspect(scripts), scripts.callHash(), lastTurn));
+    Candidate candidate = new Candidate(queue, caps.suspect(scripts), scripts.callHash(), lastTurn);
+    candidate.call = LongCall.of(queue.first().batch(), queue.first().operation());
+    candidates.add(candidate);
     host.onWaiting(true);
+  }
+
+  /**
+   * Lets a retry take the place and the trial of a waiting write, which is dropped. Returns false
+   * unless each is its client's only pending command.
+   */
+  boolean tryReplace(LongCall departed, WaitingClient retry) {
+    for (Candidate each : candidates) {
+      if (each.call == departed && each.queue.count() == 1 && retry.count() == 1) {
+        Cursor old = each.queue.first();
+        retry.first().batch().cap(retry.first().operation(), old.batch().cap(old.operation()));
+        Turns.markDropped(departed.client);
+        turns.unpark(departed.client);
+        each.queue = turns.park(retry.client);
+        each.call = LongCall.of(retry.first().batch(), retry.first().operation());
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Visits the calls on trial or after one, unless they are about to be dropped. */
+  void forEachCall(Consumer<LongCall> visitor) {
+    for (Candidate each : candidates) {
+      if (each.call != null && !each.script.hasFailed) {
+        visitor.accept(each.call);
+      }
+    }
+    LongCall tried = triedCall();
+    if (tried != null) {
+      visitor.accept(tried);
+    }
+  }
+
+  /** The call that has had its trial, and is still to be applied. */
+  @Nullable LongCall triedCall() {
+    return logging == null ? null : logging.call;
   }
 
   /** Learns from a write that has run, whether or not it was tried. */
@@ -216,7 +261,9 @@ final class Trials {
   }
 
   void maybeBegin() {
-    if (running != null || candidates.isEmpty() || (logging != null && !logging.isDropped)) {
+    if (running != null
+        || candidates.isEmpty()
+        || (logging != null && !logging.queue.client.isDropped)) {
       return;
     }
     Candidate next = next();
@@ -276,7 +323,7 @@ final class Trials {
       cap = budget.capAfter(write.batch().cap(write.operation()), trial.steps());
     }
     write.batch().onTried(write.operation(), cap);
-    logging = queue.client;
+    logging = candidate;
   }
 
   /** Forgets all writes. {@link Turns} gives them back, except those whose kill was confirmed. */

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,7 @@ final class Turns {
 
   private final StepBudget budget;
   private final CostEstimates estimates;
+  private final Predicate<WaitingClient> mustSitOut;
   private final Map<Integer, User> users = new LinkedHashMap<>();
   private final Map<Client, WaitingClient> waiting = new LinkedHashMap<>();
 
@@ -59,7 +61,11 @@ final class Turns {
   /** Below the number of each waiting operation. It falls when operations return. */
   private long firstArrival;
 
-  Turns(StepBudget budget, CostEstimates estimates) {
+  /**
+   * @param mustSitOut whether a client's next operation must wait for another round
+   */
+  Turns(StepBudget budget, CostEstimates estimates, Predicate<WaitingClient> mustSitOut) {
+    this.mustSitOut = mustSitOut;
     this.budget = budget;
     this.estimates = estimates;
   }
@@ -67,6 +73,20 @@ final class Turns {
   /** Whether no operation waits for a round. */
   boolean isEmpty() {
     return waiting.isEmpty();
+  }
+
+  /** A copy of the clients that wait for a round. */
+  List<WaitingClient> clients() {
+    return List.copyOf(waiting.values());
+  }
+
+  /** Removes the next operation of a client that waits for a round. */
+  CommandBatch removeFirst(WaitingClient queue) {
+    CommandBatch first = queue.removeFirst();
+    if (queue.isEmpty()) {
+      waiting.remove(queue.client);
+    }
+    return first;
   }
 
   WaitingClient park(Client client) {
@@ -174,6 +194,9 @@ final class Turns {
     long steps = 0;
     while (!departed.isEmpty()) {
       WaitingClient next = departed.remove();
+      if (mustSitOut.test(next)) {
+        continue;
+      }
       long estimate = estimateOf(next);
       if (mustDrop(next, estimate) || isTooCostlyToKeep(next, estimate) || isSlice(next)) {
         continue; // Its user's share decides.
@@ -190,7 +213,7 @@ final class Turns {
   }
 
   private void maybeLineUp(WaitingClient next, long endArrival) {
-    if (!next.isEmpty() && next.arrival() < endArrival) {
+    if (!next.isEmpty() && next.arrival() < endArrival && !mustSitOut.test(next)) {
       user(next.userNumber).clients.add(next);
     }
   }

@@ -27,6 +27,10 @@ final class WaitingClient {
     return operations.isEmpty();
   }
 
+  int count() {
+    return arrivals.size();
+  }
+
   Cursor first() {
     return operations.first();
   }

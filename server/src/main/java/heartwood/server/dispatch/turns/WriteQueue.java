@@ -26,7 +26,8 @@ import java.util.function.Consumer;
  *                ▲─────────────────────────┘
  * </pre>
  *
- * <p>A write that has passed its cap is skipped too. Its client then waits for {@link Trials}.
+ * <p>A write that has passed its cap is skipped too. Its client then waits for {@link Trials}. The
+ * retry of a long call waits in the turns, where {@link RetriedCalls} decides about it.
  *
  * <p>Invariants:
  *
@@ -46,6 +47,7 @@ public final class WriteQueue {
   private final Turns turns;
   private final ScriptCaps caps;
   private final Trials trials;
+  private final RetriedCalls retried;
   private final TrialHost trialHost;
   private final Consumer<List<CommandBatch>> onDropped;
   private final ArrayDeque<CommandBatch> admitted = new ArrayDeque<>();
@@ -68,11 +70,16 @@ public final class WriteQueue {
       StepBudget budget, TrialHost trialHost, Consumer<List<CommandBatch>> onDropped) {
     this.budget = budget;
     this.estimates = new CostEstimates(budget);
-    this.turns = new Turns(budget, estimates);
+    this.turns = new Turns(budget, estimates, this::isRetry);
     this.caps = new ScriptCaps(budget, trialHost::monotonicNanos);
     this.trials = new Trials(budget, turns, caps, trialHost);
+    this.retried = new RetriedCalls(budget, turns, trials, trialHost);
     this.trialHost = trialHost;
     this.onDropped = onDropped;
+  }
+
+  private boolean isRetry(WaitingClient next) {
+    return retried.isRetry(next);
   }
 
   public StepBudget budget() {
@@ -81,7 +88,8 @@ public final class WriteQueue {
 
   public void add(CommandBatch batch) {
     long steps = 0;
-    boolean mustWait = !turns.isEmpty();
+    retried.onArrived(batch);
+    boolean mustWait = !turns.isEmpty() || retried.hasRetry(batch);
     for (int i = 0; i < batch.count() && !mustWait; i++) {
       steps += estimates.of(batch, i);
       mustWait = ((DispatchedClient) batch.client(i)).isDropped || turns.isParked(batch.client(i));
@@ -111,6 +119,7 @@ public final class WriteQueue {
     List<CommandBatch> batches = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       caps.assign(admitted.getFirst(), hasCaps);
+      retried.onLogged(admitted.getFirst(), hasCaps);
       batches.add(admitted.removeFirst());
     }
     return batches;
@@ -118,11 +127,12 @@ public final class WriteQueue {
 
   /** Whether {@link #tick} must be called. */
   public boolean hasTrials() {
-    return trials.needsTicks();
+    return trials.needsTicks() || retried.needsTicks();
   }
 
   public void tick() {
     trials.tick();
+    retried.tick();
   }
 
   /** Whether the log may take another entry with clients. */
@@ -178,6 +188,7 @@ public final class WriteQueue {
     pendingSteps -= estimatedSteps;
     long steps = 0;
     for (CommandBatch batch : entry.batches()) {
+      retried.onEnded(batch);
       steps += learnFrom(batch, entry.cut() != null);
     }
     if (entry.cut() != null) {
@@ -217,9 +228,16 @@ public final class WriteQueue {
     }
     turns.addFirst(skipped);
     if (requireNonNull(cut.get(0).cut()).isOverCap()) {
-      trials.add((DispatchedClient) skipped.get(0).client(0));
+      onOverCap(skipped.get(0));
     }
     mustResume = true;
+  }
+
+  /** The leader may have learned only now that an earlier call's client has left. */
+  private void onOverCap(CommandBatch batch) {
+    if (!retried.beginsWithRetry(batch)) {
+      trials.add((DispatchedClient) batch.client(0));
+    }
   }
 
   private void revokeAdmitted() {
@@ -230,6 +248,7 @@ public final class WriteQueue {
 
   private void admitRound() {
     List<CommandBatch> dropped = new ArrayList<>();
+    retried.beforeRound();
     turns.takeRound(admitted, dropped);
     pendingSteps += estimateOf(admitted);
     if (!dropped.isEmpty()) {
@@ -249,6 +268,7 @@ public final class WriteQueue {
   public List<CommandBatch> endTerm() {
     List<CommandBatch> unlogged = new ArrayList<>(admitted);
     trials.endTerm();
+    retried.endTerm();
     turns.drainTo(unlogged);
     admitted.clear();
     unapplied.clear();

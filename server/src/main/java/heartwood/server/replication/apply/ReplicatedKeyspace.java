@@ -662,6 +662,8 @@ public final class ReplicatedKeyspace implements StateMachine {
         }
         if (isUndone) {
           batch.onUndone(i);
+        } else {
+          batch.onTookEffect(i);
         }
         SlicedWrite sliced = batch.sliced();
         if (sliced == null) {

@@ -23,10 +23,9 @@ public final class DryRuns {
    * The result of a write that changes nothing.
    *
    * @param appliedIndex of the state on which it ran
-   * @param untilMillis the log time at which a key or field that it found expires
    * @param nanos how long it ran
    */
-  public record NoOp(byte[] reply, long appliedIndex, long untilMillis, long nanos) {}
+  public record NoOp(byte[] reply, long appliedIndex, long nanos) {}
 
   private final CurrentState state;
   private final BatchReplies replies;
@@ -66,14 +65,6 @@ public final class DryRuns {
     }
   }
 
-  /** Runs an action that calls {@link #judgeAgain} and {@link #answer}, and sends the replies. */
-  public void finish(Runnable action) {
-    nowMillis = clockMillis.getAsLong();
-    action.run();
-    arguments.clear();
-    replies.flush();
-  }
-
   /** Returns null if the write needs an entry. Its lookups are uses of cache keys. */
   public @Nullable NoOp judge(CommandBatch batch, int operation) {
     if (!state.isInitialized()) {
@@ -97,20 +88,18 @@ public final class DryRuns {
     if (!isNoOp) {
       return null;
     }
-    long untilMillis = state.keyspace().clock().soonestExpiryMet();
-    return new NoOp(capture.end(), state.appliedIndex(), untilMillis, System.nanoTime() - begin);
-  }
-
-  /** Like {@link #judge}. An earlier result holds until an entry is applied or a key expires. */
-  public @Nullable NoOp judgeAgain(CommandBatch batch, int operation, NoOp earlier) {
-    return earlier.appliedIndex == state.appliedIndex() && nowMillis < earlier.untilMillis
-        ? earlier
-        : judge(batch, operation);
+    return new NoOp(capture.end(), state.appliedIndex(), System.nanoTime() - begin);
   }
 
   /** Replies to a write, and reports it like a logged one. */
-  public void answer(CommandBatch batch, int operation, NoOp noOp) {
+  public void answer(CommandBatch batch, int operation, byte[] reply, long nanos) {
     counters.unloggedWrites.increment();
-    replies.end(batch, operation, batch.arguments(operation, arguments), noOp.reply, noOp.nanos);
+    replies.end(batch, operation, batch.arguments(operation, arguments), reply, nanos);
+    arguments.clear();
+  }
+
+  /** Sends the replies. */
+  public void flush() {
+    replies.flush();
   }
 }

@@ -14,6 +14,7 @@ import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.ReadableState;
+import heartwood.server.replication.SlicedWrite;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
 import heartwood.server.search.command.Cursors;
 import java.util.LinkedHashMap;
@@ -194,6 +195,16 @@ public final class Reads {
     trial.fail(write, replies);
   }
 
+  /** Answers a batch's only write with an error, instead of running it. */
+  public void reject(CommandBatch write, String error) {
+    SlicedWrite sliced = write.sliced();
+    if (sliced != null) {
+      sliced.onFailed();
+    }
+    replies.reject(sliced == null ? write : sliced.request(), 0, error);
+    replies.flush();
+  }
+
   /** Ends the reads on other threads, before the store is closed. */
   public void stopReaders() {
     longReads.endAll();
@@ -215,7 +226,12 @@ public final class Reads {
 
   /** Runs a read at its place in an entry. It waits for no log time. */
   public void executeOne(CommandBatch batch, int operation) {
-    scheduler.add(new PendingRead(new ReadBatch(batch, Mode.IN_ENTRY, 0), operation));
+    byte[] known = batch.knownReply();
+    if (known != null) {
+      dryRuns.answer(batch, operation, known, 0);
+    } else {
+      scheduler.add(new PendingRead(new ReadBatch(batch, Mode.IN_ENTRY, 0), operation));
+    }
   }
 
   /** Answers a blocking read, unless its reply may be false at the time of its arrival. */

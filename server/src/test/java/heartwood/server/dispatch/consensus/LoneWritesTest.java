@@ -71,15 +71,27 @@ class LoneWritesTest {
     assertThat(client.heard).containsExactly(NIL);
   }
 
-  @Test
-  void noOpIsJudgedAgainAfterItsRound() {
-    awaitRound(client, "RPOP q");
+  @ParameterizedTest
+  @CsvSource({"RPOP k, $-1, RPUSH k job", "DEL k, :0, SET k mine NX"})
+  void noOpIsNotLoggedAfterALaterWrite(String noOp, String reply, String write) {
+    awaitRound(client, noOp);
+    other.ask(write);
 
-    other.run("RPUSH q a");
     endRound();
 
-    assertThat(client.heard).containsExactly("$1 a");
-    assertThat(rig.ask(other, "LLEN q")).isEqualTo(":0");
+    assertThat(client.heard).containsExactly(reply);
+    assertThat(other.ask("EXISTS k")).isEqualTo(":1");
+  }
+
+  @Test
+  void noOpOfAClientThatHasOnlyHalfClosedIsNotLoggedLate() {
+    awaitRound(client, "RPOP q");
+    client.socket.abandon();
+    other.ask("RPUSH q job");
+
+    endRound();
+
+    assertThat(other.ask("LLEN q")).isEqualTo(":1");
   }
 
   @Test
@@ -130,15 +142,54 @@ class LoneWritesTest {
 
   // ---- Order ----
 
-  @Test
-  void laterCommandTakesAWaitingNoOpIntoTheLog() {
+  @ParameterizedTest
+  @CsvSource({"RPUSH q b, :2", "LLEN q, :1"})
+  void laterCommandOfItsClientDoesNotMakeANoOpRunLate(String command, String reply) {
     awaitRound(client, "RPOP q");
+    other.ask("RPUSH q a");
 
-    client.run("RPUSH q a");
+    client.run(command);
 
-    assertThat(client.heard).containsExactly(NIL, ":1");
+    assertThat(client.heard).containsExactly(NIL, reply);
     endRound();
     assertThat(client.heard).hasSize(2);
+  }
+
+  @Test
+  void secondPollOfAClientKeepsItsPlaceToo() {
+    awaitRound(client, "RPOP q");
+    client.run("RPOP q");
+    other.ask("RPUSH q job");
+
+    endRound();
+
+    assertThat(client.heard).containsExactly(NIL, NIL);
+    assertThat(other.ask("LLEN q")).isEqualTo(":1");
+  }
+
+  @Test
+  void noOpAndItsClientsLaterCommandGoToTheNextLeaderInOrder() {
+    rig.isPeerUp = false;
+    long index = lastIndex();
+    client.run("RPOP q").run("GET k");
+    assertThat(client.heard).as("no majority has confirmed it").isEmpty();
+
+    rig.followCommitOf(index + 1);
+    client.deliver(NIL);
+
+    assertThat(rig.leader.received()).containsExactly("rpop", "get");
+  }
+
+  @Test
+  void noOpThatWaitsForALoggedNoOpIsNotOvertaken() {
+    logANoOpAfter("SET k w", "DEL k");
+    client.run("SET k mine NX");
+    ScriptedClient later = rig.proxiedClient().run("SET k theirs GET");
+
+    deliverEntries();
+
+    assertThat(client.heard).containsExactly("+OK");
+    assertThat(later.heard).containsExactly("$4 mine");
   }
 
   @Test
@@ -194,13 +245,7 @@ class LoneWritesTest {
     if (loggedNoOp.startsWith("SET")) {
       other.ask("SET k v");
     }
-    rig.isDiskStuck = true;
-    other.run(write);
-    rig.proxiedClient().run(loggedNoOp);
-    rig.areEntriesLost = true; // The peer has the first entry, and will not get the second.
-    rig.isDiskStuck = false;
-    rig.settle();
-    assertThat(other.heard).containsExactly("+OK");
+    logANoOpAfter(write, loggedNoOp);
 
     client.run(command);
 
@@ -256,14 +301,24 @@ class LoneWritesTest {
   }
 
   @Test
-  void keyThatExpiresDuringTheRoundNeedsAnEntry() {
+  void lockThatExpiresDuringTheRoundIsNotTakenLate() {
     other.ask("SET lock a PX 100");
     awaitRound(client, "SET lock b NX");
 
     rig.advance(100);
     endRound();
 
-    assertThat(client.heard).containsExactly("+OK");
+    assertThat(client.heard).containsExactly(NIL);
+    assertThat(other.ask("EXISTS lock")).isEqualTo(":0");
+  }
+
+  @Test
+  void lockThatHasExpiredSinceTheLastEntryIsFree() {
+    other.ask("SET lock a PX 100");
+
+    rig.advance(100);
+
+    assertThat(client.ask("SET lock b NX")).isEqualTo("+OK");
   }
 
   @Test
@@ -304,14 +359,15 @@ class LoneWritesTest {
   }
 
   @Test
-  void rightsAreThoseOfTheSecondRun() {
+  void noOpFollowsAnEarlierChangeOfItsRights() {
     other.ask("ACL SETUSER worker on nopass ~* +@all");
     ScriptedClient worker = rig.loggedIn("worker");
     worker.heard.clear();
-    awaitRound(worker, "RPOP q");
+    rig.areEntriesLost = true;
+    other.run("ACL SETUSER worker -rpop");
 
-    other.ask("ACL SETUSER worker -rpop");
-    endRound();
+    worker.run("RPOP q");
+    deliverEntries();
 
     assertThat(worker.heard).singleElement().asString().startsWith("-NOPERM");
   }
@@ -428,6 +484,17 @@ class LoneWritesTest {
     long entries = rig.sentCount(Message.AppendEntries.class);
     assertThat(sender.run(noOp).heard).isEmpty();
     assertThat(rig.sentCount(Message.AppendEntries.class)).isEqualTo(entries);
+  }
+
+  /** The write is applied, and the entry of the no-op stays open. */
+  private void logANoOpAfter(String write, String noOp) {
+    rig.isDiskStuck = true;
+    other.run(write);
+    rig.proxiedClient().run(noOp);
+    rig.areEntriesLost = true; // The peer has the first entry, and will not get the second.
+    rig.isDiskStuck = false;
+    rig.settle();
+    assertThat(other.heard).containsExactly("+OK");
   }
 
   private void endRound() {

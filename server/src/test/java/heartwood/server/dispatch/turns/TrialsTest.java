@@ -285,9 +285,9 @@ class TrialsTest {
   }
 
   @Test
-  void retriesOfDepartedClientsDoNotPileUp() {
+  void scriptsOfDepartedClientsDoNotPileUp() {
     for (int i = 0; i < 40; i++) {
-      eval(rig.proxiedClient(), LONG).disconnect();
+      eval(rig.proxiedClient(), LONG + "." + i).disconnect();
     }
 
     eval(rig.loggedIn("app"), LONG).disconnect();

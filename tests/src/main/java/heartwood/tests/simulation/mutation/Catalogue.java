@@ -18,6 +18,7 @@ public final class Catalogue {
               ReaderMutants.all(),
               TrialMutants.all(),
               FreshnessMutants.all(),
+              TimeoutMutants.all(),
               FoundingMutants.all())
           .flatMap(List::stream)
           .toList();

@@ -26,7 +26,7 @@ record RareMutant(String name, String test, String needs) {
               "one commit that covers a kept and a lost entry of the same client"),
           new RareMutant(
               "freshness: a no-op ignores the clock",
-              "server.dispatch.consensus.LoneWritesTest#keyThatExpiresDuringTheRoundNeedsAnEntry",
+              "server.dispatch.consensus.LoneWritesTest#lockThatHasExpiredSinceTheLastEntryIsFree",
               "a lone write of a key that has just expired, and no entry since its expiry"),
           new RareMutant(
               "a read that fails overtakes one that waits",
