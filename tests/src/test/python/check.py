@@ -70,7 +70,7 @@ CHECKS = {
     "mutants": {
         "mutants": Case("java_programs", "planted bugs, which the simulation must find",
                         "--only 'commits without a majority' 'founds in one phase' 'expires by the local clock' "
-                        "'eviction: a cache database makes every key evictable'"),
+                        "'eviction: a cache database makes every key evictable' 'logged late' 'a retry runs as a new call'"),
     },
     "disks": {
         "power-loss": Case("power_loss", "nodes and tools lose all that they have not synced; needs root", "--cuts 9"),
@@ -104,6 +104,8 @@ CHECKS = {
         "rollout": Case("health", "a rolling restart that trusts /readyz, while a follower needs a slow snapshot", "--megabytes 10"),
         "moved-peers": Case("links", "a rollout with new addresses and resolvers that are 30 seconds behind; needs root", "--lag 15"),
         "lossy-links": Case("links", "waiting workers while 1 % and 5 % of the packets between nodes are lost; needs root", "--seconds 15"),
+        "late-no-ops": Case("timeouts", "a timed-out RPOP or DEL must not take a later job or lock, while the leader pauses",
+                            "--rounds 60"),
         "standby": Case("standby", "a learner behind a slow link, and its promotion", "--rounds 3 --requests 3000"),
         "lettuce": Case("java_programs", "32 threads on one Lettuce connection must be linearizable through pauses and partitions",
                         "--seconds 20"),
@@ -137,6 +139,8 @@ CHECKS = {
                              "--only nchan redisson"),
         "init-sentinel": Case("applications", "a Sentinel client of init's cluster, with TLS, while each node dies in turn", ""),
         "connect": Case("connect", "the programs of docs/start/connect.md, while one leader is killed and another one hangs", "--only Python Go"),
+        "retried-scripts": Case("timeouts", "a long script that redis-py calls once, and retries by default, takes effect once",
+                                "--seconds 8 --through follower"),
         "shards": Case("shards", "the manual's recipe for two clusters behind nutcracker, while a leader is killed", ""),
         "search-clients": Case("search_clients", "Redis OM, LangGraph, LangChain and Spring AI, with each kind of query",
                                "--only redis-py redis-om langchain"),
