@@ -35,4 +35,14 @@ class ClientRoundsTest {
     assertThat(Stream.generate(() -> turn(ClientRounds.MAX_TURN_NANOS / 2)).limit(4).toList())
         .containsExactly("01", "23", "4", "01");
   }
+
+  @Test
+  void newInputDoesNotOvertakeAServedClientAfterAPause() {
+    rounds.beginTurn();
+    assertThat(clients.get(0).tryServe()).isTrue();
+    nowNanos += ClientRounds.MAX_TURN_NANOS;
+    assertThat(clients.get(1).tryServe()).isFalse();
+
+    assertThat(List.of(turn(1000), turn(1000))).containsExactly("1", "01234");
+  }
 }
