@@ -232,7 +232,10 @@ final class KeyspaceWorkload implements Workload {
       user = new ClientPair(user, new TrialClient(simulation, this));
     }
     if (Math.floorMod(simulation.seed(), 13) % 3 == 2 && userCount == 1) {
-      user = new ClientPair(user, new ImpatientPoller(simulation, this));
+      // Under a small budget even RPOP is a heavy write, which others may overtake.
+      if (!KeyspaceProcess.hasSmallBudget(simulation)) {
+        user = new ClientPair(user, new ImpatientPoller(simulation, this));
+      }
       user = new ClientPair(user, new ResendingClient(simulation, this));
     }
     return hasCache && userCount == 1
