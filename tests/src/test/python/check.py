@@ -70,7 +70,7 @@ CHECKS = {
     "mutants": {
         "mutants": Case("java_programs", "planted bugs, which the simulation must find",
                         "--only 'commits without a majority' 'founds in one phase' 'expires by the local clock' "
-                        "'eviction: a cache database makes every key evictable'"),
+                        "'eviction: a cache database makes every key evictable' 'logged late' 'a retry runs as a new call'"),
     },
     "disks": {
         "power-loss": Case("power_loss", "nodes and tools lose all that they have not synced; needs root", "--cuts 9"),
@@ -106,6 +106,8 @@ CHECKS = {
         "lossy-links": Case("links", "waiting workers while 1 % and 5 % of the packets between nodes are lost; needs root", "--seconds 15"),
         "old-commands": Case("old_commands", "a thawed node overwrites nothing, and no write of a refused pipeline has run",
                              "--seconds 1 2 --rounds 1"),
+        "late-no-ops": Case("timeouts", "a timed-out RPOP or DEL must not take a later job or lock, while the leader pauses",
+                            "--rounds 60"),
         "standby": Case("standby", "a learner behind a slow link, and its promotion", "--rounds 3 --requests 3000"),
         "lettuce": Case("java_programs", "32 threads on one Lettuce connection must be linearizable through pauses and partitions",
                         "--seconds 20"),
@@ -142,6 +144,8 @@ CHECKS = {
                                  "--faults kill freeze switch"),
         "connect": Case("connect", "the programs of docs/start/connect.md, while one leader is killed and another one hangs", "--only Python Go"),
         "application-users": Case("application_users", "each user that the manual creates for an application runs BullMQ, Sidekiq and Celery", ""),
+        "retried-scripts": Case("timeouts", "a long script that redis-py calls once, and retries by default, takes effect once",
+                                "--seconds 8 --through follower"),
         "shards": Case("shards", "the manual's recipe for two clusters behind nutcracker, while a leader is killed", ""),
         "search-clients": Case("search_clients", "Redis OM, LangGraph, LangChain and Spring AI, with each kind of query",
                                "--only redis-py redis-om langchain"),
