@@ -44,6 +44,7 @@ CHECKS = {
         "upgrade": Case("upgrade", "a rolling upgrade from the last release under load, and the way back", "--keys 200"),
         "round-trip": Case("round_trip", "three nodes and a drop-in go from the last release to this build and back, under load",
                            "--keys 200"),
+        "kept-defaults": Case("kept_defaults", "an upgrade and a restore keep the mode, the passwords and the rights of 0.11.0", ""),
         "refused-upgrade": Case("refused_upgrade", "a rolling upgrade below cluster version 11 is refused, and each remedy works",
                                 "--parts ignored held-follower held-upgraded"),
         "old-logs": Case("old_logs", "killed clusters of 0.1.0, 0.5.0 and 0.10.0 start with two nodes of this build, and lose nothing",

@@ -405,7 +405,7 @@ def check_access(rig: Rig, host: Host) -> None:
 
     form = Form("", "", "", "", OPEN, None, tag="image")
     with host.running(new_volume(rig, host, "default"), form):
-        assert host.clients(form)().info("server")["redis_mode"] == "cluster"
+        assert host.clients(form)().config_get("save") == {"save": ""}, "it has the save points of a drop-in"
     print("ok: the default command is still heartwood server")
 
 

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets "edit and restart" work as in Redis, while a drop-in is alone. Logs the users and shared
- * settings whose lines have changed since the last start, before any port opens. An unchanged line
- * does not undo later commands. Confined to the thread that starts the node.
+ * Lets "edit and restart" work as in Redis, while a node is alone. Logs the users whose lines have
+ * changed since the last start, and a drop-in's shared settings too, before any port opens. An
+ * unchanged line does not undo later commands. Confined to the thread that starts the node.
  */
 final class ConfigEdits {
   private static final Logger logger = LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
@@ -63,11 +63,14 @@ final class ConfigEdits {
   }
 
   /**
-   * @param configured the prepared rules of each user in the configuration
+   * @param configured the prepared rules of each user in the configuration, as they are written
+   * @param hasLostFile see {@code ListedUsers}
    */
-  void apply(Map<String, List<String>> configured) throws ConfigException {
-    if (!config.isDropIn() || !core.isAlone()) {
+  void apply(Map<String, List<String>> configured, boolean hasLostFile) throws ConfigException {
+    if (!core.isAlone()) {
       file.delete();
+      return;
+    } else if (hasLostFile && !config.isDropIn()) {
       return;
     }
     Map<String, String> last = file.read();
@@ -89,25 +92,67 @@ final class ConfigEdits {
     settings.forEach(
         (setting, text) ->
             now.put(setting.setting(), LastConfiguration.fingerprint(List.of(text))));
+    if (config.isDropIn()) {
+      applyToDropIn(users, settings, last, now);
+    } else if (last != null) {
+      applyToServer(users, last, now);
+    } else if (!config.get(Directives.ACLFILE).isEmpty() || !userKeys(now).isEmpty()) {
+      file.write(now); // A private node has no users, and must leave no record for its owner.
+    }
+  }
+
+  /** Its settings are first values. They are only recorded, in case a drop-in takes the data. */
+  private void applyToServer(
+      Map<String, List<String>> users, Map<String, String> last, Map<String, String> now)
+      throws ConfigException {
+    if (!userKeys(last).equals(userKeys(now)) && awaitLog()) {
+      file.markEdited(USER, userKeys(now));
+      applyEdits(users, Map.of(), userKeys(last), userKeys(now));
+    }
+    if (!core.hasFailed()) {
+      file.write(now);
+    }
+  }
+
+  private static Map<String, String> userKeys(Map<String, String> fingerprints) {
+    Map<String, String> users = new TreeMap<>(fingerprints);
+    users.keySet().removeIf(key -> !key.startsWith(USER));
+    return users;
+  }
+
+  /** Returns false if the node has failed. It then stops, and says why. */
+  private boolean awaitLog() {
+    core.tickUntil(
+        () ->
+            core.node.isLeader()
+                && state.appliedTerm() == core.node.core().currentTerm()
+                && state.applied().isAtFloor());
+    return !core.hasFailed();
+  }
+
+  private void applyToDropIn(
+      Map<String, List<String>> written,
+      Map<SharedSetting, String> settings,
+      @Nullable Map<String, String> last,
+      Map<String, String> now)
+      throws ConfigException {
     // After a crash, the checkpoint may have users that the log has revoked.
-    if (logins.users().table().revision() > 0
-        || !now.isEmpty()
-        || (last != null && !last.isEmpty())) {
-      core.tickUntil(
-          () ->
-              core.node.isLeader()
-                  && state.appliedTerm() == core.node.core().currentTerm()
-                  && state.applied().isAtFloor());
-      if (core.hasFailed()) {
-        return; // The node stops, and says why.
-      }
+    boolean mayHaveEdits =
+        logins.users().table().revision() > 0
+            || !now.isEmpty()
+            || (last != null && !last.isEmpty());
+    if (mayHaveEdits && awaitLog()) {
       file.markEdited("", now);
-      applyEdits(users, settings, last == null ? assumedRecord(now) : last, now);
+      applyEdits(
+          logins.spread().granted(written),
+          settings,
+          last == null ? assumedRecord(now) : last,
+          now);
     }
     if (core.hasFailed()) {
       return;
     }
-    warnOfDifferences(users, settings, last)
+    warnOfDifferences(logins.spread().granted(written), settings, last)
         .forEach(key -> now.put(UNAPPLIED + key, LastConfiguration.EDITED));
     file.write(now);
   }
@@ -143,7 +188,7 @@ final class ConfigEdits {
             .toList();
     long usersRevision = logins.users().table().revision();
     Map<String, List<String>> merged =
-        new EditedUsers(logins).merge(users, Set.copyOf(edited), removed);
+        new EditedUsers(logins).merge(users, Set.copyOf(edited), removed, !config.isDropIn());
     if (merged != null) {
       entry.add(
           core.table.get(InternalCommand.LOAD_USERS),

@@ -84,6 +84,7 @@ final class NodeSettings {
         () -> config.get(Directives.CLUSTER_VERSION_MAX),
         () -> maxBudgetBytes(config.current()),
         FirstValues.toLog(config.current()),
+        FirstValues.traits(config.current()),
         NodeData.hasPlaceholder(config.current(), self)
             ? config.get(Directives.PROXY_PORT)
             : self.proxyPort(),

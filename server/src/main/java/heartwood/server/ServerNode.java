@@ -6,6 +6,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.node.DivergenceException;
 import heartwood.server.auth.ConfiguredUsers;
 import heartwood.server.auth.LastConfiguration;
+import heartwood.server.auth.ListedUsers;
 import heartwood.server.auth.OpenAccess;
 import heartwood.server.auth.PasswordSharing;
 import heartwood.server.auth.UserSharing;
@@ -77,6 +78,8 @@ public final class ServerNode implements AutoCloseable {
   private final PasswordSharing password;
   private final UserSharing users;
   private final LastConfiguration lastConfiguration;
+  private final ListedUsers listedUsers;
+  private final UserRemoval userRemoval;
   private final FirstValueCheck firstValues;
   private final VersionWarnings versionWarnings;
   private final SentinelService sentinel;
@@ -233,6 +236,7 @@ public final class ServerNode implements AutoCloseable {
     core =
         new NodeCore(config, clock, data, toGossip, () -> toRivals.get().side(), this::onFailure);
     toCore.connect(core);
+    TraitAdoption.attachTo(core);
     sentinel = new SentinelService(core);
     observability = new Observability(core);
     core.engine
@@ -254,7 +258,10 @@ public final class ServerNode implements AutoCloseable {
             List.of(core.network.clients(), core.network.sentinelClients()),
             core::sendGossip,
             password::onUsersChanged,
-            lastConfiguration);
+            lastConfiguration,
+            config);
+    listedUsers = new ListedUsers(data.directory(), config.current());
+    userRemoval = new UserRemoval(core, users, listedUsers, password.disk());
     core.engine
         .logins()
         .attachTo(
@@ -284,10 +291,11 @@ public final class ServerNode implements AutoCloseable {
           new OpenAccess(
               core.config, core.engine.logins(), data, core.observer.incidents().refusals());
       core.start();
-      new ConfigEdits(core, lastConfiguration).apply(users.configuredUsers());
+      new ConfigEdits(core, lastConfiguration).apply(users.lines(), listedUsers.hasLostFile());
     } catch (ConfigException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
+    userRemoval.open();
     ConfiguredUsers.warnOfDifferences(
         core.config.current(), users.configuredUsers(), core.engine.logins());
     core.network.listenForPeers(core.self, core.config.current());
@@ -378,6 +386,7 @@ public final class ServerNode implements AutoCloseable {
     firstValues.tick();
     versionWarnings.tick();
     users.tick();
+    userRemoval.tick();
     sentinel.tick(core.node.core().configuration(), core.engine.leadership().present());
   }
 

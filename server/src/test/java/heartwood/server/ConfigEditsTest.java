@@ -150,6 +150,7 @@ class ConfigEditsTest {
     assertThat(warnings).isEmpty();
     Path record = data.resolve("CONFIGURED");
     Files.writeString(record, "0" + Files.readString(record));
+    Files.delete(data.resolve("LISTED"));
     if (!isDamaged) {
       Files.delete(record); // As after an upgrade.
     }

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The users of the directives {@code user} and {@code aclfile}. They only initialize a cluster
- * whose users were never changed. Otherwise each restart would undo the changes since. A drop-in
- * also applies edited lines: see {@link LastConfiguration}. Stateless.
+ * The users of the directives {@code user} and {@code aclfile}. They initialize a cluster whose
+ * users were never changed. Later only edits count, or each restart would undo the changes since:
+ * see {@link LastConfiguration} and {@link ListedUsers}. Stateless.
  */
 public final class ConfiguredUsers {
   private static final Logger logger = LoggerFactory.getLogger(ConfiguredUsers.class);
@@ -46,8 +46,8 @@ public final class ConfiguredUsers {
     }
     List<String> unlisted = unlisted(config, users, logins);
     if (!unlisted.isEmpty()) {
-      logger.warn(
-          "users are missing from the configuration but still exist, ACL DELUSER removes them users=\"{}\"",
+      logger.info(
+          "users without a line in the configuration exist users=\"{}\"",
           String.join(" ", unlisted));
     }
   }

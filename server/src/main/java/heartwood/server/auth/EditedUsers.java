@@ -4,6 +4,7 @@ import static heartwood.server.auth.LastConfiguration.USER;
 
 import heartwood.server.command.Login;
 import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.User;
 import heartwood.server.command.acl.UserTable;
 import heartwood.server.users.PasswordChange;
 import java.util.List;
@@ -13,14 +14,19 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Merges the edited lines of a drop-in's configuration into its stored users. Only reads. */
+/** Merges the edited lines of a node's configuration into its stored users. Only reads. */
 public record EditedUsers(Logins logins) {
   /**
    * The rules of all users, for ACL LOAD; null if nothing changes. The edited and removed lines are
    * keys of {@link LastConfiguration}.
+   *
+   * @param keepsAdministrator whether the last administrators stay, although their lines are gone
    */
   public @Nullable Map<String, List<String>> merge(
-      Map<String, List<String>> configured, Set<String> edited, List<String> removed) {
+      Map<String, List<String>> configured,
+      Set<String> edited,
+      List<String> removed,
+      boolean keepsAdministrator) {
     UserTable table = logins.users().table();
     Map<String, List<String>> users = new TreeMap<>();
     table.all().forEach(user -> users.put(user.name(), user.rules()));
@@ -37,7 +43,19 @@ public record EditedUsers(Logins logins) {
                     : rules);
           }
         });
+    if (keepsAdministrator && !hasAdministrator(users)) {
+      table.all().stream()
+          .filter(user -> stored.containsKey(user.name()) && logins.users().isAdministrator(user))
+          .forEach(user -> users.putIfAbsent(user.name(), user.rules()));
+    }
     return users.equals(stored) ? null : users;
+  }
+
+  private boolean hasAdministrator(Map<String, List<String>> users) {
+    Map<String, List<String>> all = new TreeMap<>(users);
+    all.putIfAbsent(Login.DEFAULT_NAME, logins.defaultUser().rules());
+    return all.entrySet().stream()
+        .anyMatch(user -> logins.users().isAdministrator(User.of(user.getKey(), user.getValue())));
   }
 
   /** As at a first start, {@code nopass} does not open a node that has a {@code requirepass}. */

@@ -1,6 +1,7 @@
 package heartwood.server.auth;
 
 import heartwood.server.config.ConfigFile;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.users.PasswordHash;
 import heartwood.storage.FileFault;
 import java.io.IOException;
@@ -17,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code CONFIGURED} of a drop-in: the users and shared settings that its configuration
- * had at the last start. The next start finds the edited lines with it. Thread-safe; blocks.
+ * The file {@code CONFIGURED} of a node without peers: the users and shared settings that its
+ * configuration had at the last start. The next start finds the edited lines with it. Thread-safe;
+ * blocks.
  *
  * <pre>
  *   fingerprint "user" name      the SHA-256 of the user's rules
@@ -39,7 +41,12 @@ public final class LastConfiguration {
   private final Path file;
 
   public LastConfiguration(Path directory) {
-    file = directory.resolve("CONFIGURED");
+    this(directory, NodeFile.CONFIGURED);
+  }
+
+  /** Another file of the same format. */
+  LastConfiguration(Path directory, NodeFile name) {
+    file = name.in(directory);
   }
 
   public static String fingerprint(List<String> words) {

@@ -4,12 +4,16 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.command.Connection;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserSpread;
+import heartwood.server.config.FirstValues;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.AccessCheck;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.local.ClientRegistry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.UserProgress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Follows the changes of the users: reports this node's progress to its peers, keeps theirs, and
@@ -42,12 +47,23 @@ public final class UserSharing implements UserSpread {
   private final Runnable tellPeers;
   private final Consumer<Boolean> onChange;
   private final LastConfiguration lastConfiguration;
+  private final LiveConfig config;
   private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
 
   /** The latest revision of the users that any peer has reported. */
   private volatile long latestRevision;
 
-  private volatile Map<String, List<String>> configuredUsers = Map.of();
+  /** The users that any peer agrees to delete, and those that this node does. */
+  private volatile Set<Long> removableAtPeers = Set.of();
+
+  private volatile Set<Long> removable = Set.of();
+
+  /**
+   * The users of the configuration as they are written: at the start, and as last read or saved.
+   */
+  private volatile Map<String, List<String>> firstLines = Map.of();
+
+  private volatile Map<String, List<String>> lines = Map.of();
 
   private long lastRevision;
   private boolean wasDurable = true;
@@ -65,7 +81,9 @@ public final class UserSharing implements UserSpread {
       List<ClientRegistry> clients,
       Runnable tellPeers,
       Consumer<Boolean> onChange,
-      LastConfiguration lastConfiguration) {
+      LastConfiguration lastConfiguration,
+      LiveConfig config) {
+    this.config = config;
     this.lastConfiguration = lastConfiguration;
     this.onChange = onChange;
     this.state = state;
@@ -78,26 +96,66 @@ public final class UserSharing implements UserSpread {
 
   /** To be called before clients connect. */
   public void configure(Map<String, List<String>> users) {
-    configuredUsers = users;
+    firstLines = users;
+    lines = users;
   }
 
   @Override
   public Map<String, List<String>> configuredUsers() {
-    return configuredUsers;
+    return granted(firstLines);
+  }
+
+  /** The users in this node's configuration as they are written. Changes with ACL LOAD and SAVE. */
+  public Map<String, List<String>> lines() {
+    return lines;
+  }
+
+  @Override
+  public boolean hasRedisUsers() {
+    ServerConfig now = config.current();
+    return now.isDropIn() && FirstValues.traits(now).hasRedisUsers();
   }
 
   @Override
   public void onFileRead(Map<String, List<String>> users) {
+    lines = users;
     lastConfiguration.markEdited(LastConfiguration.USER, LastConfiguration.ofUsers(users));
   }
 
   @Override
   public void onFileSaved(Map<String, List<String>> users) {
+    lines = users;
     lastConfiguration.onSaved(users);
   }
 
   public UserProgress progress() {
-    return new UserProgress(revision(), state.store().durable().revision());
+    return new UserProgress(revision(), state.store().durable().revision(), removable);
+  }
+
+  /** Tells the peers which users this node agrees to delete. */
+  public void setRemovable(Set<Long> fingerprints) {
+    if (!fingerprints.equals(removable)) {
+      removable = Set.copyOf(fingerprints);
+      tellPeers.run();
+    }
+  }
+
+  public Set<Long> removableAtAnyPeer() {
+    return removableAtPeers;
+  }
+
+  /** The users that all members agree to delete. A silent member agrees to nothing. */
+  public Set<Long> removableEverywhere() {
+    Set<Long> agreed = new HashSet<>(removable);
+    long now = System.nanoTime();
+    for (NodeId member : members.get()) {
+      Report report = reports.get(member);
+      if (report == null || now - report.atNanos() >= SILENT_NANOS) {
+        return Set.of();
+      }
+      agreed.retainAll(report.progress().removable());
+    }
+    return agreed;
   }
 
   private long revision() {
@@ -108,6 +166,10 @@ public final class UserSharing implements UserSpread {
     reports.put(from, new Report(progress, System.nanoTime()));
     latestRevision =
         reports.values().stream().mapToLong(each -> each.progress().revision()).max().orElse(0);
+    removableAtPeers =
+        reports.values().stream()
+            .flatMap(each -> each.progress().removable().stream())
+            .collect(Collectors.toUnmodifiableSet());
   }
 
   /** To be called once a tick. */
@@ -138,7 +200,7 @@ public final class UserSharing implements UserSpread {
   @Override
   public Standing standing() {
     long revision = revision();
-    if (revision == 0 && !configuredUsers.isEmpty()) {
+    if (revision == 0 && !firstLines.isEmpty()) {
       return Standing.UNINITIALIZED;
     }
     if (!leadership.present().isKnown()) {

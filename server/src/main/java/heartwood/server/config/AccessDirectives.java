@@ -23,12 +23,12 @@ public interface AccessDirectives {
   Directive<List<List<String>>> USER =
       ACCESS_GROUP
           .atStart("user", secretLines("NAME RULE..."), "")
-          .help("A user for a cluster whose users were never changed; one line for each.");
+          .help("A user, as in the aclfile; one line for each.");
   Directive<String> ACLFILE =
       ACCESS_GROUP
           .atStart("aclfile", text("FILE"), "")
           .help(
-              "The file of ACL LOAD and ACL SAVE. It also has the users for a cluster whose users were never changed.");
+              "The file of ACL LOAD and ACL SAVE, with the first users of a cluster. A node without peers applies its edits at a start. With peers, a start applies only removed lines.");
   Directive<Integer> ACLLOG_MAX_LEN =
       ACCESS_GROUP
           .live("acllog-max-len", integer(0, Integer.MAX_VALUE), "128")

@@ -32,7 +32,7 @@ public interface ClusterDirectives {
           .atStart("cluster-enabled", yesNo(), "yes")
           .help(
               "Whether port answers like Redis Cluster; no: it is a proxy port. The node replicates"
-                  + " either way.");
+                  + " either way. If it is not set, it is no for data that began on a node without peers.");
   Directive<String> CLUSTER_PRIMARIES =
       CLUSTER_GROUP
           .atStart("cluster-primaries", choice("leader", ALL_NODES), "leader")

@@ -37,7 +37,9 @@ final class ConfigRewriter {
           directive == Directives.CLUSTER_BOOTSTRAP || directive == Directives.RESCUE_PASSWORD;
       boolean followsDashboard =
           !config.isGiven(directive) && DashboardDefaults.of(directive, config) != null;
+      boolean followsData = directive == Directives.CLUSTER_ENABLED && !config.isGiven(directive);
       if (!isOfOneStart
+          && !followsData
           && !followsDashboard
           && !config.text(directive).equals(written.text(directive))) {
         changed.add(directive);

@@ -3,7 +3,9 @@ package heartwood.server.config;
 import heartwood.server.command.settings.PatternDoubt;
 import heartwood.server.command.settings.SettingText;
 import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.keyspace.settings.PatternList;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -85,6 +87,25 @@ public final class FirstValues {
     Map<SharedSetting, String> values = written(config);
     values.keySet().removeAll(misread(config));
     return values;
+  }
+
+  /** The traits of the node's data, or else those that the node would give to new data. */
+  public static DataTraits traits(ServerConfig config) {
+    DataTraits known = config.traits();
+    if (known != null) {
+      return known;
+    } else if (!Feature.DATA_TRAITS.isIn(config.get(Directives.CLUSTER_VERSION_MAX))) {
+      return DataTraits.NONE;
+    }
+    return new DataTraits(
+        ListenAddress.isStandalone(config) && !asksForClusterMode(config), config.isDropIn());
+  }
+
+  private static boolean asksForClusterMode(ServerConfig config) {
+    return config.isGiven(Directives.CLUSTER_ENABLED)
+        ? config.get(Directives.CLUSTER_ENABLED)
+        : !config.get(Directives.CLUSTER_ALLOW_CROSS_SLOT)
+            || config.get(Directives.CLUSTER_PRIMARIES).equals(Directives.ALL_NODES);
   }
 
   /** The settings that the node starts without, because they have a lone star. */

@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import heartwood.server.keyspace.settings.DataTraits;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -9,7 +10,7 @@ public final class ImportConfig {
 
   /** The node listens on a free port of loopback, and has neither users nor limits for clients. */
   public static ServerConfig of(ServerConfig owner, Path directory, String password) {
-    return owner
+    return withOwnersTraits(owner)
         .withDropIn(false)
         .withContainer(Container.NONE)
         .without(Directives.CLIENT_GROUP)
@@ -27,9 +28,14 @@ public final class ImportConfig {
   /** The same without the owner's cluster. It keeps the limit on the cluster version. */
   public static ServerConfig withoutCluster(ServerConfig owner, Path directory, String password) {
     ServerConfig alone =
-        owner
+        withOwnersTraits(owner)
             .without(Directives.CLUSTER_GROUP)
             .with(Directives.CLUSTER_VERSION_MAX, owner.get(Directives.CLUSTER_VERSION_MAX));
     return of(alone, directory, password);
+  }
+
+  /** The private node founds the data for its owner. That data comes from a Redis. */
+  private static ServerConfig withOwnersTraits(ServerConfig owner) {
+    return owner.withTraits(new DataTraits(FirstValues.traits(owner).isPlain(), true));
   }
 }

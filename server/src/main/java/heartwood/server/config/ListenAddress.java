@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import heartwood.server.keyspace.settings.DataTraits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ public final class ListenAddress {
   static Object valueOf(Directive<?> directive, ServerConfig config) {
     if (directive == Directives.CLUSTER_ALLOW_CROSS_SLOT) {
       return isStandalone(config); // A single node serves plain clients on its only port.
+    }
+    if (directive == Directives.CLUSTER_ENABLED) {
+      DataTraits traits = config.traits();
+      return traits == null || !traits.isPlain();
     }
     if (directive == Directives.NODE_ID && hasPeers(config)) {
       return Directives.AUTO;

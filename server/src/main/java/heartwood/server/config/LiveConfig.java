@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import heartwood.server.keyspace.settings.DataTraits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -109,6 +110,11 @@ public final class LiveConfig {
     for (Consumer<ServerConfig> listener : listeners) {
       listener.accept(changed);
     }
+  }
+
+  /** Takes the defaults that the node's data has. Calls no listener. */
+  public synchronized void adopt(DataTraits traits) {
+    current = current.withTraits(traits);
   }
 
   /** Sets the work that {@link #prepareAndSet} does. */

@@ -1,22 +1,33 @@
 package heartwood.server.config;
 
+import heartwood.server.keyspace.settings.DataTraits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A configuration: a value for every directive. Immutable. */
 public final class ServerConfig {
-  private static final ServerConfig DEFAULTS = new ServerConfig(Map.of(), false, Container.NONE);
+  private static final ServerConfig DEFAULTS =
+      new ServerConfig(Map.of(), false, Container.NONE, null);
 
   private final Map<Directive<?>, Object> given;
 
   private final boolean isDropIn;
   private final Container container;
 
-  private ServerConfig(Map<Directive<?>, Object> given, boolean isDropIn, Container container) {
+  /** Those of the node's data; null while they are unknown. */
+  private final @Nullable DataTraits traits;
+
+  private ServerConfig(
+      Map<Directive<?>, Object> given,
+      boolean isDropIn,
+      Container container,
+      @Nullable DataTraits traits) {
     this.given = given;
     this.isDropIn = isDropIn;
     this.container = container;
+    this.traits = traits;
   }
 
   /** The default configuration: a cluster with one node, on port 6379 of loopback. */
@@ -43,14 +54,14 @@ public final class ServerConfig {
   public <T> ServerConfig with(Directive<T> directive, T value) {
     Map<Directive<?>, Object> changed = new HashMap<>(given);
     changed.put(directive, value);
-    return new ServerConfig(changed, isDropIn, container);
+    return new ServerConfig(changed, isDropIn, container, traits);
   }
 
   /** This configuration with the defaults for a group of directives. */
   ServerConfig without(DirectiveGroup group) {
     Map<Directive<?>, Object> changed = new HashMap<>(given);
     group.stream().forEach(changed::remove);
-    return new ServerConfig(changed, isDropIn, container);
+    return new ServerConfig(changed, isDropIn, container, traits);
   }
 
   /** Whether the node replaces one Redis, as {@code heartwood redis-server} does. */
@@ -59,7 +70,7 @@ public final class ServerConfig {
   }
 
   public ServerConfig withDropIn(boolean isDropIn) {
-    return new ServerConfig(given, isDropIn, container);
+    return new ServerConfig(given, isDropIn, container, traits);
   }
 
   public Container container() {
@@ -67,7 +78,15 @@ public final class ServerConfig {
   }
 
   public ServerConfig withContainer(Container container) {
-    return new ServerConfig(given, isDropIn, container);
+    return new ServerConfig(given, isDropIn, container, traits);
+  }
+
+  @Nullable DataTraits traits() {
+    return traits;
+  }
+
+  ServerConfig withTraits(DataTraits traits) {
+    return new ServerConfig(given, isDropIn, container, traits);
   }
 
   /** Whether the directive was set, even if to its default value. */

@@ -18,6 +18,7 @@ public enum NodeFile {
   STATE("state", "(\\.new)?", Lifetime.NODE, Mode.ENFORCED, true),
   PASSWORD("PASSWORD", NodeFile.SUFFIX, Lifetime.NODE, Mode.ENFORCED, false),
   CONFIGURED("CONFIGURED", NodeFile.SUFFIX, Lifetime.NODE, Mode.ENFORCED, false),
+  LISTED("LISTED", NodeFile.SUFFIX, Lifetime.NODE, Mode.ENFORCED, false),
   METERED("METERED", "", Lifetime.NODE, Mode.ENFORCED, false),
   RECENT("RECENT", NodeFile.SUFFIX, Lifetime.NODE, Mode.ENFORCED, false),
   RECOVERIES("recoveries.txt", "", Lifetime.NODE, Mode.ENFORCED, false),

@@ -233,7 +233,14 @@ public final class CommandEngine {
             clock::monotonicNanos);
     peerAdmission = new PeerAdmission(memberLimits, state.applied(), clock::monotonicNanos);
     upgrade =
-        new ClusterUpgrade(node, writes, state, memberLimits, local.table, settings.firstValues());
+        new ClusterUpgrade(
+            node,
+            writes,
+            state,
+            memberLimits,
+            local.table,
+            settings.firstValues(),
+            settings.firstTraits());
     state.applied().onProgress(this::maybeHastenUpgrade);
     ReadPath reads = new ReadPath(node, apply, completion, settings.readsAtFollowers(), leaderWait);
     routes =

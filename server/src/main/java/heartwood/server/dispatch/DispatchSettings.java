@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.replication.read.Readers;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  *     ClusterVersion}
  * @param maxBudgetBytes the largest command budget that this node accepts
  * @param firstValues what this node logs first if it is the first leader of a new cluster
+ * @param firstTraits what that first entry fixes for the data
  * @param proxyPort the proxy port that clients are told; 0: none
  * @param repliesZeroIfUncertain whether a PUBLISH with an unknown outcome replies 0
  */
@@ -44,5 +46,6 @@ public record DispatchSettings(
     IntSupplier maxClusterVersion,
     LongSupplier maxBudgetBytes,
     Map<SharedSetting, String> firstValues,
+    DataTraits firstTraits,
     int proxyPort,
     BooleanSupplier repliesZeroIfUncertain) {}

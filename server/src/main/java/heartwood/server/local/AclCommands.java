@@ -14,6 +14,7 @@ import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.acl.Denial;
 import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.RedisRules;
 import heartwood.server.command.acl.RuleException;
 import heartwood.server.command.acl.Rules;
 import heartwood.server.command.acl.Selector;
@@ -32,6 +33,7 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +84,7 @@ final class AclCommands {
     logins.users().onDenied(this::onDenied);
     table.connection("acl|whoami", (args, connection, reply) -> reply.bulk(connection.user()));
     table.connection("acl|users", this::users);
-    table.connection("acl|list", (args, connection, reply) -> bulks(lines(), reply));
+    table.connection("acl|list", (args, connection, reply) -> bulks(lines(user -> user), reply));
     table.connection("acl|getuser", this::getUser);
     table.connection("acl|cat", this::categories);
     table.connection("acl|dryrun", this::dryRun);
@@ -125,8 +127,12 @@ final class AclCommands {
     users.forEach(user -> reply.bulk(user.name()));
   }
 
-  private List<String> lines() {
-    return logins.users().table().all().stream().map(logins::resolve).map(UserLines::of).toList();
+  private List<String> lines(UnaryOperator<User> form) {
+    return logins.users().table().all().stream()
+        .map(logins::resolve)
+        .map(form)
+        .map(UserLines::of)
+        .toList();
   }
 
   private static void bulks(List<String> rules, ReplySink reply) {
@@ -136,7 +142,8 @@ final class AclCommands {
 
   /** ACL SAVE. */
   private void save(Arguments args, Connection connection, ReplySink reply) {
-    file.save(connection, this::lines);
+    boolean isOfRedis = logins.spread().hasRedisUsers();
+    file.save(connection, () -> lines(user -> isOfRedis ? RedisRules.written(user) : user));
     reply.ok();
   }
 

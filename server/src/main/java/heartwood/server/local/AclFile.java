@@ -77,7 +77,7 @@ public final class AclFile {
         () -> {
           Map<String, List<String>> users = read(file, table);
           logins.spread().onFileRead(users);
-          return users;
+          return logins.spread().granted(users);
         });
   }
 

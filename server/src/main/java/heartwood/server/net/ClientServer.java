@@ -110,12 +110,20 @@ final class ClientServer {
                           new ChannelSocket(
                               accepted,
                               socket ->
-                                  connections.accept(socket, contexts.apply(accepted), portKind)));
+                                  connections.accept(
+                                      socket, contexts.apply(accepted), presentKind(portKind))));
                 } else {
                   refuse(accepted, refusal);
                 }
               }
             });
+  }
+
+  /** A new member learns its mode from the data, after it has opened its ports. */
+  private PortKind presentKind(PortKind atStart) {
+    return atStart.isCluster() && !config.get(Directives.CLUSTER_ENABLED)
+        ? PortKind.PROXY
+        : atStart;
   }
 
   /** A Unix socket has no TLS. */

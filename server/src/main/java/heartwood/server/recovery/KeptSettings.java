@@ -17,6 +17,7 @@ import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.LostRows;
 import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SettingRow;
 import heartwood.server.replication.CommandHeader;
@@ -150,6 +151,7 @@ public final class KeptSettings {
         byte[] first = new byte[EntryFormat.HEADER_BYTES];
         EntryFormat.seal(first, 0, 0, 0, random.nextLong(), 0);
         state.append(old.term() + 1, EntryKind.COMMANDS, first);
+        source.log.forEach(this::keepTraits);
         state.putOldRows(rows);
         CommandTable table = ReplayCommands.table();
         source.log.forEach(entry -> replaySettings(entry, table, state));
@@ -171,6 +173,16 @@ public final class KeptSettings {
         state.writeWithLog(folder, Objects.requireNonNullElse(source.log.identity(), fresh));
       }
       Directories.sync(directory.current());
+    }
+  }
+
+  /** The node may have died before a checkpoint had its first entry. */
+  private void keepTraits(LogEntry entry) {
+    if (entry.kind() == EntryKind.COMMANDS) {
+      DataTraits traits = EntryFormat.traits(entry.payload());
+      if (!traits.equals(DataTraits.NONE)) {
+        rows.putIfAbsent(SettingRow.TRAITS.rawKey(), traits.encode());
+      }
     }
   }
 

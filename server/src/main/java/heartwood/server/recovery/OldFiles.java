@@ -127,7 +127,9 @@ public final class OldFiles {
     List<String> names = new ArrayList<>(keepsPassword ? List.of() : PASSWORD);
     names.addAll(namesOf(NodeFile.METERED, NodeFile.RECOVERIES));
     names.addAll(
-        isOfDump && OldFolder.hasData(directory) ? List.of() : namesOf(NodeFile.CONFIGURED));
+        isOfDump && OldFolder.hasData(directory)
+            ? List.of()
+            : namesOf(NodeFile.CONFIGURED, NodeFile.LISTED));
     return commit(next, names);
   }
 
@@ -138,7 +140,8 @@ public final class OldFiles {
     }
     try (Replacement next = Replacement.begin(directory, Replacement.Kind.LOAD)) {
       // If 0.8.0 takes over, it can start on a log without a state, but not the other way round.
-      List<String> names = new ArrayList<>(namesOf(STATE, LOG, NodeFile.CONFIGURED));
+      List<String> names =
+          new ArrayList<>(namesOf(STATE, LOG, NodeFile.CONFIGURED, NodeFile.LISTED));
       names.addAll(PASSWORD);
       return commit(next, names);
     }
@@ -165,7 +168,7 @@ public final class OldFiles {
       next.takeFrom(earlier);
       FileIdentity.note(earlier, true); // Clients may have stored later revisions.
       List<String> names = new ArrayList<>(NodeFile.PASSWORD.isIn(earlier) ? PASSWORD : List.of());
-      names.addAll(namesOf(NodeFile.CONFIGURED));
+      names.addAll(namesOf(NodeFile.CONFIGURED, NodeFile.LISTED));
       kept = commit(next, names);
     }
     deleteIfWithoutValues(earlier);

@@ -3,6 +3,7 @@ package heartwood.server.replication;
 import heartwood.raft.node.Proposal;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.keyspace.settings.DataTraits;
 import java.io.ByteArrayOutputStream;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +27,14 @@ public final class ConfigEntry {
 
   /** An entry that first sets the command budget. */
   public static ConfigEntry withBudget(int user, long budgetBytes) {
-    return new ConfigEntry(user, EntryFormat.BUDGET, EntryFormat.withBudget(budgetBytes));
+    return founding(user, budgetBytes, DataTraits.NONE);
+  }
+
+  /** The first entry of a cluster. */
+  public static ConfigEntry founding(int user, long budgetBytes, DataTraits traits) {
+    byte[] head = EntryFormat.withBudget(budgetBytes);
+    head[EntryFormat.HEADER_BYTES] = traits.bits();
+    return new ConfigEntry(user, EntryFormat.BUDGET, head);
   }
 
   private ConfigEntry(int user, int flags, byte[] head) {

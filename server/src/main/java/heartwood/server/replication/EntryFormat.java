@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.raft.message.MalformedException;
+import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
 import java.util.Arrays;
@@ -21,7 +22,8 @@ import java.util.zip.CRC32C;
  *                      10 bits are also the microsecond for scripts: see {@code ScriptClock}
  *   20  count      4   commands that follow
  *   24  checksum   4   CRC-32C of bytes 0..23 and of all that follows
- *   28  command…, or with flag 2 only: budget(8), in bytes
+ *   28  command…, or with flag 2 only: traits(1) budget(7), in bytes. The {@link DataTraits}
+ *                      count in a cluster's first entry, and are 0 before version 12
  *       names, with flag 8 only       see {@link EntryNames}
  *       or, without flags and commands: {@code SubscriberReport}…, since cluster version 6
  *       or, with flag 1 only: the factor for the size of history(4), in percent, since version 7
@@ -260,7 +262,11 @@ public final class EntryFormat {
   }
 
   public static long budgetBytes(byte[] payload) {
-    return Bytes.getLong(payload, HEADER_BYTES);
+    return Bytes.getLong(payload, HEADER_BYTES) << Byte.SIZE >>> Byte.SIZE;
+  }
+
+  public static DataTraits traits(byte[] payload) {
+    return setsBudget(payload) ? DataTraits.ofBits(payload[HEADER_BYTES]) : DataTraits.NONE;
   }
 
   public static long stampMillis(byte[] payload) {

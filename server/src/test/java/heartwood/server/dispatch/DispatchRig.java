@@ -29,6 +29,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.local.ConnectionFamilies;
 import heartwood.server.local.ScriptKill;
 import heartwood.server.net.connection.ClientQuota;
@@ -289,6 +290,7 @@ public final class DispatchRig implements NodeListener {
                 () -> ClusterVersion.LATEST,
                 () -> budgetBytes,
                 firstValues,
+                DataTraits.NONE,
                 7101,
                 () -> repliesZeroIfUncertain),
             failure -> {

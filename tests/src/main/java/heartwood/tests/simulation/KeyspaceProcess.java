@@ -29,6 +29,7 @@ import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.local.NodeCommands;
 import heartwood.server.net.connection.ClientQuota;
@@ -186,6 +187,7 @@ final class KeyspaceProcess {
                 maxClusterVersion,
                 () -> maxBudgetBytes,
                 firstValues,
+                DataTraits.ofBits((byte) seed),
                 0,
                 this::repliesZeroIfUncertain),
             failure -> {

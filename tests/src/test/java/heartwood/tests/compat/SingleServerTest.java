@@ -26,7 +26,10 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.Transaction;
 
-/** A server without cluster-members serves plain clients and cluster clients on its one port. */
+/**
+ * A server without cluster-members serves plain clients on its one port, and cluster clients on
+ * request.
+ */
 @Tag("slow")
 class SingleServerTest {
   private static final int BOUND_MILLIS = (int) BOUND.toMillis();
@@ -60,7 +63,7 @@ class SingleServerTest {
   @SuppressWarnings("deprecation") // Applications still use this API of the client.
   @Tag("long")
   void clusterClientsWorkOnTheSamePort() throws ConfigException {
-    try (ServerNode node = start(1, "--port 0");
+    try (ServerNode node = start(1, "--port 0 --cluster-enabled yes");
         JedisCluster jedis = new JedisCluster(new HostAndPort(HOST, node.port()), BOUND_MILLIS);
         RedisClusterClient lettuce = RedisClusterClient.create(RedisURI.create(HOST, node.port()));
         var connection = lettuce.connect()) {

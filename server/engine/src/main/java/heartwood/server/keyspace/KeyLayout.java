@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 0A                                         → see CacheSettings
  *              01 │ 10                                         → see SharedLimit
  *              01 │ 19                                         → see SharedLimit
+ *              01 │ 1A                                         → see DataTraits
  *              01 │ 1B                                         → see ImportMode
  *              01 │ 1C or 1D │ namespace 4 │ name …            → an index or alias, see Catalog
  *              01 │ 2A                                         → see EarlierUndos
@@ -118,7 +119,7 @@ public final class KeyLayout {
 
   private static final byte FIRST_WITHOUT_PAST = 0x40;
 
-  // The kinds 07, 09, 0A, 10 and 19 are in SettingRow.
+  // The kinds 07, 09, 0A, 10, 19 and 1A are in SettingRow.
   static final byte META_CLUSTER = 1;
   public static final byte META_DATABASE = 2;
   static final byte META_COUNTS = 3;

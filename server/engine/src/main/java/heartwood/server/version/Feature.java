@@ -311,7 +311,11 @@ public enum Feature {
   PATTERN_LISTS(11),
 
   /** A failed script or transaction can write nothing. */
-  ROLLBACK_ON_ERROR(11);
+  ROLLBACK_ON_ERROR(11),
+  /** A cluster's first entry can fix defaults for its data. */
+  DATA_TRAITS(12),
+  /** A deletion of users can depend on the revision of their last change. */
+  CONDITIONAL_DELUSER(12);
 
   private final int since;
 

@@ -7,9 +7,11 @@ import heartwood.raft.node.RaftNode;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.acl.User;
 import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.version.Feature;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -38,6 +40,7 @@ public final class ClusterUpgrade {
   private final AppliedView applied;
   private final MemberLimits members;
   private final CommandTable table;
+  private final DataTraits firstTraits;
   private final Map<SharedSetting, String> firstValues = new EnumMap<>(SharedSetting.class);
 
   /** The next decision waits until this index is applied. It is the largest while one is open. */
@@ -49,13 +52,15 @@ public final class ClusterUpgrade {
       ReplicatedKeyspace state,
       MemberLimits members,
       CommandTable table,
-      Map<SharedSetting, String> firstValues) {
+      Map<SharedSetting, String> firstValues,
+      DataTraits firstTraits) {
     this.node = node;
     this.writes = writes;
     this.state = state;
     this.applied = state.applied();
     this.members = members;
     this.table = table;
+    this.firstTraits = firstTraits;
     this.firstValues.putAll(firstValues);
   }
 
@@ -81,15 +86,18 @@ public final class ClusterUpgrade {
     if (version < FLOOR) {
       giveWay();
     } else if (version > applied.clusterVersion() || budgetBytes != applied.budgetBytes()) {
-      propose(entryWith(budgetBytes), version);
+      propose(ConfigEntry.withBudget(User.RESCUE.number(), budgetBytes), version);
     }
   }
 
   private void found() {
-    ConfigEntry entry = entryWith(members.maxBudgetBytes());
+    int version = Math.max(FLOOR, members.maxVersion());
+    DataTraits traits = Feature.DATA_TRAITS.isIn(version) ? firstTraits : DataTraits.NONE;
+    ConfigEntry entry =
+        ConfigEntry.founding(User.RESCUE.number(), members.maxBudgetBytes(), traits);
     firstValues.forEach(
         (setting, text) -> entry.add(setting.commandIn(table), setting.request(text)));
-    propose(entry, Math.max(FLOOR, members.maxVersion()));
+    propose(entry, version);
   }
 
   /** The version to which the members allow a raise; 0 if they allow none. */
@@ -109,10 +117,6 @@ public final class ClusterUpgrade {
     if (successor != null && !node.core().isTransferring()) {
       node.transferLeadership(successor);
     }
-  }
-
-  private static ConfigEntry entryWith(long budgetBytes) {
-    return ConfigEntry.withBudget(User.RESCUE.number(), budgetBytes);
   }
 
   /** A repeat after an unknown outcome does no harm, because no command lies between the two. */

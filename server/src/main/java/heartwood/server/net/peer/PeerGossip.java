@@ -17,6 +17,7 @@ import heartwood.server.version.NodeLimits.OldData;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -61,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  *   type 47 HELD      (empty)  the hold of an undo keeps the sender's disk full; missing: none does
  *   type 45 CACHE     bytes(8)  the size of the cache that the sender's disk allows; missing: any
  *   type 48 LIMITS    affordableBytes(8) raises(1)  see {@link NodeLimits}; missing: release 0.11.0
+ *   type 60 REMOVABLE fingerprint(8)...  see {@link UserProgress}; missing if there is none
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -114,6 +116,7 @@ public record PeerGossip(
   private static final short HELD = 47;
   private static final short CACHE = 45;
   private static final short LIMITS = 48;
+  private static final short REMOVABLE = 60;
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
@@ -126,6 +129,7 @@ public record PeerGossip(
     int failedBytes = failed == null ? 0 : Long.BYTES + Integer.BYTES * failed.nodes().size();
     int progressBytes =
         progress == null ? 0 : 3 * Long.BYTES + POSITION_BYTES * progress.members().size();
+    int removableBytes = Long.BYTES * users.removable().size();
     ByteBuffer body =
         ByteBuffer.allocate(
             4 * HEAD_BYTES
@@ -148,6 +152,7 @@ public record PeerGossip(
                 + (leaderPriority == 0 ? 0 : HEAD_BYTES + Short.BYTES)
                 + (replicaPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
                 + (users.revision() == 0 ? 0 : HEAD_BYTES + 2 * Long.BYTES)
+                + (removableBytes == 0 ? 0 : HEAD_BYTES + removableBytes)
                 + (master == null ? 0 : HEAD_BYTES + MASTER_BYTES));
     body.putShort(CLOCK).putShort((short) Long.BYTES).putLong(clockMillis);
     body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) limits.version());
@@ -202,6 +207,10 @@ public record PeerGossip(
       body.putShort(USERS).putShort((short) (2 * Long.BYTES));
       body.putLong(users.revision()).putLong(users.durableRevision());
     }
+    if (removableBytes != 0) {
+      body.putShort(REMOVABLE).putShort((short) removableBytes);
+      users.removable().forEach(body::putLong);
+    }
     if (master != null) {
       body.putShort(MASTER).putShort((short) MASTER_BYTES);
       body.putLong(master.term()).putInt(master.node().number());
@@ -244,6 +253,7 @@ public record PeerGossip(
     OldData oldData = OldData.SERVES;
     long cacheBytes = 0;
     UserProgress users = UserProgress.NONE;
+    Set<Long> removable = new HashSet<>();
     BackupStatus backups = BackupStatus.NONE;
     try {
       while (body.hasRemaining()) {
@@ -284,7 +294,11 @@ public record PeerGossip(
         } else if (type == MASTER) {
           master = new NamedMaster(value.getLong(), new NodeId(value.getInt()));
         } else if (type == USERS) {
-          users = new UserProgress(value.getLong(), value.getLong());
+          users = new UserProgress(value.getLong(), value.getLong(), Set.of());
+        } else if (type == REMOVABLE) {
+          while (value.hasRemaining()) {
+            removable.add(value.getLong());
+          }
         } else if (type == BACKUP) {
           backups = new BackupStatus(value.getLong(), value.getLong(), value.getLong());
         } else if (type == BUDGET) {
@@ -309,7 +323,7 @@ public record PeerGossip(
         sentinelPort,
         master,
         replicaPort,
-        users,
+        new UserProgress(users.revision(), users.durableRevision(), Set.copyOf(removable)),
         backups,
         progress,
         vitals,

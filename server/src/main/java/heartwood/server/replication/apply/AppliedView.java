@@ -4,6 +4,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
@@ -29,6 +30,7 @@ public final class AppliedView {
   private volatile boolean isBelowFloor;
   private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
   private volatile SharedLimit.Values sharedLimits = SharedLimit.Values.DEFAULT;
+  private volatile DataTraits traits = DataTraits.NONE;
   private volatile List<Integer> subscriberNodes = List.of();
 
   public Point present() {
@@ -87,6 +89,15 @@ public final class AppliedView {
 
   public SharedLimit.Values sharedLimits() {
     return sharedLimits;
+  }
+
+  /** Final once the state {@link #isBorn}. */
+  public DataTraits traits() {
+    return traits;
+  }
+
+  void setTraits(DataTraits ofState) {
+    traits = ofState;
   }
 
   void setSharedLimits(SharedLimit.Values ofState) {

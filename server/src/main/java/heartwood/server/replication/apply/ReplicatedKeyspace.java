@@ -32,6 +32,8 @@ import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.limit.StoppedWriteException;
 import heartwood.server.keyspace.script.ScriptBodies;
+import heartwood.server.keyspace.settings.DataTraits;
+import heartwood.server.keyspace.settings.SettingRow;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.pubsub.MessageExchange;
@@ -200,6 +202,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     applied.setClusterVersion(newStore.rules());
     applied.setBudgetBytes(state.keyspace().meter().budgetBytes());
     applied.setSharedLimits(SharedLimit.Values.read(newStore.read()));
+    applied.setTraits(DataTraits.read(newStore.read()));
     applied.setSubscriberNodes(SubscriberTable.nodes(newStore.read()));
     if (state.isInitialized()) {
       cache.endEntry(stored.revision());
@@ -491,7 +494,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     long seed = EntryFormat.seed(payload);
     raiseVersion(EntryFormat.version(payload));
     if (!state.isInitialized()) {
-      initialize(seed);
+      initialize(seed, EntryFormat.traits(payload));
     } else if (EntryFormat.renewsIncarnation(payload)) {
       skipRevisions(payload, seed);
     }
@@ -603,7 +606,7 @@ public final class ReplicatedKeyspace implements StateMachine {
    * Creates the state. The seed of the cluster's first entry determines the secret with which keys
    * are hashed.
    */
-  private void initialize(long seed) {
+  private void initialize(long seed, DataTraits traits) {
     SplitMix64 random = new SplitMix64(seed);
     byte[] secret =
         ByteBuffer.allocate(SECRET_BYTES)
@@ -612,10 +615,14 @@ public final class ReplicatedKeyspace implements StateMachine {
             .array();
     WriteTxn txn = state.store().write(state.nextRevision());
     Keyspace.initialize(txn, secret, Keyspace.DEFAULT_DATABASES);
+    if (!traits.equals(DataTraits.NONE)) {
+      txn.put(SettingRow.TRAITS.rawKey(), traits.encode());
+    }
     txn.commit();
     txn.close();
     state.loadKeyspace();
 
+    applied.setTraits(traits);
     applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
   }
 

@@ -3,6 +3,9 @@ package heartwood.server.command.acl;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.Arguments;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import heartwood.raft.message.LogEntry;
 import heartwood.server.dispatch.AccessCheck;
 import heartwood.server.dispatch.DispatchRig;
@@ -118,6 +121,21 @@ class UsersTest {
     assertThat(admin.ask("ACL DELUSER alice default")).contains("cannot be removed");
 
     assertThat(admin.ask("ACL LIST")).isEqualTo(before);
+  }
+
+  @Test
+  void deletionOfRemovedUsersYieldsToAChangeThatIsLoggedFirst() {
+    ok("ACL SETUSER alice on");
+    String outdated = deletionOfAlice();
+    ok("ACL SETUSER alice +get");
+
+    assertThat(admin.ask(outdated)).isEqualTo(":0");
+    assertThat(admin.ask(deletionOfAlice())).isEqualTo(":1");
+  }
+
+  private String deletionOfAlice() {
+    Arguments request = UserWrites.deleteRequest(List.of("alice"), rig.engine.logins().users().table());
+    return IntStream.range(0, request.count()).mapToObj(request::text).collect(Collectors.joining(" "));
   }
 
   @Test

@@ -43,7 +43,7 @@ class PeerGossipTest {
         26_379,
         null,
         0,
-        new UserProgress(40, 38),
+        new UserProgress(40, 38, Set.of(-7L, 1L << 40)),
         BackupStatus.NONE,
         null,
         VITALS,

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.resp.Reply;
 import heartwood.server.StartException;
-import heartwood.server.auth.ConfiguredUsers;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
-import heartwood.testsupport.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,9 +104,7 @@ class StoredUsersTest {
         Files.writeString(
             directory.resolve("users.acl"),
             "user default on nopass ~* alldbs +@all\nuser gone on >pw ~a +get +publish\n");
-    LogLines log = new LogLines(ConfiguredUsers.class);
-    try (log;
-        LocalCluster cluster = LocalCluster.of(1, "--aclfile", "" + file, "--requirepass", "pw")) {
+    try (LocalCluster cluster = LocalCluster.of(1, "--aclfile", "" + file, "--requirepass", "pw")) {
       int port = cluster.address(1).proxyPort();
       assertThat(errorOf(port, "GET k")).startsWith("NOAUTH");
       assertThat(errorOf(port, "AUTH pw; ACL SETUSER default resetpass >own")).isNull();
@@ -116,11 +112,10 @@ class StoredUsersTest {
 
       cluster.stop(1);
       cluster.start(1, "--requirepass", "");
-      assertThat(log.all()).anyMatch(line -> line.matches(".*still exist.*\"gone\""));
+      assertThat(errorOf(port, "AUTH gone pw")).startsWith("WRONGPASS");
       assertThat(errorOf(port, "AUTH own; ACL LOAD")).isNull();
 
       assertThat(errorOf(port, "GET k")).startsWith("NOAUTH");
-      assertThat(errorOf(port, "AUTH gone pw")).startsWith("WRONGPASS");
     }
   }
 

@@ -65,7 +65,11 @@ public final class Selector {
   }
 
   boolean isUnrestricted() {
-    return commands.allowsAll() && keys.isAll() && channels.isAll();
+    return allowsAllCommandsAndKeys() && channels.isAll();
+  }
+
+  boolean allowsAllCommandsAndKeys() {
+    return commands.allowsAll() && keys.isAll();
   }
 
   // ---- Verdicts ----

@@ -74,6 +74,11 @@ public final class User {
     return new User(number, name, NO_CHANGE, List.of());
   }
 
+  /** A user that is in no table, with prepared rules. */
+  public static User of(String name, List<String> rules) {
+    return new User(Login.DEFAULT_NUMBER, name, NO_CHANGE, rules);
+  }
+
   /** Throws {@link RuleException} if a new user cannot have this rule. */
   static void requireValid(String rule) {
     empty(0, "").apply(rule);

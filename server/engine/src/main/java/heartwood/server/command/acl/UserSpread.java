@@ -47,6 +47,16 @@ public interface UserSpread {
     return Map.of();
   }
 
+  /** Whether {@link RedisRules} apply to the users in this node's files. */
+  default boolean hasRedisUsers() {
+    return false;
+  }
+
+  /** The rules that the users of a file get. */
+  default Map<String, List<String>> granted(Map<String, List<String>> written) {
+    return hasRedisUsers() ? RedisRules.granted(written) : written;
+  }
+
   /** Called before ACL LOAD logs the users of the ACL file. May block. */
   default void onFileRead(Map<String, List<String>> users) {}
 

@@ -12,6 +12,7 @@ import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Login;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.users.PasswordChange;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   acl setuser name requirepass rule…
- *   acl deluser name…
+ *   acl deluser [~revision=N] name…             N: only if that is the users' last change
  *   acl load always|first requirepass user…     first: only if the users were never changed
  *
  *   requirepass = empty, or the change's number, a space, and its hash; see {@link User}
@@ -42,6 +43,9 @@ public final class UserWrites {
   private static final int MAX_BYTES = 4 << 20;
 
   private static final int FIRST_RULE = 4;
+
+  /** No name has a tilde, so entries before cluster version 12 ignore this word. */
+  private static final String IF_REVISION = "~revision=";
 
   private UserWrites() {}
 
@@ -101,6 +105,13 @@ public final class UserWrites {
     return Arguments.of(words.toArray(byte[][]::new));
   }
 
+  /** Deletes users, unless any user has changed since this table. */
+  public static Arguments deleteRequest(List<String> names, UserTable table) {
+    List<byte[]> words = words("acl", "deluser", IF_REVISION + table.revision());
+    words.addAll(words(names.toArray(String[]::new)));
+    return Arguments.of(words.toArray(byte[][]::new));
+  }
+
   private static List<byte[]> words(String... texts) {
     return new ArrayList<>(Arrays.stream(texts).map(text -> text.getBytes(UTF_8)).toList());
   }
@@ -130,8 +141,12 @@ public final class UserWrites {
 
   private static void delete(Arguments args, Keyspace keyspace, ReplySink reply) {
     Edit edit = new Edit(keyspace);
+    boolean isOutdated =
+        keyspace.has(Feature.CONDITIONAL_DELUSER)
+            && args.text(2).startsWith(IF_REVISION)
+            && !args.text(2).equals(IF_REVISION + edit.head.revision());
     int count = 0;
-    for (int i = 2; i < args.count(); i++) {
+    for (int i = 2; i < args.count() && !isOutdated; i++) {
       if (args.text(i).equals(Login.DEFAULT_NAME)) {
         throw new CommandException("ERR The 'default' user cannot be removed");
       }

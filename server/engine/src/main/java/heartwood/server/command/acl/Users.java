@@ -75,6 +75,13 @@ public final class Users {
     denialCounts.clear();
   }
 
+  /** Whether someone can log in as this user, and then grant any right. */
+  public boolean isAdministrator(User user) {
+    return user.isOn()
+        && (user.needsNoPassword() || !user.passwordHashes().isEmpty())
+        && check(user, Arguments.of("ACL", "SETUSER", user.name()), false) == null;
+  }
+
   /** The user with a number. A user that does not exist may do nothing. */
   public User numbered(int number) {
     User user = table.numbered(number);

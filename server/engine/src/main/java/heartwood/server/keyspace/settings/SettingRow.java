@@ -11,7 +11,8 @@ public enum SettingRow {
   KEY_EVENTS(0x09),
   CACHE(0x0A),
   STREAM_BLOCK_SIZE(0x10),
-  LIMITS(0x19);
+  LIMITS(0x19),
+  TRAITS(0x1A);
 
   private static final byte META = 1;
 

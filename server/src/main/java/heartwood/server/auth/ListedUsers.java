@@ -1,0 +1,141 @@
+package heartwood.server.auth;
+
+import static heartwood.server.auth.LastConfiguration.USER;
+
+import heartwood.server.command.Login;
+import heartwood.server.command.acl.User;
+import heartwood.server.command.acl.UserTable;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code LISTED}: the users that have had a line in this node's configuration, each as it
+ * was stored when it last matched that line. So the node can tell a user whose line was removed
+ * from one that no file had, and from one that a command has changed. Not thread-safe.
+ *
+ * <pre>
+ *   number "/" fingerprint "user" name    the number is 0 until a stored user has matched the line
+ *   "set aclfile"                         the lines were those of an ACL file
+ *   fingerprint                           of all lines above, as in {@link LastConfiguration}
+ * </pre>
+ */
+public final class ListedUsers {
+  private static final Logger logger = LoggerFactory.getLogger(ListedUsers.class);
+
+  private static final String ACLFILE = "aclfile";
+
+  /** No user but the default one has this number. */
+  private static final String ANY_NUMBER = Login.DEFAULT_NUMBER + "/";
+
+  private final LastConfiguration file;
+  private final Map<String, String> marks;
+  private final boolean hasLostFile;
+
+  /** The names of the users that have lost their lines after a change. Not persistent. */
+  private final Set<String> changed = new TreeSet<>();
+
+  private Map<String, String> written;
+
+  /** Blocks. */
+  public ListedUsers(Path directory, ServerConfig config) {
+    file = new LastConfiguration(directory, NodeFile.LISTED);
+    written = Objects.requireNonNullElse(file.read(), Map.of());
+    marks = new TreeMap<>(written);
+    boolean hasFile = !config.get(Directives.ACLFILE).isEmpty();
+    hasLostFile = marks.containsKey(ACLFILE) && !hasFile && config.get(Directives.USER).isEmpty();
+    if (hasLostFile) {
+      logger.info("aclfile is no longer set, so no removed line is noticed");
+    } else if (hasFile) {
+      marks.put(ACLFILE, "set");
+    } else {
+      marks.remove(ACLFILE);
+    }
+  }
+
+  /**
+   * Whether the node has had an ACL file, and starts without any users now. That may be a start
+   * without its configuration, so it counts as no edit.
+   */
+  public boolean hasLostFile() {
+    return hasLostFile;
+  }
+
+  /** Changes with any change of a user, and if the user is deleted and created again. */
+  public static long fingerprint(User user) {
+    String hash = LastConfiguration.fingerprint(List.of(markOf(user)));
+    return Long.parseUnsignedLong(hash.substring(0, 2 * Long.BYTES), 16);
+  }
+
+  private static String markOf(User user) {
+    return user.number() + "/" + LastConfiguration.fingerprint(user.rules());
+  }
+
+  /**
+   * Notes the present lines, and returns the unchanged users whose lines were removed.
+   *
+   * @param isCurrent whether the table is known to be up to date. Otherwise nothing is forgotten
+   * @param disk writes the file, in order
+   */
+  public List<User> update(
+      Map<String, List<String>> lines, UserTable table, boolean isCurrent, Executor disk) {
+    if (hasLostFile) {
+      return List.of();
+    }
+    lines.forEach((name, rules) -> noteLine(name, rules, table));
+    changed.removeIf(name -> table.named(name) == null || lines.containsKey(name));
+    List<User> removed = new ArrayList<>();
+    for (String key : List.copyOf(marks.keySet())) {
+      if (key.startsWith(USER) && !lines.containsKey(key.substring(USER.length()))) {
+        User user = table.named(key.substring(USER.length()));
+        String mark = marks.getOrDefault(key, "");
+        boolean isSameUser =
+            user != null && (mark.startsWith(user.number() + "/") || mark.startsWith(ANY_NUMBER));
+        if (user != null
+            && isSameUser
+            && mark.endsWith(LastConfiguration.fingerprint(user.rules()))) {
+          removed.add(user);
+        } else if (isCurrent) {
+          marks.remove(key);
+          if (user != null && isSameUser) {
+            changed.add(user.name());
+          }
+        }
+      }
+    }
+    if (!marks.equals(written)) {
+      Map<String, String> copy = new TreeMap<>(marks);
+      written = copy;
+      disk.execute(() -> file.write(copy));
+    }
+    return removed;
+  }
+
+  /** An edit that the cluster has not loaded leaves the earlier mark. */
+  private void noteLine(String name, List<String> rules, UserTable table) {
+    User stored = table.named(name);
+    if (name.equals(Login.DEFAULT_NAME)) {
+      return;
+    } else if (stored != null && stored.rules().equals(rules)) {
+      marks.put(USER + name, markOf(stored));
+    } else {
+      marks.putIfAbsent(USER + name, ANY_NUMBER + LastConfiguration.fingerprint(rules));
+    }
+  }
+
+  /** The users that stay although their lines were removed, because they differ from those. */
+  public Set<String> changed() {
+    return changed;
+  }
+}
