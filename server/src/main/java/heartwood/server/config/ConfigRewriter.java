@@ -50,6 +50,10 @@ final class ConfigRewriter {
         && !written.isGiven(Directives.PROTECTED_MODE)) {
       changed.add(Directives.PROTECTED_MODE); // There, "yes" is stricter than no line.
     }
+    if (config.isGiven(Directives.CLUSTER_ENABLED)
+        && !written.isGiven(Directives.CLUSTER_ENABLED)) {
+      changed.add(Directives.CLUSTER_ENABLED); // Without a line, the data decides.
+    }
     if (!changed.isEmpty()) {
       ConfigFile.replace(file.toRealPath(), rewritten(lines, config, changed, found.included()));
     }

@@ -16,7 +16,6 @@ import heartwood.tools.Main;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -118,16 +117,19 @@ class SingleNodeModeTest {
     assertThat(modeOf("data", "--port 0")).isEqualTo(mode);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   @Tag("long")
-  void rewrittenConfigurationLeavesTheModeToTheData() throws Exception {
+  void rewrittenConfigurationHasTheModeOnlyIfItWasGiven(boolean isGiven) throws Exception {
     Path file = Files.writeString(directory.resolve("heartwood.conf"), "port 0\n");
-    List<String> flags = List.of(file.toString(), "--dir", directory.resolve("data").toString());
-    try (ServerNode node = ServerNode.start(ConfigReader.read(flags), file, Clock.systemUTC())) {
+    List<String> flags =
+        new ArrayList<>(List.of("" + file, "--dir", "" + directory.resolve("data")));
+    flags.addAll(isGiven ? List.of("--cluster-enabled", "yes") : List.of());
+    try (ServerNode node = ServerNode.start(ConfigReader.read(flags), file)) {
       assertThat(errorOf(node, "CONFIG", "REWRITE")).isEqualTo("null");
     }
 
-    assertThat(Files.readString(file)).doesNotContain("cluster-enabled");
+    assertThat(Files.readString(file).contains("cluster-enabled")).isEqualTo(isGiven);
   }
 
   @Test

@@ -3,10 +3,8 @@ package heartwood.server.command.acl;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Arguments;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import heartwood.raft.message.LogEntry;
+import heartwood.server.command.Arguments;
 import heartwood.server.dispatch.AccessCheck;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
@@ -15,6 +13,8 @@ import heartwood.server.users.PasswordChange;
 import heartwood.server.users.PasswordHash;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,8 +134,11 @@ class UsersTest {
   }
 
   private String deletionOfAlice() {
-    Arguments request = UserWrites.deleteRequest(List.of("alice"), rig.engine.logins().users().table());
-    return IntStream.range(0, request.count()).mapToObj(request::text).collect(Collectors.joining(" "));
+    Arguments request =
+        UserWrites.deleteRequest(List.of("alice"), rig.engine.logins().users().table());
+    return IntStream.range(0, request.count())
+        .mapToObj(request::text)
+        .collect(Collectors.joining(" "));
   }
 
   @Test
