@@ -113,7 +113,7 @@ def exchange(clients: Sequence[Client], seconds: float) -> bool:
 
 class Target:
     def __init__(self, rig: Rig) -> None:
-        self.rig, self.node = rig, Node(rig, "node", "--disk-min-free", 0, "--busy-poll-us", 0,
+        self.rig, self.node = rig, Node(rig, "node", "--cluster-enabled", "yes", "--disk-min-free", 0, "--busy-poll-us", 0,
                                         "--io-threads", 1)
         self.threads: dict[str, tuple[str, int]] = {}  # The kind and the open schedstat of each.
         self.start()

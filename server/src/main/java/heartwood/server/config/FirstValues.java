@@ -105,6 +105,8 @@ public final class FirstValues {
     return config.isGiven(Directives.CLUSTER_ENABLED)
         ? config.get(Directives.CLUSTER_ENABLED)
         : !config.get(Directives.CLUSTER_ALLOW_CROSS_SLOT)
+            || config.isGiven(Directives.CLUSTER_ANNOUNCE_IP)
+            || config.isGiven(Directives.CLUSTER_ANNOUNCE_PORT)
             || config.get(Directives.CLUSTER_PRIMARIES).equals(Directives.ALL_NODES);
   }
 

@@ -30,7 +30,7 @@ class AddressTest {
   @Test
   void singleNodeAnnouncesItsCurrentPort() throws IOException {
     for (int start = 1; start <= 2; start++) {
-      try (ServerNode node = start("--port", "0")) {
+      try (ServerNode node = start("--port", "0", "--cluster-enabled", "yes")) {
         assertThat(announced(node)).isEqualTo("127.0.0.1:" + node.port());
       }
     }
