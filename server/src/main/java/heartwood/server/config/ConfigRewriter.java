@@ -37,7 +37,9 @@ final class ConfigRewriter {
           directive == Directives.CLUSTER_BOOTSTRAP || directive == Directives.RESCUE_PASSWORD;
       boolean followsDashboard =
           !config.isGiven(directive) && DashboardDefaults.of(directive, config) != null;
+      boolean followsData = directive == Directives.CLUSTER_ENABLED && !config.isGiven(directive);
       if (!isOfOneStart
+          && !followsData
           && !followsDashboard
           && !config.text(directive).equals(written.text(directive))) {
         changed.add(directive);
@@ -47,6 +49,10 @@ final class ConfigRewriter {
         && config.isGiven(Directives.PROTECTED_MODE)
         && !written.isGiven(Directives.PROTECTED_MODE)) {
       changed.add(Directives.PROTECTED_MODE); // There, "yes" is stricter than no line.
+    }
+    if (config.isGiven(Directives.CLUSTER_ENABLED)
+        && !written.isGiven(Directives.CLUSTER_ENABLED)) {
+      changed.add(Directives.CLUSTER_ENABLED); // Without a line, the data decides.
     }
     if (!changed.isEmpty()) {
       ConfigFile.replace(file.toRealPath(), rewritten(lines, config, changed, found.included()));

@@ -113,7 +113,7 @@ final class ClientServer {
                 Refusal refusal = refusal(accepted);
                 if (refusal == null) {
                   sockets.keepAlive(accepted, config.get(Directives.TCP_KEEPALIVE));
-                  serve(accepted, portKind);
+                  serve(accepted, presentKind(portKind));
                 } else {
                   refuse(accepted, refusal);
                 }
@@ -129,6 +129,13 @@ final class ClientServer {
         .addLast(
             new ChannelSocket(
                 accepted, socket -> connections.accept(socket, context, portKind, standstills)));
+  }
+
+  /** A new member learns its mode from the data, after it has opened its ports. */
+  private PortKind presentKind(PortKind atStart) {
+    return atStart.isCluster() && !config.get(Directives.CLUSTER_ENABLED)
+        ? PortKind.PROXY
+        : atStart;
   }
 
   /** A Unix socket has no TLS. */

@@ -44,7 +44,7 @@ class PeerGossipTest {
         null,
         null,
         0,
-        new UserProgress(40, 38),
+        new UserProgress(40, 38, Set.of(-7L, 1L << 40)),
         BackupStatus.NONE,
         null,
         VITALS,
