@@ -4,9 +4,9 @@
 #   docker build --tag heartwood:server --target server .    runs a new node or cluster
 
 # The image gets its C library and its programs from here. Debian 12 has a redis-cli under the BSD licence.
-ARG DEBIAN_IMAGE=docker.io/library/debian:bookworm
+ARG DEBIAN_IMAGE=debian:bookworm
 # Any image with a JDK for glibc in /opt/java/openjdk.
-ARG JDK_IMAGE=docker.io/library/eclipse-temurin:25-jdk
+ARG JDK_IMAGE=eclipse-temurin:25-jdk
 # With the value secret, Maven gets a settings.xml from --secret id=maven,src=FILE. No layer has that file.
 ARG MAVEN_SETTINGS=none
 

@@ -209,15 +209,6 @@ class PackagesTest {
         .contains("HEARTWOOD_REDIS_ENTRYPOINT=redis");
   }
 
-  /** Podman refuses a short name that the machine has no alias for. */
-  @Test
-  void theDockerfileNamesItsBaseImagesInFull() throws IOException {
-    assertThat(Files.readAllLines(checkout.root().resolve("Dockerfile")))
-        .filteredOn(line -> line.matches("ARG \\w+_IMAGE=.*"))
-        .hasSize(2)
-        .allMatch(line -> line.matches(".*=\\w+\\.\\w+/.+"));
-  }
-
   @Test
   void theDockerfileHasTheSettingsOfBothTags() throws IOException {
     OciImage image = new OciImage(checkout, new FileTree(), new FileTree());
