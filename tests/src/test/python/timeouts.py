@@ -107,7 +107,7 @@ def retried_scripts(rig: Rig) -> None:
     rig.option("--seconds", [2, 8, 20], "how long one run of the script takes", type=int)
     rig.option("--through", ["leader", "follower"], "the node that the client uses", choices=["leader", "follower"])
     options = rig.parse()
-    python = peer("redis-py", "python")
+    python = peer("redis-py8", "python")
     nodes = three_members(rig, "--script-max-steps", 5 * 10**9).start()
     loops_a_second = measure(nodes.leader())
     for seconds, through in itertools.product(options.seconds, options.through):

@@ -20,8 +20,8 @@ public enum RealServer {
   /** Not a server: a Python whose redis-py has RESP3. */
   REDIS_PY(
       "redis-py/bin/python",
-      "with redis-py 8",
-      "^8\\.",
+      "with redis-py 7",
+      "^7\\.",
       "-c",
       "import redis; print(redis.__version__)");
 

@@ -53,7 +53,7 @@ class PeerAdmissionTest {
         .isEqualTo(":9000000");
 
     assertThat(peers.maySend(RIVAL, entriesAfter(2))).isFalse();
-    assertThat(peers.refusals().toString()).contains("heap of n3 has 16 MB", "HEARTWOOD_OPTS=-Xmx");
+    assertThat(peers.refusals().toString()).contains("heap of n3 has 16 MB", "m in HEARTWOOD_OPTS");
     assertThat(peers.maySend(RIVAL, entriesAfter(rig.node.core().lastIndex()))).isTrue();
     report(LATEST, 32 * MB);
     assertThat(peers.maySend(RIVAL, entriesAfter(2))).isTrue();
