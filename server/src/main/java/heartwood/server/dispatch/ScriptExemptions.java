@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * <p>Scripts and functions are part of the state, so the apply thread looks their flags up while
  * the client is held. That happens only during such a refusal or pause.
  */
-public final class ScriptExemptions {
+final class ScriptExemptions {
   /** Whether a command may run. */
   enum Verdict {
     EXEMPT,

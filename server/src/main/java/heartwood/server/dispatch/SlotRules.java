@@ -9,7 +9,7 @@ import heartwood.server.keyspace.name.Slots;
 import java.util.function.BooleanSupplier;
 
 /** Finds the slot of a command's keys. Confined to an event loop, because it reuses its buffer. */
-public final class SlotRules {
+final class SlotRules {
   /** The command names no key. */
   static final int NONE = -1;
 

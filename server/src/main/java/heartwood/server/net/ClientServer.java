@@ -89,7 +89,16 @@ final class ClientServer {
             .maxMessagesPerRead(ACCEPTS_PER_TURN);
     return new ServerBootstrap()
         .group(loops)
-        .handler(OpenFiles.CLIENT_PORT)
+        .handler(
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel port) {
+                port.pipeline()
+                    .addLast(
+                        new AcceptedAge(contexts.apply(port), ACCEPTS_PER_TURN),
+                        OpenFiles.CLIENT_PORT);
+              }
+            })
         .attr(Sockets.OF_CLIENTS, true)
         .childAttr(Sockets.OF_CLIENTS, true)
         .option(ChannelOption.RECVBUF_ALLOCATOR, batches)
@@ -104,18 +113,29 @@ final class ClientServer {
                 Refusal refusal = refusal(accepted);
                 if (refusal == null) {
                   sockets.keepAlive(accepted, config.get(Directives.TCP_KEEPALIVE));
-                  accepted
-                      .pipeline()
-                      .addLast(
-                          new ChannelSocket(
-                              accepted,
-                              socket ->
-                                  connections.accept(socket, contexts.apply(accepted), portKind)));
+                  serve(accepted, presentKind(portKind));
                 } else {
                   refuse(accepted, refusal);
                 }
               }
             });
+  }
+
+  private void serve(Channel accepted, PortKind portKind) {
+    LoopContext context = contexts.apply(accepted);
+    long standstills = AcceptedAge.standstillsBefore(accepted);
+    accepted
+        .pipeline()
+        .addLast(
+            new ChannelSocket(
+                accepted, socket -> connections.accept(socket, context, portKind, standstills)));
+  }
+
+  /** A new member learns its mode from the data, after it has opened its ports. */
+  private PortKind presentKind(PortKind atStart) {
+    return atStart.isCluster() && !config.get(Directives.CLUSTER_ENABLED)
+        ? PortKind.PROXY
+        : atStart;
   }
 
   /** A Unix socket has no TLS. */

@@ -29,6 +29,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.local.ConnectionFamilies;
 import heartwood.server.local.ScriptKill;
 import heartwood.server.net.connection.ClientQuota;
@@ -36,6 +37,7 @@ import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;
 import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.connection.PushMemory;
+import heartwood.server.net.connection.StandstillDetector;
 import heartwood.server.net.connection.SteppedLoop;
 import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.net.reply.Outboxes;
@@ -119,6 +121,10 @@ public final class DispatchRig implements NodeListener {
   public final Outboxes replies;
   public final LiveConfig config;
   public final LoopContext context;
+
+  /** It counts nothing until a test ticks it. */
+  public final StandstillDetector standstills;
+
   public final Connections connections;
   public final CommandEngine engine;
   public final ReplicatedKeyspace state;
@@ -289,6 +295,7 @@ public final class DispatchRig implements NodeListener {
                 () -> ClusterVersion.LATEST,
                 () -> budgetBytes,
                 firstValues,
+                DataTraits.NONE,
                 7101,
                 () -> repliesZeroIfUncertain),
             failure -> {
@@ -322,6 +329,7 @@ public final class DispatchRig implements NodeListener {
             () -> stateSpace);
     engine = new CommandEngine(local, node, space, 1);
     config = ConnectionFamilies.register(table, engine.logins(), flags);
+    standstills = new StandstillDetector(() -> monotonicNanos, engine.leadership(), 900);
     LoopContext.Shared shared =
         new LoopContext.Shared(
             engine,
@@ -329,6 +337,7 @@ public final class DispatchRig implements NodeListener {
             pushMemory,
             backlogBytes,
             new Tracer(config),
+            standstills,
             fault -> onFault.accept(fault));
     context = new LoopContext(shared, clientLoop, leader, 4711);
     dispatcher = context.dispatcher();

@@ -148,7 +148,7 @@ final class KeyspaceWorkload implements Workload {
     this.queueChance = random.chance(0.3) ? 0.9 : 0.3;
   }
 
-  private String newValue() {
+  String newValue() {
     return KeyspaceRequest.value(++lastValueId);
   }
 
@@ -219,6 +219,11 @@ final class KeyspaceWorkload implements Workload {
     if (feed != null && ++feedClientCount <= FEED_CLIENTS) {
       user = new ClientPair(user, new FeedClient(simulation, this, feed));
     }
+    if (ResendingClient.isIn(simulation.seed()) && userCount == 1) {
+      for (ClientLibrary library : ClientLibrary.values()) {
+        user = new ClientPair(user, new ResendingClient(simulation, this, history, library));
+      }
+    }
     if (simulation.seed() % 7 == 0 && userCount == 1) {
       user = new ClientPair(user, new IndexClient(simulation, this));
     }
@@ -230,6 +235,13 @@ final class KeyspaceWorkload implements Workload {
     }
     if (KeyspaceProcess.hasSmallBudget(simulation) && userCount == 1) {
       user = new ClientPair(user, new TrialClient(simulation, this));
+    }
+    if (Math.floorMod(simulation.seed(), 13) % 3 == 2 && userCount == 1) {
+      // Under a small budget even RPOP is a heavy write, which others may overtake.
+      if (!KeyspaceProcess.hasSmallBudget(simulation)) {
+        user = new ClientPair(user, new ImpatientPoller(simulation, this));
+      }
+      user = new ClientPair(user, new LongCaller(simulation, this));
     }
     return hasCache && userCount == 1
         ? new ClientPair(user, new CachingClient(simulation, this))

@@ -8,7 +8,7 @@ import heartwood.storage.StorageException;
 import java.util.Locale;
 
 /** Which parts of a node are simulated. */
-public enum SimulationMode implements Workload.Mode {
+enum SimulationMode implements Workload.Mode {
   /** Only Raft, with a few registers as state. Fast, so it covers many seeds. */
   CORE,
   /** Everything from the dispatcher of commands to the store. */

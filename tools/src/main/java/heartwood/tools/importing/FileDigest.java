@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * neither the order nor the encoding. Of the commands, it follows only the deletions that Redis
  * logs when keys expire. Confined to one thread.
  */
-public final class FileDigest {
+final class FileDigest {
   private static final Hasher64 HASHER = Hashing.komihash5_0();
 
   /** Their hashes must fit into the smallest heap. */

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Simulates a mutant in its own JVM. Confined to one thread. */
-public final class MutantRun {
+final class MutantRun {
   /**
    * The result of a run.
    *

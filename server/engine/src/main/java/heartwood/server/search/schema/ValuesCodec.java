@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   VECTOR    (vector) …                                  little-endian
  * </pre>
  */
-public final class ValuesCodec {
+final class ValuesCodec {
   private ValuesCodec() {}
 
   public static byte[] encode(FieldValues values) {

@@ -14,7 +14,7 @@ import java.util.Set;
  * <p>A term with a digit or punctuation is an identifier, and is its own stem. Each instance stems
  * one word.
  */
-public final class EnglishStemmer {
+final class EnglishStemmer {
   private static final int MAX_WORD_BYTES = 64;
 
   private record Rule(String suffix, String replacement) {}

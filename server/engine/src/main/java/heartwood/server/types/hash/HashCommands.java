@@ -20,7 +20,7 @@ import heartwood.server.keyspace.event.NotificationClass;
 import java.nio.ByteBuffer;
 
 /** Commands on hashes. */
-public final class HashCommands {
+final class HashCommands {
   private HashCommands() {}
 
   public static void register(CommandTable table) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The expiry of hash fields. All times refer to the stamp of the log. A time in the past deletes
  * the field at once. Deleting the last field deletes the key.
  */
-public final class HashExpiryCommands {
+final class HashExpiryCommands {
   private static final long NO_FIELD = -2;
   private static final long NO_EXPIRY = -1;
   private static final long NOT_ALLOWED = 0;

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Commands on lists. {@link ListSearch} has LPOS. */
-public final class ListCommands {
+final class ListCommands {
   private ListCommands() {}
 
   public static void register(CommandTable table) {

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The members of sets that Redis stores as numbers, and lists in ascending order. Stateless. */
-public final class IntegerMembers {
+final class IntegerMembers {
   /** Redis' set-max-intset-entries. */
   static final int MAX_COUNT = 512;
 

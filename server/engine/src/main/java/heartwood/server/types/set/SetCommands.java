@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Commands on one set, and SMOVE. {@link SetAlgebraCommands} has those that combine sets. */
-public final class SetCommands {
+final class SetCommands {
   /** The memory that a popped member needs besides its bytes. */
   private static final int POPPED_BYTES = 24;
 

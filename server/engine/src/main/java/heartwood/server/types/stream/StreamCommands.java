@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * StreamGroupCommands} and {@link StreamClaimCommands} those on consumer groups, {@link
  * StreamInfoCommands} XINFO.
  */
-public final class StreamCommands {
+final class StreamCommands {
   private static final long MAX_IDMP_SECONDS = 86_400;
   private static final long MAX_IDMP_IDS = 10_000;
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   varints   with the flag: see {@link IdempotentIds}
  * </pre>
  */
-public final class StreamHead {
+final class StreamHead {
   /**
    * The places {@code from <= place < to}.
    *

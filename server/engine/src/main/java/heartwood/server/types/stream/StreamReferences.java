@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What the consumer groups of a stream still need of its entries, for the options DELREF and ACKED.
  * Confined to the thread of its keyspace, valid within one command.
  */
-public final class StreamReferences {
+final class StreamReferences {
   /** What deleting an entry does about the groups. */
   public enum Policy {
     /** Deletes it, and leaves it pending. */

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** Commands on the bits of strings, with the most significant bit of a byte first. */
-public final class BitCommands {
+final class BitCommands {
   private static final int PAGE_BYTES = 1 << 16;
   private static final byte[] ZEROS = new byte[PAGE_BYTES];
   private static final byte[] ONES = new byte[PAGE_BYTES];

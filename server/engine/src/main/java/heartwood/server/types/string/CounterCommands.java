@@ -11,7 +11,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 
 /** Commands on strings that are numbers. */
-public final class CounterCommands {
+final class CounterCommands {
   private CounterCommands() {}
 
   public static void register(CommandTable table) {

@@ -19,7 +19,7 @@ import java.util.List;
  * two strings. Uses the textbook table of all pairs of prefixes, and reads it backwards as Redis
  * does.
  */
-public final class LcsCommand {
+final class LcsCommand {
   /** The maximum number of table cells (128 MB). This limits time and memory. */
   private static final long MAX_CELLS = 1L << 25;
 

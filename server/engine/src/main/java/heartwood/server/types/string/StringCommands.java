@@ -15,7 +15,7 @@ import heartwood.server.version.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that get and set whole strings. */
-public final class StringCommands {
+final class StringCommands {
   private static final String INVALID_KEY_COUNT = "ERR invalid numkeys value";
 
   private StringCommands() {}

@@ -10,7 +10,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 
 /** Commands on parts of strings. */
-public final class StringRangeCommands {
+final class StringRangeCommands {
   private static final byte[] EMPTY = {};
 
   private StringRangeCommands() {}

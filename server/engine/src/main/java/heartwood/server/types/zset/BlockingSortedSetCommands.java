@@ -12,7 +12,7 @@ import heartwood.server.types.list.BlockingListCommands;
  * The blocking commands on sorted sets. As with {@link BlockingListCommands}, these methods never
  * wait.
  */
-public final class BlockingSortedSetCommands {
+final class BlockingSortedSetCommands {
   private BlockingSortedSetCommands() {}
 
   public static void register(CommandTable table) {
