@@ -447,6 +447,14 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
         });
   }
 
+  /** Asks this node to remove a member, if that is dead or cut off for good. */
+  public void removeIfLost(NodeId member) {
+    if (!simulation.isHealthyForGood(simulation.node(member))) {
+      MembershipChange change = new MembershipChange.Remove(member);
+      onLoop(node -> node.changeMembership(change, request(change)));
+    }
+  }
+
   private ChangeRequest request(MembershipChange change) {
     String what = change.getClass().getSimpleName().toLowerCase(Locale.ROOT);
     return new ChangeRequest() {

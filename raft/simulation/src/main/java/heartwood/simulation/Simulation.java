@@ -475,7 +475,7 @@ public final class Simulation implements SeededRun {
     return isHealthyForGood(node) && !node.server().isStateLost() && node.disk().suspectTerm() == 0;
   }
 
-  private boolean isHealthyForGood(SimNode node) {
+  boolean isHealthyForGood(SimNode node) {
     return !deadForGood.contains(node) && !broken.contains(node);
   }
 

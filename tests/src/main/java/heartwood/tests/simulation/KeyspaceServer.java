@@ -261,6 +261,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     }
     engine.onGossip(peer, wallMillis + wrongDate.aheadMillis(), sender.limits());
     wrongDate.onHeard(running(), sender.process);
+    workload.versions().onGossip(node, running().raft(), state().applied());
   }
 
   /** What the node reports. The last message of a dead process promises nothing. */

@@ -13,10 +13,13 @@ import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.apply.AppliedView;
+import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Gives some runs the data of an old release, holds some nodes at a lower version, and checks the
@@ -28,6 +31,9 @@ final class VersionPlan {
 
   private final Simulation simulation;
   private final Map<NodeId, Integer> heldAt = new HashMap<>();
+
+  /** The nodes whose peers may have heard of a maximum below the floor. */
+  private final Set<NodeId> onceBelowFloor = new TreeSet<>();
 
   /** The version at which an old release has founded the cluster. */
   private int oldVersion = NEW_CLUSTER;
@@ -59,6 +65,9 @@ final class VersionPlan {
   /** A node that is held below the floor stands for one of the previous release. */
   void hold(NodeId node, int version) {
     heldAt.put(node, version);
+    if (version < FLOOR) {
+      onceBelowFloor.add(node);
+    }
   }
 
   void release(NodeId node) {
@@ -69,6 +78,15 @@ final class VersionPlan {
   int maxVersionOf(NodeId node) {
     boolean isOver = simulation.plan().hasFaults() && simulation.isCalm();
     return isOver ? LATEST : heldAt.getOrDefault(node, LATEST);
+  }
+
+  /** A lost member that was held below the floor prevents the raise, so the operator removes it. */
+  void onGossip(SimNode node, RaftNode raft, AppliedView applied) {
+    if (simulation.isCalm() && raft.isLeader() && applied.isBelowFloor()) {
+      onceBelowFloor.stream()
+          .filter(raft.core().configuration()::isMember)
+          .forEach(node::removeIfLost);
+    }
   }
 
   /** Leaves the first entry of an old release in a new leader's log, before any other. */

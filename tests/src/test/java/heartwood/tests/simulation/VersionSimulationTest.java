@@ -5,6 +5,7 @@ import static heartwood.server.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.raft.message.NodeId;
+import heartwood.server.command.script.ScriptThread;
 import heartwood.server.dispatch.consensus.PeerAdmission.Refusal;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
@@ -104,6 +105,15 @@ class VersionSimulationTest {
           simulation.rejoin();
           awaitVersions(LATEST, LATEST, LATEST);
         });
+  }
+
+  @Test
+  void removalOfALostMemberThatWasHeldBelowTheFloorAllowsTheRaise() {
+    Simulation faulty = new Simulation(97, SimulationMode.NODE);
+
+    ScriptThread.run(() -> faulty.run(20_000));
+
+    assertThat(faulty.coverage().count("old data raised")).isPositive();
   }
 
   private void awaitVersions(Integer... expected) {
