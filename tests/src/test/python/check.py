@@ -372,7 +372,7 @@ def main(words: list[str]) -> int:
     if words in (["-h"], ["--help"]) or not words and not is_short:
         print(__doc__, end="")
         for title, listed in (CHECKS | {"In no check": TOOLS}).items():
-            print(f"\n{title}:", *(f"  {name:16}{case.summary}" for name, case in listed.items()), sep="\n")
+            print(f"\n{title}:", *(f"  {name:17} {case.summary}" for name, case in listed.items()), sep="\n")
         return 0
     names = list(itertools.takewhile(cases_of, words))
     arguments = words[len(names):]
