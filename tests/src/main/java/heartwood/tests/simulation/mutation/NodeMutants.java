@@ -29,8 +29,8 @@ final class NodeMutants {
         node(
             "founds a cluster below the floor",
             UPGRADE,
-            "propose(entry, Math.max(FLOOR, members.maxVersion()));",
-            "propose(entry, 0);"),
+            "int version = Math.max(FLOOR, members.maxVersion());",
+            "int version = 0;"),
         node(
             "sends a raise to a peer that is held back",
             SERVER + "dispatch/consensus/PeerAdmission.java",
