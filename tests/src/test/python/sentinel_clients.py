@@ -215,7 +215,7 @@ def client_programs(rig: Rig) -> Programs:
     run(f"{JAVA}c", "-proc:none", "-cp", jars, "-d", classes, SOURCES / "SentinelClients.java")
     return {"java": [JAVA, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{classes}:{jars}", "SentinelClients"],
             "node": ["node", ROOT / "tests/src/test/js/sentinel-clients.mjs"],
-            "python": [peer("redis-py8", "python"), SOURCES / "clients.py"]}
+            "python": [peer("redis-py", "python"), SOURCES / "clients.py"]}
 
 
 def sentinel_clients(rig: Rig) -> None:

@@ -24,10 +24,14 @@ AFTER_TIMEOUT = "closes", "reads", "polls again"
 
 SCRIPT = "local sum = 0 for i = 1, ARGV[1] do sum = sum + #redis.sha1hex(i) end return redis.call('INCR', KEYS[1])"
 SAMPLE_LOOPS = 2_000_000
+CALLER_TIMEOUT_SECONDS = 5
+# Version 8 times out and retries by default. conda-forge has only version 7, which gets those defaults as options.
 CALLER = """import sys, redis
 print(redis.__version__)
+retry = redis.retry.Retry(redis.backoff.ExponentialWithJitterBackoff(base=0.01, cap=1), 10)
+options = {"socket_timeout": 5, "retry": retry} if redis.VERSION < (8,) else {}
 try:
-    print(redis.Redis(sys.argv[1], int(sys.argv[2])).eval(sys.argv[3], 1, *sys.argv[4:]))
+    print(redis.Redis(sys.argv[1], int(sys.argv[2]), **options).eval(sys.argv[3], 1, *sys.argv[4:]))
 except redis.RedisError as error:
     print(error)"""
 
@@ -107,7 +111,7 @@ def retried_scripts(rig: Rig) -> None:
     rig.option("--seconds", [2, 8, 20], "how long one run of the script takes", type=int)
     rig.option("--through", ["leader", "follower"], "the node that the client uses", choices=["leader", "follower"])
     options = rig.parse()
-    python = peer("redis-py8", "python")
+    python = peer("redis-py", "python")
     nodes = three_members(rig, "--script-max-steps", 5 * 10**9).start()
     loops_a_second = measure(nodes.leader())
     for seconds, through in itertools.product(options.seconds, options.through):
@@ -116,11 +120,11 @@ def retried_scripts(rig: Rig) -> None:
         connections, began = node.info("total_connections_received"), time.monotonic()
         version, reply = run(python, "-c", CALLER, node.host, node.port, SCRIPT, key, int(seconds * loops_a_second)).splitlines()
         took, attempts = time.monotonic() - began, node.info("total_connections_received") - connections - 1
-        assert int(version.split(".")[0]) >= 8, f"redis-py {version} has no timeout by default: see .ci/install-servers"
         # Trials take turns, so this one ends after any that is left of the call.
         leader.call("EVAL", f"for i = 1, 3e7 do end -- {key}", 0)
         runs = int(leader.call("GET", key) or 0)
         print(f"{seconds} s through the {through}: runs={runs} attempts={attempts} in {took:.0f} s; redis-py {version} got {reply[:40]}")
+        assert attempts > 1 or took < 2 * CALLER_TIMEOUT_SECONDS, "the client has not retried"
         assert runs == 1, f"one call has run {runs} times"
         assert reply == "1" or reply.startswith(("UNCERTAIN", "Timeout")), reply
         nodes.await_equal_digests()
