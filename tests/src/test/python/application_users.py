@@ -6,8 +6,8 @@ import itertools
 import re
 from typing import NamedTuple
 
-from libraries import Run, command_of
 from rig import ROOT, Rig
+from rig.libraries import Run, command_of
 from rig.servers import start_server
 
 FRAMEWORKS = "bullmq", "sidekiq", "celery"

@@ -71,7 +71,8 @@ CHECKS = {
     "mutants": {
         "mutants": Case("java_programs", "planted bugs, which the simulation must find",
                         "--only 'commits without a majority' 'founds in one phase' 'expires by the local clock' "
-                        "'eviction: a cache database makes every key evictable' 'logged late' 'a retry runs as a new call'"),
+                        "'eviction: a cache database makes every key evictable' "
+                        "'a no-op is judged again, and logged late' 'a retry runs as a new call'"),
     },
     "disks": {
         "power-loss": Case("power_loss", "nodes and tools lose all that they have not synced; needs root", "--cuts 9"),

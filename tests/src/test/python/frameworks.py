@@ -2,7 +2,7 @@
 
 All libraries share one cluster and its kills. No program may exit or get an error, and each job must run exactly once.
 The programs handle no errors, so the nodes have publish-uncertain zero. Flags after -- go to the nodes. A new library needs a line
-in libraries.py, and a program that prints "step" after each checked step until its input closes.
+in rig/libraries.py, and a program that prints "step" after each checked step until its input closes.
 """
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ import argparse
 from collections.abc import Sequence
 
 import bullmq_cases
-from libraries import LIBRARIES, WITHOUT_CLUSTER_MODE, WITHOUT_KILLS, Run, await_progress, command_of
 from merged_replies import merged_replies
 from rig import HOST, Rig, peer
 from rig.cluster import Cluster, three_members
+from rig.libraries import LIBRARIES, WITHOUT_CLUSTER_MODE, WITHOUT_KILLS, Run, await_progress, command_of
 from rig.servers import Member
 
 CASES = bullmq_cases.CASES | {"merged-replies": merged_replies}

@@ -48,7 +48,7 @@ class Host:
     """Runs a web server's pool, and the producers and workers of both frameworks."""
 
     def __init__(self, rig: Rig, server: Server, number: int) -> None:
-        address, jobs = f"127.0.1.{number}", ROOT / "tests/src/test/python/jobs.rb"
+        address, jobs = f"127.0.1.{number}", ROOT / "tests/src/test/job-frameworks/jobs.rb"
         port = forward(rig, server, address)
         environment = os.environ | {"REDIS_URL": f"redis://{HOST}:{port}", "DONE": str(rig.directory / "done")}
         self.pool = [Client(server, address) for _ in range(POOL_SIZE)]

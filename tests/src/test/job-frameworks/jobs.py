@@ -1,4 +1,4 @@
-"""The job, the producers and the RQ worker for frameworks.py. A job writes its number to a file."""
+"""The job, the producers and the RQ worker for rig/libraries.py. A job writes its number to a file."""
 
 import importlib
 import os

@@ -1,4 +1,4 @@
-"""The libraries of tests/check frameworks. Each program repeats a checked step until its input closes."""
+"""The libraries that run as applications. Each program repeats a checked step until its input closes."""
 from __future__ import annotations
 
 import collections
@@ -66,9 +66,9 @@ class Run:
         self.sent, self.done = rig.directory / f"{self.name}.sent", rig.directory / f"{self.name}.done"
         self.done.touch()
         variables = ENVIRONMENT | {"REDIS_URL": f"redis://{login}{HOST}:{port}/0", "PYTHONDONTWRITEBYTECODE": "1",
-                                                  "SENT": str(self.sent), "DONE": str(self.done)}
+                                   "SENT": str(self.sent), "DONE": str(self.done)}
         commands = {"": command, "-worker": JOB_FRAMEWORKS[library][0]} if self.has_jobs else {"": [*command, port, *mode]}
-        self.processes = [Process(rig, self.name + role, *words, is_watched=False, cwd=Path(__file__).parent, env=variables)
+        self.processes = [Process(rig, self.name + role, *words, is_watched=False, cwd=SOURCES / "job-frameworks", env=variables)
                           for role, words in commands.items()]
         await_progress(self)
 
