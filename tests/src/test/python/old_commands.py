@@ -2,7 +2,8 @@
 
 freezes: SIGSTOP stops the node that Sentinel names as the master, or a follower. Clients send it writes, time out, and
 write newer values at another node. After the thaw, the newer values must stand. One client takes Redisson's lock, and keeps
-its connection after the timeout, as Redisson does. An idle client must keep its connection.
+its connection after the timeout, as Redisson does. An idle client must keep its connection. In the last round,
+SENTINEL FAILOVER asks for another master during the freeze, which ends as soon as that one has the newer values.
 
 pipelines: clients pipeline EXISTS and INCR to a follower, while both other nodes hang. As go-redis does, they resend a
 pipeline whose first reply is an error such as CLUSTERDOWN, and report only the last attempt. An increment that was reported
@@ -17,7 +18,7 @@ import signal
 import socket
 import threading
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from rig import Rig
@@ -59,7 +60,8 @@ def ask(client: socket.socket, *command: object) -> bytes:
     return b""
 
 
-def freeze_once(rig: Rig, nodes: Cluster[Member], victim: Member, name: str, seconds: int) -> None:
+def freeze_once(rig: Rig, nodes: Cluster[Member], victim: Member, name: str, seconds: int,
+                before_newer_write: Callable[[], object] = lambda: None) -> None:
     other = nodes.follower_of(victim)
     pooled, locker, idle = victim.sockets(3)
     for client in pooled, locker, idle:
@@ -73,6 +75,7 @@ def freeze_once(rig: Rig, nodes: Cluster[Member], victim: Member, name: str, sec
         time.sleep(TIMEOUT_SECONDS)
         for client in leaving:
             client.close()
+        before_newer_write()
         retry(rig, "the newer write", lambda: other.call("MSET", *itertools.chain(*((key, "shipped") for key in keys))))
     ask(locker)
     retry(rig, "a write through the thawed node", lambda: victim.call("SET", "thawed", name))
@@ -103,6 +106,15 @@ def freezes(rig: Rig, lengths: Sequence[int], flags: Sequence[str]) -> None:
         leader, named = nodes.leader(), retry(rig, "one master", master)
         victim = named if role == "master" else next(node for node in nodes if node not in (leader, named))
         freeze_once(rig, nodes, victim, f"{role}-{seconds}s", seconds)
+
+    named = retry(rig, "one master", master)
+    asked = next(sentinel for node, sentinel in zip(nodes, sentinels) if node is not named)
+
+    def switch() -> None:
+        retry(rig, "the request for a switch", lambda: asked.call("SENTINEL", "FAILOVER", "check"))
+        rig.until("another master", lambda: int(asked.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "check")[1]) != named.port, 0.01)
+
+    freeze_once(rig, nodes, named, "switch", 0, switch)
     for node in nodes:
         node.process.kill()
 

@@ -124,7 +124,6 @@ final class SentinelService {
           voter -> core.contacts.isConnected(voter) && !choice.isSilent(voter.number()));
     }
     if (network.sentinelPort() != 0) {
-
       events.refresh(cluster.topology());
     }
   }
@@ -132,7 +131,7 @@ final class SentinelService {
   private boolean mustYield(NodeId master) {
     return core.node.core().isLimping(master)
         || core.priority.outranks(master)
-        || failover.replaces(master);
+        || failover.isDue(master, core.contacts.silentNanos(master));
   }
 
   boolean needsTicks() {

@@ -122,9 +122,9 @@ final class UserRemoval {
         "Remove their lines on every member and restart it, or run ACL DELUSER. The last administrator stays until there is another.");
     warn(
         "ChangedUserKept",
-        "The lines of these users were removed, but a command had given them other rules, so they still have access: ",
+        "The lines of these users were removed, but a command had changed them, so they still have access: ",
         listed.changed(),
-        "Run ACL DELUSER. To keep them, restart this node.");
+        "Run ACL DELUSER. To keep them, restart each node that has this warning.");
   }
 
   private void warn(String name, String text, Collection<String> users, String remedy) {

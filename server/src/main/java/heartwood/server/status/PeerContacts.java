@@ -80,7 +80,7 @@ public final class PeerContacts {
   }
 
   /** The time since the last message from a member. 0 for this node itself. */
-  long silentNanos(NodeId member) {
+  public long silentNanos(NodeId member) {
     Contact contact = contacts.get(member);
     return contact == null ? 0 : System.nanoTime() - contact.heardNanos;
   }

@@ -23,7 +23,7 @@ public final class PendingFailover {
   /** The master that must be replaced; null if there is no request. */
   private @Nullable NodeId unwanted;
 
-  private long endNanos;
+  private long beginNanos;
 
   /** Whether this node got the command. Others do not repeat it, or it would never expire. */
   private boolean isOwn;
@@ -41,7 +41,7 @@ public final class PendingFailover {
       return false;
     }
     unwanted = master;
-    endNanos = clockNanos.getAsLong() + lifeNanos;
+    beginNanos = clockNanos.getAsLong();
     isOwn = true;
     hasTriedTransfer = false;
     return true;
@@ -59,13 +59,26 @@ public final class PendingFailover {
 
   /** Ends the request if it is fulfilled or has expired. */
   public synchronized void refresh(@Nullable NodeId master) {
-    if (unwanted != null && (!unwanted.equals(master) || clockNanos.getAsLong() - endNanos > 0)) {
+    if (unwanted != null && (!unwanted.equals(master) || ageNanos() > lifeNanos)) {
       unwanted = null;
     }
   }
 
-  public synchronized boolean replaces(NodeId master) {
+  /**
+   * Whether the leader must replace a master now. One that has been silent since the request may be
+   * frozen, and is replaced only like any silent master. After a quicker switch, its pause could be
+   * too short for a standstill, and it would run old writes over those at the new master.
+   */
+  public synchronized boolean isDue(NodeId master, long silentNanos) {
+    return replaces(master) && silentNanos < ageNanos();
+  }
+
+  synchronized boolean replaces(NodeId master) {
     return master.equals(unwanted);
+  }
+
+  private long ageNanos() {
+    return clockNanos.getAsLong() - beginNanos;
   }
 
   /** Whether this leader must transfer its leadership now. True only once for each request. */

@@ -44,6 +44,16 @@ class PendingFailoverTest {
   }
 
   @Test
+  void aMasterThatIsSilentSinceTheRequestIsNotReplacedEarly() {
+    failover.tryBegin(FIRST);
+    nowNanos += 100;
+
+    assertThat(failover.isDue(FIRST, 150)).isFalse();
+    assertThat(failover.isDue(FIRST, 50)).isTrue();
+    assertThat(failover.isDue(SECOND, 50)).isFalse();
+  }
+
+  @Test
   void aPeersRequestIsFollowedButNotRepeated() {
     failover.heard(PRESENT, PRESENT);
 
