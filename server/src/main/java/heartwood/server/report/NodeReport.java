@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param members all members in the order of their numbers, including the node itself
  * @param cache null unless the settings name cache keys
  * @param warnings what an operator should do, the most urgent first. Null in the first second of a
- *     node
+ *     node, unless one of them makes the cluster unhealthy
  * @param entries a sample of the newest entries of the log, the newest last
  * @param events the recent events, the newest last
  * @param faults the failures that the node can cause on request; null without the directive dev
@@ -336,6 +336,10 @@ public record NodeReport(
 
     /** A client has blocked on a cache key, or has popped from it. */
     public static final String CACHE_HAS_QUEUE = "CacheHasQueue";
+
+    /** The standing warnings that make a cluster unhealthy. */
+    public static final List<String> UNHEALTHY =
+        List.of(RIVAL_CLUSTER, FOREIGN_VOTER, BELOW_FLOOR, PEER_REFUSED, PATTERN_MISREAD);
 
     /** From the most urgent to the least. */
     public enum Severity {

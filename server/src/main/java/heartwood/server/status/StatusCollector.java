@@ -212,8 +212,11 @@ public final class StatusCollector implements NodeReporter {
 
   /** The rules may be five seconds old, but a standing warning shows at once. */
   private @Nullable List<NodeReport.Warning> allWarnings() {
+    // Before the first sample, a tool would otherwise take the node for healthy.
     List<NodeReport.Warning> found =
-        warnings == null && isStanding(NodeReport.Warning.RIVAL_CLUSTER) ? List.of() : warnings;
+        warnings == null && NodeReport.Warning.UNHEALTHY.stream().anyMatch(this::isStanding)
+            ? List.of()
+            : warnings;
     return found == null
         ? null
         : Stream.concat(standing.stream(), Stream.concat(found.stream(), cacheWarnings.stream()))

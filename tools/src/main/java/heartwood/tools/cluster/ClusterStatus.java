@@ -178,11 +178,7 @@ record ClusterStatus(
 
   /** Whether the members work and serve data, and no pattern matches every key by mistake. */
   boolean isHealthy() {
-    return areMembersWorking()
-        && !warnsOf(
-            NodeReport.Warning.BELOW_FLOOR,
-            NodeReport.Warning.PEER_REFUSED,
-            NodeReport.Warning.PATTERN_MISREAD);
+    return areMembersWorking() && !warnsOf(NodeReport.Warning.UNHEALTHY.toArray(String[]::new));
   }
 
   /** Whether all members reply, know a leader, are fit, are not blocked, and are one cluster. */
