@@ -157,6 +157,10 @@ public final class ClusterLayout {
     return elections;
   }
 
+  boolean runsOtherBuild(int node) {
+    return builds.containsKey(node);
+  }
+
   ClusterNode newNode(int node) {
     if (node > founderCount) {
       ports.addAll(FreePorts.find(Port.values().length));

@@ -96,7 +96,13 @@ public final class LocalCluster implements AutoCloseable {
 
   LocalCluster startAll() {
     try {
-      members.forEach(node -> node(node).start(flags(node)));
+      // A new cluster would refuse an older build that starts after its founding.
+      List<Integer> first = members.stream().filter(layout::runsOtherBuild).toList();
+      first.forEach(node -> node(node).start(flags(node)));
+      first.forEach(this::awaitAnswering);
+      members.stream()
+          .filter(node -> !first.contains(node))
+          .forEach(node -> node(node).start(flags(node)));
       awaitAllAnswering();
       if (layout.elections() != Elections.DEFAULT) {
         elect(State::hasVersion);
