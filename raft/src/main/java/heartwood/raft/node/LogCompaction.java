@@ -99,9 +99,7 @@ final class LogCompaction {
       // This also avoids checkpoints, which enlarge a state that is being streamed.
       cut = Math.min(cut, snapshotSource.keepAfterIndex());
     }
-    // The state may be ahead of this node's durable log, after a snapshot or when others committed
-    // the entries.
-    long upTo = Math.min(cut, Math.min(stateMachine.durableIndex(), core.durableIndex()));
+    long upTo = Math.min(cut, lastDeletableIndex());
     if (stateMachine.durableIndex() < cut) {
       stateMachine.requestDurable();
     }
@@ -112,6 +110,15 @@ final class LogCompaction {
     if (upTo > core.baseIndex()) {
       compact(upTo);
     }
+  }
+
+  /**
+   * The state may be ahead of this node's durable log, when others have committed the entries.
+   * While a snapshot is being installed, the state is also ahead of the core's commit index.
+   */
+  private long lastDeletableIndex() {
+    RaftCore core = node.core();
+    return Math.min(stateMachine.durableIndex(), Math.min(core.durableIndex(), core.commitIndex()));
   }
 
   /** Kept entries take at most half of the space that would be free without them. */
@@ -134,7 +141,7 @@ final class LogCompaction {
    * Deletes the log up to an entry if a checkpoint includes it. Otherwise requests a checkpoint.
    */
   boolean forget(long index) {
-    boolean isKept = index <= Math.min(stateMachine.durableIndex(), node.core().durableIndex());
+    boolean isKept = index <= lastDeletableIndex();
     if (!isKept) {
       stateMachine.requestDurable();
     } else if (!isCompacting) {
