@@ -165,9 +165,8 @@ final class CoreMutants {
         core(
             "cuts the log beyond the checkpoint",
             RAFT + "node/LogCompaction.java",
-            "long upTo = Math.min(cut, Math.min(stateMachine.durableIndex(),"
-                + " core.durableIndex()));",
-            "long upTo = Math.min(cut, core.durableIndex());"),
+            "long upTo = Math.min(cut, lastDeletableIndex());",
+            "long upTo = Math.min(cut, Math.min(core.durableIndex(), core.commitIndex()));"),
         // Membership and snapshots.
         core(
             "one majority is enough to be elected",
