@@ -9,6 +9,7 @@
  *   <li>{@code KeyDiff} compares two moments, and {@code ChangeScan} lists the changes for the
  *       feed.
  *   <li>{@code Pins} keep moments, and {@code HistoryPurge} removes the history of a key.
+ *   <li>{@code KeyPatterns} folds names into patterns such as {@code user:*:cart}.
  * </ul>
  */
 @NullMarked

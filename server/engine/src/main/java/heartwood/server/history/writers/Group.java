@@ -1,6 +1,6 @@
 package heartwood.server.history.writers;
 
-import heartwood.server.history.writers.KeyPatterns.Pattern;
+import heartwood.server.history.KeyPatterns.Pattern;
 
 /** The writes of one command to the keys of one pattern and database. Confined to one thread. */
 final class Group {

@@ -1,6 +1,7 @@
 package heartwood.server.history.writers;
 
-import heartwood.server.history.writers.KeyPatterns.Pattern;
+import heartwood.server.history.KeyPatterns;
+import heartwood.server.history.KeyPatterns.Pattern;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 package heartwood.server.history.writers;
 
-import heartwood.server.history.writers.KeyPatterns.Pattern;
+import heartwood.server.history.KeyPatterns;
+import heartwood.server.history.KeyPatterns.Pattern;
 import heartwood.server.keyspace.name.GlobPattern;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -142,7 +143,7 @@ final class NewGroups {
   private boolean isWithinMatch(Pattern pattern) {
     GlobPattern match = survey.log.match;
     byte[] text = match.bytes();
-    return Arrays.equals(RowSelector.globOf(withoutStars(text)), withoutStars(text))
+    return Arrays.equals(KeyPatterns.globOf(withoutStars(text)), withoutStars(text))
         && match.matches(pattern.glob());
   }
 

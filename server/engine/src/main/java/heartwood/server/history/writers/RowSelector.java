@@ -4,7 +4,6 @@ import heartwood.server.history.rewind.WriteSelector;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.storage.Sender;
-import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -42,18 +41,6 @@ public final class RowSelector {
     this.guessedKeyCount = guessedKeyCount;
     match = survey.log.match;
     lowestRevision = survey.window.from() + 1;
-  }
-
-  /** The pattern that matches only this text. */
-  public static byte[] globOf(byte[] text) {
-    ByteArrayOutputStream glob = new ByteArrayOutputStream();
-    for (byte each : text) {
-      if ("*?[]\\".indexOf(each) >= 0) {
-        glob.write('\\');
-      }
-      glob.write(each);
-    }
-    return glob.toByteArray();
   }
 
   /** Selects the connections, and their addresses if all of them are known. */

@@ -1,5 +1,6 @@
 package heartwood.server.history.writers;
 
+import heartwood.server.history.KeyPatterns;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.Author;
 import heartwood.storage.Sender;

@@ -1,5 +1,6 @@
 package heartwood.server.history.writers;
 
+import heartwood.server.history.KeyPatterns;
 import heartwood.server.history.writers.WriterRow.Kind;
 import heartwood.server.keyspace.FlushedDatabase.Count;
 import java.util.ArrayList;

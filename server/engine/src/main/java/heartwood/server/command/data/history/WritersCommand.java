@@ -16,6 +16,7 @@ import heartwood.server.command.RedisText;
 import heartwood.server.command.RevisionCauses;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
+import heartwood.server.history.KeyPatterns;
 import heartwood.server.history.writers.RowSelector;
 import heartwood.server.history.writers.Window;
 import heartwood.server.history.writers.WriteLog;
@@ -204,7 +205,7 @@ final class WritersCommand {
     reply.bulk("by");
     bulkOrNull(reply, author == null ? null : author.user().getBytes(UTF_8));
     reply.bulk("client");
-    bulkOrNull(reply, client == null ? null : RowSelector.globOf(RedisText.ascii(client)));
+    bulkOrNull(reply, client == null ? null : KeyPatterns.globOf(RedisText.ascii(client)));
     texts("addresses", selector.addresses().stream());
     texts("connections", selector.connections().stream().map(SenderText::connection));
     commands(selector.commands());

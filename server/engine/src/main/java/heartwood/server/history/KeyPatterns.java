@@ -1,4 +1,4 @@
-package heartwood.server.history.writers;
+package heartwood.server.history;
 
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Gives each name a glob pattern in which stars replace the parts that vary, as in {@code
  * user:*:cart}. Confined to one thread.
  */
-final class KeyPatterns {
+public final class KeyPatterns {
   /*
    * The patterns form a trie. Each edge is a part of a name with the separator after it. A part is
    * a star if it looks like an id, or if its node has seen too many different parts. In the second
@@ -44,6 +44,7 @@ final class KeyPatterns {
   /** The kind of ending, and the separator, of a name's last part. */
   private static final int END = 0;
 
+  private static final byte[] NO_STEM = {};
   private static final int[] KINDS = new int[256];
 
   static {
@@ -57,11 +58,12 @@ final class KeyPatterns {
   }
 
   /** A node of the trie. Two names have the same pattern if they have the same node. */
-  static final class Pattern {
+  public static final class Pattern {
     private final byte[] glob;
 
-    /** Identifies the edge from the parent. It is negative for a star. */
-    private final long edge;
+    // These two identify the edge from the parent. The edge is negative for a star.
+    private final int edge;
+    private final byte[] stem;
 
     private final int ending;
     private final List<Pattern> children = new ArrayList<>(0);
@@ -71,18 +73,19 @@ final class KeyPatterns {
 
     private byte @Nullable [] example;
 
-    private Pattern(byte[] glob, long edge, int ending) {
+    private Pattern(byte[] glob, int edge, byte[] stem, int ending) {
       this.glob = glob;
       this.edge = edge;
+      this.stem = stem;
       this.ending = ending;
     }
 
-    byte[] glob() {
+    public byte[] glob() {
       return glob;
     }
 
     /** A name with this pattern. A long one is cut. */
-    byte[] example() {
+    public byte[] example() {
       return example == null ? glob : example;
     }
 
@@ -90,10 +93,11 @@ final class KeyPatterns {
       return (varyingEndings & bitOf(kindOfEnding)) != 0;
     }
 
-    private @Nullable Pattern child(long wanted) {
+    private @Nullable Pattern child(int wanted, byte[] name, int from, int to) {
       for (int i = 0; i < children.size(); i++) {
-        if (children.get(i).edge == wanted) {
-          return children.get(i);
+        Pattern each = children.get(i);
+        if (each.edge == wanted && Arrays.equals(each.stem, 0, each.stem.length, name, from, to)) {
+          return each;
         }
       }
       return null;
@@ -101,19 +105,31 @@ final class KeyPatterns {
   }
 
   /** Stands for all names. No name has it as its own pattern. */
-  final Pattern any = new Pattern(new byte[] {'*'}, -1, END);
+  public final Pattern any = new Pattern(new byte[] {'*'}, -1, NO_STEM, END);
 
-  private final Pattern root = new Pattern(new byte[0], 0, STRONG);
+  private final Pattern root = new Pattern(new byte[0], 0, NO_STEM, STRONG);
   private int nodeCount;
   private boolean isFixed;
 
+  /** The pattern that matches only this text. */
+  public static byte[] globOf(byte[] text) {
+    ByteArrayOutputStream glob = new ByteArrayOutputStream();
+    for (byte each : text) {
+      if ("*?[]\\".indexOf(each) >= 0) {
+        glob.write('\\');
+      }
+      glob.write(each);
+    }
+    return glob.toByteArray();
+  }
+
   /** From now on, a name always gets the same pattern. */
-  void fix() {
+  public void fix() {
     isFixed = true;
   }
 
   /** Finds the pattern of a name, and learns from the name unless the patterns are fixed. */
-  Pattern of(byte[] name) {
+  public Pattern of(byte[] name) {
     int length = Math.min(name.length, MAX_NAME_BYTES);
     Pattern node = root;
     int start = 0;
@@ -166,13 +182,13 @@ final class KeyPatterns {
   }
 
   private Pattern star(Pattern parent, int separator) {
-    Pattern child = parent.child(-1 - separator);
+    Pattern child = parent.child(-1 - separator, NO_STEM, 0, 0);
     if (child != null) {
       return child;
     } else if (nodeCount >= MAX_NODES && separator != END) {
       return star(parent, END);
     }
-    return add(parent, new byte[] {'*'}, separator, -1 - separator);
+    return add(parent, new byte[] {'*'}, NO_STEM, separator, -1 - separator);
   }
 
   /** Returns null if the part must be a star after all. */
@@ -184,19 +200,17 @@ final class KeyPatterns {
     }
     stem = stem == start + 1 && name[start] == 'v' ? end : stem;
     int separator = ending == END ? END : name[end];
-    long hash = 2L * separator + (stem < end ? 1 : 0);
-    for (int i = start; i < stem; i++) {
-      hash = hash * 0x100000001b3L + name[i];
-    }
-    long edge = hash & Long.MAX_VALUE;
-    Pattern child = parent.child(edge);
+    // The last byte is in the edge, so that few stems need to be compared.
+    int last = stem == start ? 0 : name[stem - 1] & 0xff;
+    int edge = last << 9 | separator << 1 | (stem < end ? 1 : 0);
+    Pattern child = parent.child(edge, name, start, stem);
     return child != null || nodeCount >= MAX_NODES
         ? child
         : addLiteral(parent, Arrays.copyOfRange(name, start, stem), stem < end, separator, edge);
   }
 
   private @Nullable Pattern addLiteral(
-      Pattern parent, byte[] stem, boolean hasNumber, int separator, long edge) {
+      Pattern parent, byte[] stem, boolean hasNumber, int separator, int edge) {
     int ending = endingOf(separator);
     long siblings =
         parent.children.stream().filter(each -> each.edge >= 0 && each.ending == ending).count();
@@ -207,21 +221,21 @@ final class KeyPatterns {
       return null;
     }
     ByteArrayOutputStream text = new ByteArrayOutputStream();
-    text.writeBytes(RowSelector.globOf(stem));
+    text.writeBytes(globOf(stem));
     if (hasNumber) {
       text.write('*');
     }
-    return add(parent, text.toByteArray(), separator, edge);
+    return add(parent, text.toByteArray(), stem, separator, edge);
   }
 
-  private Pattern add(Pattern parent, byte[] text, int separator, long edge) {
+  private Pattern add(Pattern parent, byte[] text, byte[] stem, int separator, int edge) {
     ByteArrayOutputStream glob = new ByteArrayOutputStream();
     glob.writeBytes(parent.glob);
     glob.writeBytes(text);
     if (separator != END) {
       glob.write(separator);
     }
-    Pattern child = new Pattern(glob.toByteArray(), edge, endingOf(separator));
+    Pattern child = new Pattern(glob.toByteArray(), edge, stem, endingOf(separator));
     parent.children.add(child);
     nodeCount++;
     return child;
