@@ -29,6 +29,7 @@ record Rewind(
     Selection selection,
     OnConflict onConflict,
     OnExpired onExpired,
+    boolean requeues,
     UndoSpace space) {
   /** The keys or conflicts that one read asks for. */
   static final int PAGE_SIZE = 1000;
@@ -84,15 +85,22 @@ record Rewind(
   }
 
   Rewind with(OnConflict other) {
-    return new Rewind(cluster, toRevision, untilRevision, selection, other, onExpired, space);
+    return new Rewind(
+        cluster, toRevision, untilRevision, selection, other, onExpired, requeues, space);
   }
 
   Rewind with(OnExpired other) {
-    return new Rewind(cluster, toRevision, untilRevision, selection, onConflict, other, space);
+    return new Rewind(
+        cluster, toRevision, untilRevision, selection, onConflict, other, requeues, space);
+  }
+
+  Rewind withRequeue() {
+    return new Rewind(
+        cluster, toRevision, untilRevision, selection, onConflict, onExpired, true, space);
   }
 
   Rewind between(long to, long until) {
-    return new Rewind(cluster, to, until, selection, onConflict, onExpired, space);
+    return new Rewind(cluster, to, until, selection, onConflict, onExpired, requeues, space);
   }
 
   long lastRevision() {
@@ -109,19 +117,43 @@ record Rewind(
   }
 
   Iterable<Key> matchingKeys(int database, byte[] pattern, boolean isDryRun) {
+    return () ->
+        new Iterator<>() {
+          private final Iterator<List<byte[]>> batches = selection.batches().iterator();
+          private Iterator<Key> keys = Collections.emptyIterator();
+
+          @Override
+          public boolean hasNext() {
+            while (!keys.hasNext() && batches.hasNext()) {
+              keys = pagesOf(database, pattern, batches.next(), isDryRun);
+            }
+            return keys.hasNext();
+          }
+
+          @Override
+          public Key next() {
+            if (!hasNext()) {
+              throw new NoSuchElementException();
+            }
+            return keys.next();
+          }
+        };
+  }
+
+  private Iterator<Key> pagesOf(
+      int database, byte[] pattern, List<byte[]> batch, boolean isDryRun) {
     List<byte[]> command = Words.of("REWIND", "MATCH", pattern);
     command.addAll(Words.of("TO", "@" + toRevision, "UNTIL", "@" + untilRevision));
     command.addAll(Words.of("WITHMISSING", "WITHCAUSES", "ONCONFLICT", onConflict));
-    selection.addExcluded(command);
-    addAuthorAndOnExpired(command);
+    selection.addKeys(command, batch);
+    addScope(command);
     if (isDryRun) {
       command.add(Words.word("DRYRUN"));
     }
     // With --blocked-in, these pages only search for the keys to undo.
     boolean measures = isDryRun && selection.blockedIn == null;
-    return () ->
-        new Pages<>(database, command, 1, result -> key(database, Words.list(result)), null)
-            .measuring(measures);
+    return new Pages<>(database, command, 1, result -> key(database, Words.list(result)), null)
+        .measuring(measures);
   }
 
   /** Rewinds keys with one command. No name may be a keyword of REWIND. */
@@ -130,7 +162,7 @@ record Rewind(
     command.addAll(names);
     command.addAll(Words.of("TO", "@" + toRevision, "UNTIL", "@" + untilRevision));
     command.addAll(Words.of("ONCONFLICT", onConflict));
-    addAuthorAndOnExpired(command);
+    addScope(command);
     if (isDryRun) {
       command.add(Words.word("DRYRUN"));
     }
@@ -161,7 +193,7 @@ record Rewind(
   Iterable<Conflict> conflicts(Key key, int pageSize) {
     List<byte[]> command = conflictsOf(key, pageSize);
     command.addAll(Words.of("WITHCAUSES", "MATCH", selection.pattern()));
-    selection.addExcluded(command);
+    selection.addKeys(command, selection.batchOf(key.name()));
     return () -> {
       Iterator<Conflict> all =
           new Pages<>(key.database(), command, 0, Conflict::of, List.of(Conflict.UNKNOWN));
@@ -179,7 +211,7 @@ record Rewind(
     for (Key key : keys) {
       List<byte[]> command = conflictsOf(key, pageSize);
       command.addAll(Words.of(isPreview ? "PREVIEW" : "WITHCAUSES", "MATCH", selection.pattern()));
-      selection.addExcluded(command);
+      selection.addKeys(command, selection.batchOf(key.name()));
       commands.add(command);
     }
     return keys.isEmpty()
@@ -248,12 +280,17 @@ record Rewind(
     List<byte[]> command = Words.of("TIMELINE", "CONFLICTS", key.name());
     command.addAll(Words.of("@" + toRevision, "@" + untilRevision, "ONCONFLICT", onConflict));
     command.addAll(Words.of("COUNT", pageSize));
-    addAuthorAndOnExpired(command);
+    addScope(command);
     return command;
   }
 
-  private void addAuthorAndOnExpired(List<byte[]> command) {
+  /** Adds all that describes the undo, except its keys, its interval and its policy. */
+  void addScope(List<byte[]> command) {
     selection.addAuthor(command);
+    selection.addParts(command);
+    if (requeues) {
+      command.add(Words.word("REQUEUE"));
+    }
     if (onExpired != OnExpired.KEEP) {
       command.addAll(Words.of("ONEXPIRED", onExpired));
     }

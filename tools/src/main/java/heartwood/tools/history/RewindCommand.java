@@ -14,6 +14,7 @@ import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.help.Page;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -36,16 +37,17 @@ import picocli.CommandLine.Option;
     })
 @Page(
     examples = {
-      "heartwood rewind -p 6379 --match 'price:*' --to -10m --until -8m",
+      "heartwood rewind -p 6379 --match 'product:*' --field price --to -10m --until -8m",
       "heartwood rewind -p 6379 --address 10.0.0.7 --command hset --to -1h",
       "heartwood rewind -p 6379 --client 'billing-v2*' --to -1h"
     },
     groups = {
       "The interval: --to --until",
-      "Which writes (all given kinds must match; default: all writes): --by --client --address --connection --command",
-      "Which keys: --match --db --all --exclude --escaped",
+      "Which writes (all given kinds must match; default: all writes): --by --client --address --connection --command --deleted",
+      "Which keys: --match --db --all --exclude --keys --escaped",
+      "Which parts of them (default: all): --field --path",
       "The run: --dry-run --yes --list",
-      "Conflicts: --on-conflict --on-expired --conflicts --fail-on-conflict",
+      "Conflicts: --on-conflict --on-expired --requeue --conflicts --fail-on-conflict",
       "After an earlier undo: --only-rewound --blocked-in"
     })
 public final class RewindCommand implements Callable<Integer> {
@@ -71,11 +73,13 @@ public final class RewindCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     selection.requireValid();
+    options.requireValid(selection);
     MomentOption.requirePlausible("--to", to);
     MomentOption.requirePlausible("--until", until);
     if (options.conflictFile != null) {
       OutputFile.create(options.conflictFile, true).close(); // A bad path must leave no pin.
     }
+    selection.readKeys();
     if (options.asksAtTerminal()) {
       connect.fallBackToLocalCluster();
     }
@@ -104,6 +108,7 @@ public final class RewindCommand implements Callable<Integer> {
   }
 
   private Rewind plan(RetryingClient cluster) {
+    requireVersion(cluster);
     requireKnownSelectors(cluster);
     OnConflict onConflict = requireNonNullElse(options.onConflict, selection.defaultOnConflict());
     long first = resolve(cluster, "--to", to);
@@ -111,9 +116,11 @@ public final class RewindCommand implements Callable<Integer> {
     if (first > last) {
       throw Failure.usage("--to is later than --until");
     }
-    if (mayCountKeys(cluster)
+    if (!selection.hasParts()
+        && !selection.isOnlyDeleted
+        && mayCountKeys(cluster)
         && Selection.ALL_DATABASES.stream().allMatch(in -> Rewind.isEmpty(cluster, in, first))) {
-      if (!MomentOption.isRevision(to) && !selection.hasAuthor()) {
+      if (!MomentOption.isRevision(to) && !selection.isSelective()) {
         throw MomentOption.withoutKeys("--to", to);
       }
       Stdio.outWriter()
@@ -132,20 +139,45 @@ public final class RewindCommand implements Callable<Integer> {
         selection,
         onConflict,
         options.onExpired,
+        options.requeues,
         new UndoSpace(Stdio.outWriter()));
   }
 
-  /** Asks with an empty interval, because only a node knows its commands. */
+  private void requireVersion(RetryingClient cluster) {
+    if ((selection.needsVersion12() || options.requeues)
+        && probe(cluster, Words.of("ONLYDELETED")).startsWith("ERR syntax")) {
+      throw Failure.failed(
+          "--field, --path, --deleted, --requeue, --keys and ranges of connections need cluster"
+              + " version 12, so nothing was done. Upgrade all nodes, and remove a lower"
+              + " cluster-version-max. See docs/operate/upgrading.md.");
+    }
+  }
+
+  /**
+   * Returns the error for some options of an undo, in an empty interval; empty if there is none.
+   */
+  private String probe(RetryingClient cluster, List<byte[]> words) {
+    // As the name of a key, the pattern is within the rights of a user who may undo its keys.
+    List<byte[]> command = Words.of("TIMELINE", "CONFLICTS", selection.pattern(), "now", "now");
+    command.addAll(words);
+    Reply reply = cluster.callAll(selection.databases().get(0), List.of(command)).get(0);
+    return requireNonNullElse(Words.error(reply), "");
+  }
+
+  /** Only a node knows its commands, and the syntax of a path. */
   private void requireKnownSelectors(RetryingClient cluster) {
-    if (!selection.hasLists()) {
+    if (!selection.hasLists() && !selection.hasParts()) {
       return;
     }
-    List<byte[]> command = Words.of("TIMELINE", "CONFLICTS", "", "now", "now");
-    selection.addAuthor(command);
-    String error = String.valueOf(Words.error(cluster.callAll(0, List.of(command)).get(0)));
+    List<byte[]> words = new ArrayList<>();
+    selection.addAuthor(words);
+    selection.addParts(words);
+    String error = probe(cluster, words);
     if (error.startsWith("ERR COMMAND ")) {
       throw Failure.usage(
           error.replace("ERR COMMAND", "--command").replace("ONLYREWOUND", "--only-rewound"));
+    } else if (error.startsWith("ERR PATH ")) {
+      throw Failure.usage(error.replace("ERR PATH", "--path"));
     } else if (error.startsWith("ERR ")) {
       throw Failure.failed("nothing was done: " + error);
     }

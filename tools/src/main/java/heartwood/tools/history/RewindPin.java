@@ -4,10 +4,10 @@ import heartwood.resp.Reply;
 import heartwood.server.history.UndoHold;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The pin with which {@code heartwood rewind} keeps its moment from the preview to the last page.
@@ -71,22 +71,43 @@ final class RewindPin {
   /** Only an undo's last page removes its hold, and a run with nothing to change sends no page. */
   void removeHolds() {
     if (rewind.selection().blockedIn == null) {
-      holds().forEach(hold -> cluster.call("TIMELINE", "UNPIN", hold));
+      existingHolds().forEach(hold -> cluster.call("TIMELINE", "UNPIN", hold));
     }
   }
 
   private boolean isHeld() {
-    return holds().anyMatch(this::exists);
+    return !existingHolds().isEmpty();
+  }
+
+  /** A list of keys has a hold for each batch, so this asks in one round trip for each database. */
+  private List<String> existingHolds() {
+    List<String> existing = new ArrayList<>();
+    for (int database : rewind.selection().databases()) {
+      List<String> holds = holds(database);
+      List<Reply> replies =
+          cluster.callAll(
+              database,
+              holds.stream().map(hold -> Words.of("TIMELINE", "RESOLVE", "#" + hold)).toList());
+      for (int i = 0; i < holds.size(); i++) {
+        if (replies.get(i) instanceof Reply.Array) {
+          existing.add(holds.get(i));
+        }
+      }
+    }
+    return existing;
   }
 
   /** The names that the cluster gives to the holds of this undo. */
-  private Stream<String> holds() {
+  private List<String> holds(int database) {
     Selection selection = rewind.selection();
-    List<byte[]> options = new ArrayList<>();
-    selection.addExcluded(options);
-    selection.addAuthor(options);
-    return selection.databases().stream()
-        .map(each -> UndoHold.nameOf(rewind.toRevision(), each, selection.pattern(), options));
+    List<String> names = new ArrayList<>();
+    for (List<byte[]> batch : selection.batches()) {
+      List<byte[]> options = new ArrayList<>();
+      selection.addKeys(options, batch);
+      rewind.addScope(options);
+      names.add(UndoHold.nameOf(rewind.toRevision(), database, selection.pattern(), options));
+    }
+    return names;
   }
 
   private boolean exists(String pin) {

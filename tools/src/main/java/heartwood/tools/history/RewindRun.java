@@ -9,6 +9,7 @@ import heartwood.server.history.rewind.Obstacle;
 import heartwood.server.history.rewind.OnExpired;
 import heartwood.server.history.rewind.ValueRestorer.Outcome;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Progress;
@@ -41,7 +42,7 @@ final class RewindRun {
             "What to do with a key that was written again after the bad writes."
                 + " keep leaves it as it is. merge restores only its elements that were not written again."
                 + " subtract merges, and also corrects counters. restore drops its later writes."
-                + " Default: keep; with an option that selects writes, merge.")
+                + " Default: keep; with an option that selects writes or parts, merge.")
     @Nullable OnConflict onConflict;
 
     @Option(
@@ -50,6 +51,12 @@ final class RewindRun {
         description =
             "What to do with a key whose value from before the bad writes has expired. renew restores that value with a new TTL. Default: keep.")
     OnExpired onExpired = OnExpired.KEEP;
+
+    @Option(
+        names = "--requeue",
+        description =
+            "Give a deleted list its old elements back, also if clients have pushed and popped since.")
+    boolean requeues;
 
     @Option(
         names = "--conflicts",
@@ -71,6 +78,22 @@ final class RewindRun {
 
     @Option(names = "--list", description = "Print every key with its database and result.")
     private boolean lists;
+
+    /** Fails if these options contradict each other, or the selection. */
+    void requireValid(Selection selection) {
+      if (selection.hasParts() && onConflict != null && !onConflict.merges()) {
+        throw Failure.usage(
+            "--on-conflict "
+                + onConflict
+                + " treats whole keys, so it does not go with --field or --path");
+      } else if (selection.hasParts() && (onExpired != OnExpired.KEEP || requeues)) {
+        throw Failure.usage("--on-expired and --requeue do not go with --field or --path");
+      } else if (requeues && onConflict == OnConflict.RESTORE) {
+        throw Failure.usage("--requeue does not go with --on-conflict restore");
+      } else if (selection.readsStandardInput() && !isDryRun && !isConfirmed) {
+        throw Failure.usage("--keys - needs --yes or --dry-run, because no answer can be read");
+      }
+    }
 
     /** Whether a person must agree before any key is changed. */
     boolean asksAtTerminal() {
@@ -207,7 +230,8 @@ final class RewindRun {
     say("Changed %s. To undo this rewind:", Tally.keys(done.changed()));
     say(
         "  %s --only-rewound%s",
-        commandLine(rewind.selection().keyOptions(), startRevision, rewind.lastRevision()),
+        commandLine(rewind.selection().keyOptions(), startRevision, rewind.lastRevision())
+            + rewind.selection().partOptions(),
         rewind.onConflict().merges() ? " --on-conflict " + rewind.onConflict() : "");
     if (isResumed) {
       say("That includes the interrupted run, and every other rewind after @%d.", startRevision);
@@ -224,13 +248,15 @@ final class RewindRun {
   }
 
   private String commandOf(Rewind plan, Rewind.Key key) {
-    return commandOf(plan, Selection.optionsOf(key.database(), key.name()));
+    return commandOf(plan, plan.selection().optionsOf(key.database(), key.name()));
   }
 
   private String commandOf(Rewind plan, String keyOptions) {
     boolean isDefault = plan.onConflict() == plan.selection().defaultOnConflict();
     return commandLine(keyOptions, plan.toRevision(), plan.untilRevision())
         + plan.selection().authorOptions()
+        + plan.selection().partOptions()
+        + (plan.requeues() ? " --requeue" : "")
         + (isDefault ? "" : " --on-conflict " + plan.onConflict())
         + (plan.onExpired() == OnExpired.KEEP ? "" : " --on-expired " + plan.onExpired());
   }
@@ -316,7 +342,7 @@ final class RewindRun {
     long to = obstacle.toRevision();
     long until = obstacle.untilRevision();
     if (obstacle.restoresKey()) {
-      return commandLine(Selection.optionsOf(key.database(), key.name()), to, until)
+      return commandLine(rewind.selection().optionsOf(key.database(), key.name()), to, until)
           + " --on-conflict restore";
     }
     Rewind remedy = rewind.between(to, until);

@@ -7,9 +7,13 @@ import heartwood.server.history.rewind.WriteSelector;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.SenderText;
 import heartwood.storage.Sender;
+import heartwood.tools.cli.KeyFile;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Escapes;
 import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that say which keys a rewind takes, and whose writes. Read-only once parsed. */
+/**
+ * The options that say which keys a rewind takes, which parts of them, and whose writes. Read-only
+ * once {@link #readKeys} has run.
+ */
 final class Selection {
   static final List<Integer> ALL_DATABASES =
       IntStream.range(0, Keyspace.DEFAULT_DATABASES).boxed().toList();
@@ -44,6 +51,28 @@ final class Selection {
   List<String> excluded = new ArrayList<>();
 
   @Option(
+      names = "--keys",
+      paramLabel = "FILE",
+      description =
+          "Only the keys in this file, one on each line: in database 0, unless --db or --all is given. - is standard input.")
+  private @Nullable String keyFile;
+
+  private @Nullable KeyFile keys;
+
+  @Option(
+      names = "--field",
+      paramLabel = "PATTERN",
+      description =
+          "Only these fields of hashes, and members of sets and sorted sets. No key is created or deleted. May be repeated.")
+  private List<String> fields = new ArrayList<>();
+
+  @Option(
+      names = "--path",
+      paramLabel = "PATH",
+      description = "Like --field, for a member of JSON documents, such as $.offer.price.")
+  private List<String> paths = new ArrayList<>();
+
+  @Option(
       names = "--by",
       paramLabel = "USER",
       description = "Only the writes of this user: to all keys, unless --match or --db is given.")
@@ -65,7 +94,7 @@ final class Selection {
       names = "--connection",
       paramLabel = "ID",
       description =
-          "Like --by, for this connection, as 'heartwood writers' prints it. May be repeated.")
+          "Like --by, for this connection or range of them, as 'heartwood writers' prints it. May be repeated.")
   private List<String> connections = new ArrayList<>();
 
   @Option(
@@ -74,6 +103,9 @@ final class Selection {
       description =
           "Like --by, for the writes of this command, also inside scripts and transactions. May be repeated.")
   private List<String> commands = new ArrayList<>();
+
+  @Option(names = "--deleted", description = "Like --by, for the writes that removed a key.")
+  boolean isOnlyDeleted;
 
   @Option(
       names = "--only-rewound",
@@ -92,20 +124,23 @@ final class Selection {
   /** Fails if the options select nothing, or contradict each other. */
   void requireValid() {
     Stream.concat(Stream.ofNullable(pattern), excluded.stream()).forEach(escapes::pattern);
+    fields.forEach(escapes::pattern);
     if (isAll && database != null) {
       throw Failure.usage("give either --db or --all");
     } else if (database != null && !ALL_DATABASES.contains(database)) {
       throw Failure.usage("--db must be between 0 and " + (ALL_DATABASES.size() - 1));
     } else if (blockedIn != null && !blockedIn.matches("@\\d{1,18},@\\d{1,18}")) {
       throw Failure.usage("--blocked-in takes two revisions, such as @48213,@48290");
+    } else if (isOnlyDeleted && (isOnlyRewound || hasParts())) {
+      throw Failure.usage("--deleted does not go with --only-rewound, --field or --path");
     } else if (isOnlyRewound && hasLists()) {
       throw Failure.usage("--only-rewound does not go with --address, --connection or --command");
     } else if (isOnlyRewound && hasAuthor()) {
       throw Failure.usage("--only-rewound does not go with --by or --client");
-    } else if (!isAll && database == null && pattern == null && !hasAuthor()) {
+    } else if (!isAll && database == null && !namesKeys() && !isSelective()) {
       throw Failure.usage(
           "say what to rewind: --match PATTERN, --db N, --all, --by USER or --client PATTERN."
-              + " --address, --connection and --command select writes too");
+              + " --field, --path, --deleted, --keys, --address, --connection and --command select too");
     }
     requireValid(
         "--address",
@@ -115,9 +150,19 @@ final class Selection {
     requireValid(
         "--connection",
         connections,
-        each -> SenderText.parseConnection(each) != Sender.NO_CONNECTION,
-        "an id that 'heartwood writers' prints, such as 3f09a61c2-1742");
+        Selection::isConnection,
+        "an id that 'heartwood writers' prints, such as 3f09a61c2-1742 or 3f09a61c2-1742..1790");
+    requireValid("--field", fields, each -> true, "a pattern");
+    requireValid("--path", paths, each -> each.startsWith("$"), "a path such as '$.offer.price'");
     requireValid("--command", commands, each -> each.matches("[!-~]+"), "the name of a command");
+  }
+
+  private static boolean isConnection(String text) {
+    String[] ends = text.split("\\.\\.", 2);
+    long first = SenderText.parseConnection(ends[0]);
+    String run = ends[0].substring(0, ends[0].indexOf('-') + 1);
+    long last = ends.length == 1 ? first : SenderText.parseConnection(run + ends[1]);
+    return first != Sender.NO_CONNECTION && last != Sender.NO_CONNECTION && first <= last;
   }
 
   private static void requireValid(
@@ -132,11 +177,50 @@ final class Selection {
     }
   }
 
+  /** Reads the file of --keys, if there is one. */
+  void readKeys() throws IOException {
+    keys = keyFile == null ? null : KeyFile.read(keyFile);
+  }
+
+  boolean hasKeyFile() {
+    return keyFile != null;
+  }
+
+  boolean readsStandardInput() {
+    return KeyFile.STANDARD_INPUT.equals(keyFile);
+  }
+
+  /** Whether the keys come from a pipe, which a printed command cannot read again. */
+  boolean hasPipedKeys() {
+    return keyFile != null && (readsStandardInput() || !Files.isRegularFile(Path.of(keyFile)));
+  }
+
+  /** The listed keys, in parts that each fit into a request. Without a list, one empty part. */
+  List<List<byte[]>> batches() {
+    return keys == null ? List.of(List.of()) : keys.batches();
+  }
+
+  List<byte[]> batchOf(byte[] key) {
+    return keys == null ? List.of() : keys.batchOf(key);
+  }
+
+  private boolean namesKeys() {
+    return pattern != null || keyFile != null;
+  }
+
+  /** Whether it uses an option that came with cluster version 12. */
+  boolean needsVersion12() {
+    return hasParts()
+        || hasKeyFile()
+        || isOnlyDeleted
+        || connections.stream().anyMatch(each -> each.contains(".."));
+  }
+
   List<Integer> databases() {
     if (database != null) {
       return List.of(database);
     }
-    return isAll || pattern == null ? ALL_DATABASES : List.of(0);
+    return isAll || !namesKeys() ? ALL_DATABASES : List.of(0);
   }
 
   byte[] pattern() {
@@ -144,7 +228,16 @@ final class Selection {
   }
 
   boolean hasAuthor() {
-    return hasWriter() || !commands.isEmpty();
+    return hasWriter() || hasLists();
+  }
+
+  boolean hasParts() {
+    return !fields.isEmpty() || !paths.isEmpty();
+  }
+
+  /** Whether the user has said what was wrong. Otherwise, good writes are selected too. */
+  boolean isSelective() {
+    return hasAuthor() || hasParts();
   }
 
   /** Whether it says who wrote, and not only with which command. */
@@ -152,9 +245,9 @@ final class Selection {
     return user != null || client != null || !addresses.isEmpty() || !connections.isEmpty();
   }
 
-  /** Whether it selects writes by their address, connection or command. */
+  /** Whether it selects writes by their address, connection, command or effect. */
   boolean hasLists() {
-    return !addresses.isEmpty() || !connections.isEmpty() || !commands.isEmpty();
+    return !addresses.isEmpty() || !connections.isEmpty() || !commands.isEmpty() || isOnlyDeleted;
   }
 
   boolean hasAddresses() {
@@ -162,11 +255,22 @@ final class Selection {
   }
 
   OnConflict defaultOnConflict() {
-    return hasAuthor() ? OnConflict.MERGE : OnConflict.KEEP;
+    return isSelective() ? OnConflict.MERGE : OnConflict.KEEP;
   }
 
   void addExcluded(List<byte[]> command) {
     excluded.forEach(each -> command.addAll(Words.of("EXCLUDE", escapes.pattern(each))));
+  }
+
+  /** Adds what narrows the pattern: the exclusions, and one of the {@link #batches}. */
+  void addKeys(List<byte[]> command, List<byte[]> batch) {
+    addExcluded(command);
+    batch.forEach(key -> command.addAll(Words.of("KEY", key)));
+  }
+
+  void addParts(List<byte[]> command) {
+    fields.forEach(each -> command.addAll(Words.of("FIELD", escapes.pattern(each))));
+    paths.forEach(each -> command.addAll(Words.of("PATH", each)));
   }
 
   void addAuthor(List<byte[]> command) {
@@ -179,6 +283,9 @@ final class Selection {
     addresses.forEach(each -> command.addAll(Words.of("ADDRESS", each)));
     connections.forEach(each -> command.addAll(Words.of("CONNECTION", each)));
     commands.forEach(each -> command.addAll(Words.of("COMMAND", each)));
+    if (isOnlyDeleted) {
+      command.add(Words.word("ONLYDELETED"));
+    }
     if (isOnlyRewound) {
       command.add(Words.word("ONLYREWOUND"));
     }
@@ -189,16 +296,21 @@ final class Selection {
     return escapes.option()
         + option("--match", pattern)
         + (database == null ? "" : " --db " + database)
-        + (database == null && (isAll || pattern == null) ? " --all" : "")
-        + options("--exclude", excluded);
+        + (database == null && (isAll || !namesKeys()) ? " --all" : "")
+        + options("--exclude", excluded)
+        + (hasPipedKeys() ? " --keys -" : option("--keys", keyFile));
   }
 
   /** The options that select one key, for a shell. */
-  static String optionsOf(int database, byte[] key) {
-    String pattern = ByteText.asciiExcept("*?[]\\").of(key);
-    return (pattern.length() > key.length ? " --escaped" : "")
-        + option("--match", pattern)
+  String optionsOf(int database, byte[] key) {
+    String name = ByteText.asciiExcept("*?[]\\").of(key);
+    return (name.length() > key.length ? " --escaped" : escapes.option())
+        + option("--match", name)
         + (" --db " + database);
+  }
+
+  String partOptions() {
+    return options("--field", fields) + options("--path", paths);
   }
 
   String authorOptions() {
@@ -207,6 +319,7 @@ final class Selection {
         + options("--address", addresses)
         + options("--connection", connections)
         + options("--command", commands)
+        + (isOnlyDeleted ? " --deleted" : "")
         + (isOnlyRewound ? " --only-rewound" : "");
   }
 
@@ -216,6 +329,10 @@ final class Selection {
 
   /** An option with its value quoted for a shell; empty without a value. */
   static String option(String name, @Nullable Object value) {
-    return value == null ? "" : " " + name + " '" + value.toString().replace("'", "'\\''") + "'";
+    if (value == null) {
+      return "";
+    }
+    String text = value.toString();
+    return " " + name + (text.startsWith("-") ? "='" : " '") + text.replace("'", "'\\''") + "'";
   }
 }

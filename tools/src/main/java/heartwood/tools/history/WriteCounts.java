@@ -121,8 +121,8 @@ final class WriteCounts {
    */
   List<String> notes(String writersCommand) {
     List<String> lines = new ArrayList<>();
-    if (!isComplete) {
-      return lines;
+    if (!isComplete || selection.hasParts() || selection.hasKeyFile()) {
+      return lines; // The counts are those of whole keys, and of the whole pattern.
     }
     if (partialCount > 0) {
       lines.add(

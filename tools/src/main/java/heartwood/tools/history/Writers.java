@@ -61,7 +61,10 @@ final class Writers {
    */
   String table(Rewind rewind, String program) {
     boolean isPlain =
-        !selection.hasAuthor() && !selection.isOnlyRewound && selection.excluded.isEmpty();
+        !selection.isSelective()
+            && !selection.hasKeyFile()
+            && !selection.isOnlyRewound
+            && selection.excluded.isEmpty();
     if (keyCounts.size() == 1 && isPlain) {
       Reply reply =
           WriterList.ask(

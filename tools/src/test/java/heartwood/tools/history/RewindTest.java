@@ -54,6 +54,7 @@ class RewindTest {
               new Selection(),
               OnConflict.KEEP,
               OnExpired.KEEP,
+              false,
               new UndoSpace(new PrintWriter(Writer.nullWriter())))
           .keys(0, false)
           .forEach(key -> keys.add(new String(key.name(), US_ASCII)));
