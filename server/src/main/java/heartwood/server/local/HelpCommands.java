@@ -37,6 +37,9 @@ final class HelpCommands {
           "    ONEXPIRED DELETE|RENEW deletes or renews the keys whose old value has expired.",
           "    BY and CLIENT undo only the writes of a user, or of clients whose names match.",
           "    ADDRESS, CONNECTION and COMMAND select writes too. Repeat them for more values.",
+          "    ONLYDELETED undoes only the writes that deleted a key.",
+          "    FIELD and PATH undo only some fields or members, and change no other part of a key.",
+          "    REQUEUE gives a deleted list its old elements back, beside the new ones.",
           "MATCH and DB do one page. They reply with the number of changed keys, the next cursor,"
               + " and their revision.",
           "    Repeat the command with CURSOR until the cursor is 0, or let 'heartwood rewind' do"
@@ -46,7 +49,7 @@ final class HelpCommands {
           "    WITHMISSING also adds the keys whose history was trimmed, purged or excluded.",
           "    WITHCAUSES adds the cause of each conflict, and the indexes that were dropped.",
           "    SPACE adds to a DRYRUN the bytes that the undo needs, and a warning if they do not fit.",
-          "    EXCLUDE leaves out the keys that match a pattern.",
+          "    EXCLUDE leaves out the keys that match a pattern. KEY takes only the keys that it names.",
           "    DB needs UNTIL, DRYRUN, or CONFIRM with the last revision that you have seen.");
 
   private HelpCommands() {}

@@ -56,7 +56,8 @@ public final class MomentCheck {
       }
       return;
     }
-    int end = SlicedRewind.lastMomentOf(args, word -> SlicedRewind.isDamageOption(args, word));
+    int end =
+        SlicedRewind.lastMomentOf(args, word -> SlicedRewind.isDamageOption(args, word), true);
     int time = args.is(end - 1, "until") ? end - 2 : end;
     if (time > 2 && args.is(time - 1, "to")) {
       if (!args.text(time).startsWith("~")) {

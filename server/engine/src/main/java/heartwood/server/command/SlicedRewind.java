@@ -46,7 +46,20 @@ public final class SlicedRewind {
         || rewind.is(argument, "by")
         || rewind.is(argument, "client")
         || isOnExpired(rewind, argument)
-        || isListOption(rewind, argument);
+        || isListOption(rewind, argument)
+        || isPartOption(rewind, argument);
+  }
+
+  /** These options may be repeated. Before cluster version 12, their words are no options. */
+  public static boolean isPartOption(Arguments rewind, int argument) {
+    return rewind.is(argument, "field")
+        || rewind.is(argument, "path")
+        || rewind.is(argument, "key");
+  }
+
+  /** The options of an undo that take no word, from cluster version 12. */
+  public static boolean isFlag(Arguments rewind, int argument) {
+    return rewind.is(argument, "onlydeleted") || rewind.is(argument, "requeue");
   }
 
   /** Before cluster version 10, this word is no option. */
@@ -66,13 +79,29 @@ public final class SlicedRewind {
    * options are found from the end.
    *
    * @param isOption tests the argument at a position
+   * @param hasFlags whether the words of {@link #isFlag} are options
    */
-  public static int lastMomentOf(Arguments rewind, IntPredicate isOption) {
+  public static int lastMomentOf(Arguments rewind, IntPredicate isOption, boolean hasFlags) {
     int last = rewind.count() - (rewind.is(rewind.count() - 1, "dryrun") ? 2 : 1);
-    while (last > 4 && isOption.test(last - 1)) {
-      last -= 2;
+    while (last > 4) {
+      if (hasFlags && isFlag(rewind, last) && !isValue(last, isOption)) {
+        last--;
+      } else if (isOption.test(last - 1)) {
+        last -= 2;
+      } else {
+        break;
+      }
     }
     return last;
+  }
+
+  /** Values may look like options too, so an odd number of such words precedes a value. */
+  private static boolean isValue(int argument, IntPredicate isOption) {
+    int first = argument;
+    while (first > 1 && isOption.test(first - 1)) {
+      first--;
+    }
+    return (argument - first) % 2 == 1;
   }
 
   /** The position of the moment in a REWIND MATCH or REWIND DB; 0 in the other forms. */

@@ -12,7 +12,9 @@ import static heartwood.server.keyspace.author.WriteKind.SETS_EXPIRY;
 import static heartwood.server.keyspace.author.WriteKind.SETS_UNITS;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.keyspace.author.PartNames;
 import heartwood.server.keyspace.author.WriteKind;
+import heartwood.server.keyspace.author.WriteMark;
 import heartwood.server.version.Feature;
 import java.util.HashMap;
 import java.util.List;
@@ -108,6 +110,7 @@ public final class WriteKinds {
     WriteKind fixed = FIXED.getOrDefault(name, READS_KEY);
     Function<Arguments, WriteKind> rule = BY_REQUEST.get(name);
     WriteKind exact = exactKindOf(name);
+    NamedParts parts = NamedParts.of(name);
     return (args, keyspace, reply) -> {
       WriteKind kind = rule == null ? fixed : rule.apply(args);
       boolean isExact =
@@ -115,6 +118,10 @@ public final class WriteKinds {
               && (rule == null || kind != READS_KEY)
               && keyspace.has(Feature.RECORDED_UNDOS);
       keyspace.writer().recorder().beginWrite(id, isExact ? requireNonNull(exact) : kind);
+      PartNames names = parts == null ? null : keyspace.writer().recorder().names();
+      if (parts != null && names != null) {
+        parts.report(args, names);
+      }
       command.run(args, keyspace, reply);
     };
   }
@@ -133,6 +140,34 @@ public final class WriteKinds {
 
   public static boolean isMove(String name) {
     return FIXED.getOrDefault(name, READS_KEY).isMove();
+  }
+
+  /** Whether a command can leave a mark all by itself. In doubt it can. */
+  public static boolean mayLeave(String name, WriteMark mark) {
+    WriteKind exact = exactKindOf(name);
+    WriteKind kind = exact != null ? exact : FIXED.getOrDefault(name, READS_KEY);
+    if (isOfExpiry(name)) {
+      return !mark.isIncrement() && (name.equals("getex") || !mark.readsKey());
+    } else if (mark.setsExpiry()) {
+      return false;
+    } else if (BY_REQUEST.containsKey(name)) {
+      return !name.equals("zadd") || !mark.writesAll();
+    }
+    // Most commands on units count as reading the key if they leave one of them unchanged.
+    boolean mayRead = kind.isMove() || kind == REMOVES_UNITS || name.equals("sadd");
+    return kind.leaves(mark)
+        || (kind == REPLACES_KEY && mark.writesAll())
+        || (mayRead && mark.reach() == WriteMark.Reach.READS_KEY);
+  }
+
+  /** Whether a command changes only the expiry of its key. */
+  public static boolean isOfExpiry(String name) {
+    return List.of("expire", "expireat", "pexpire", "pexpireat", "persist", "getex").contains(name);
+  }
+
+  public static boolean isIncrement(String name) {
+    WriteKind exact = exactKindOf(name);
+    return exact == WriteKind.INCREMENTS || exact == WriteKind.INCREMENTS_PATH;
   }
 
   private static WriteKind replacesIf(boolean ignoresOldValue) {

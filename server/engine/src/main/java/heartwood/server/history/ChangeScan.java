@@ -9,12 +9,14 @@ import heartwood.server.keyspace.Namespaces;
 import heartwood.server.keyspace.ShortKeys;
 import heartwood.server.keyspace.author.AmendingMark;
 import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.author.CommandRecord;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import heartwood.storage.Sender;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +135,17 @@ public final class ChangeScan implements AutoCloseable {
   /** Whether the change replaced all keys of its database. Such a change has no key. */
   public boolean isReset() {
     return isReset;
+  }
+
+  /** Whether the change removed its key. It costs a lookup. */
+  public boolean isRemoval() {
+    return !isReset && past.at(revision).get(rawKey()) == null;
+  }
+
+  /** The ids of all commands that the revision ran on the key. It costs a lookup. */
+  public List<Integer> commands() {
+    CommandRecord recorded = isReset ? null : CommandRecords.find(present, revision, rawKey());
+    return recorded == null ? List.of(operation()) : recorded.commands();
   }
 
   /** The database of the change at the end of its revision, or {@link Namespaces#NO_DATABASE}. */

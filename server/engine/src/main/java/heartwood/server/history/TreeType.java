@@ -2,6 +2,7 @@ package heartwood.server.history;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.name.GlobPattern;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,12 @@ public interface TreeType extends ScalarType {
 
   /** Parses a client's path. The keyspace pays for all work of the result. */
   Selector selector(Keyspace keyspace, byte[] path);
+
+  /**
+   * A pattern for each name in a client's path. Empty for the root, and for a path that has other
+   * steps than names and stars.
+   */
+  List<GlobPattern> stepsOf(Keyspace keyspace, byte[] path);
 
   /** A path that leads through these members, as a report of conflicts shows it. */
   byte[] pathOf(List<byte[]> names);

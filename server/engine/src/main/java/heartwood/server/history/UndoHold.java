@@ -32,7 +32,10 @@ public record UndoHold(String name, long expiry) {
 
   /** Each of these options has a value, and restricts an undo to some keys or writes. */
   private static final Set<String> RESTRICTIONS =
-      Set.of("exclude", "by", "client", "address", "connection", "command");
+      Set.of("exclude", "by", "client", "address", "connection", "command", "field", "path", "key");
+
+  /** These restrict or change an undo too, and have no value. */
+  private static final Set<String> FLAGS = Set.of("onlyrewound", "onlydeleted", "requeue");
 
   private static final String PART = "-part-";
 
@@ -48,7 +51,7 @@ public record UndoHold(String name, long expiry) {
       String word = new String(words.next(), ISO_8859_1).toLowerCase(Locale.ROOT);
       if (RESTRICTIONS.contains(word) && words.hasNext()) {
         part += (int) Hash64.hash(word.hashCode(), words.next());
-      } else if (word.equals("onlyrewound")) {
+      } else if (FLAGS.contains(word)) {
         part += word.hashCode();
       }
     }

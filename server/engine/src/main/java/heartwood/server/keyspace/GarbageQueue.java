@@ -124,7 +124,7 @@ public final class GarbageQueue {
       case KeyLayout.DEAD_NAMESPACE -> sweepNamespace((int) id);
       case KeyLayout.DEAD_EXCLUDED -> sweepExcluded((int) id, horizon);
       case KeyLayout.DEAD_UNCOUNTED -> countRows(deadKey);
-      case KeyLayout.DEAD_FOOTPRINT -> true;
+      case KeyLayout.DEAD_FOOTPRINT, KeyLayout.DEAD_COMMANDS -> true;
       case KeyLayout.DEAD_INDEX ->
           sweepRange(KeyLayout.indexPosition(id), KeyLayout.indexPosition(id + 1));
       default -> sweepFloor(deadKey, key.getLong(1));

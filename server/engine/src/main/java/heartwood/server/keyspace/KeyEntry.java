@@ -157,11 +157,11 @@ public final class KeyEntry {
 
   /** Encodes this entry as a metadata row. */
   public byte[] encode() {
-    return encode(null);
+    return encode(null, null);
   }
 
-  byte[] encode(byte @Nullable [] footprint) {
-    byte[] encoded = MetadataRow.encodeHead(this, footprint);
+  byte[] encode(byte @Nullable [] commands, byte @Nullable [] footprint) {
+    byte[] encoded = MetadataRow.encodeHead(this, commands, footprint);
     copyPayload(0, encoded, encoded.length - payloadLength, payloadLength);
     return encoded;
   }

@@ -52,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  *                                                              kind 4: see Footprints; 5: an index
  *                                                              kind 6: an object's unlinked ranges
  *                                                              kind 7: see FlushSweep; 8: UncountedRows
+ *                                                              kind 9: see CommandRecord
  *   COUNTER    42 │ 01                                         → next object id
  *              42 │ 02                                         → number of floors
  *              42 │ 03                                         → the budget, see RevisionMeter
@@ -169,6 +170,7 @@ public final class KeyLayout {
   static final byte DEAD_RANGES = 6;
   static final byte DEAD_EXCLUDED = 7;
   static final byte DEAD_UNCOUNTED = 8;
+  public static final byte DEAD_COMMANDS = 9;
 
   /** Bytes before the key in a metadata row, and before the member in a hashed element. */
   public static final int DIRECTORY_HEAD = 15;

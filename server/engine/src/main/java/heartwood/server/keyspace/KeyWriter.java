@@ -160,12 +160,19 @@ public final class KeyWriter {
       freeTemporaryValues();
     }
     footprints.finish();
+    recorder.separateRecords().forEach(this::queueRecord);
     if (!grown.isEmpty()) {
       VersionTrimmer trimming =
           new VersionTrimmer(keyspace, keyspace.history().settings().maxVersionsPerKey());
       grown.forEach(trimming::trim);
       grown.clear();
     }
+  }
+
+  private void queueRecord(long hashOfRawKey, byte[] record) {
+    WriteTxn txn = keyspace.writes();
+    txn.put(KeyLayout.deadKey(txn.revision(), KeyLayout.DEAD_COMMANDS, hashOfRawKey), record);
+    onGarbage();
   }
 
   /** Called after a commit. */
@@ -414,18 +421,27 @@ public final class KeyWriter {
     } else if (entry.isStored && clock.isDue(entry.storedGoneAt)) {
       expiredFields.add(entry.storedExpiringElements);
     }
+    Exclusion exclusion = keyspace.history().exclusionOf(entry);
+    byte[] commands =
+        recorder.onSave(
+            entry.rawKey,
+            entry.isStored,
+            entry.exists(),
+            exclusion == null && !keyspace.history().settings().isOff(),
+            txn);
+    // A write that has fitted into the budget without that record must still fit.
+    keyspace.meter().onUncharged(recorder.grownBytes());
     byte[] row = null;
     if (entry.exists()) {
       // Before the first write, which makes the rows read so far invalid.
-      row = entry.encode(footprints.forRowOf(entry));
-      writtenBytes += row.length;
+      row = entry.encode(commands, footprints.forRowOf(entry));
+      writtenBytes += row.length - (commands == null ? 0 : 1 + commands.length);
       entry.keepPayloadOf(row);
     }
     long formerGoneAt = entry.storedGoneAt;
     if (entry.isStored != (row != null) || entry.haveTimesChanged()) {
       saveTimesAndCounts(txn, entry, row != null);
     }
-    Exclusion exclusion = keyspace.history().exclusionOf(entry);
     boolean isFormerKept =
         entry.isStored
             ? exclusion == null || entry.storedVersion < exclusion.fromRevision()
@@ -442,7 +458,7 @@ public final class KeyWriter {
       }
       entry.storedObjectId = entry.objectId();
     }
-    recorder.onSave(entry.rawKey, row != null, txn);
+
     keyspace.cache().onSave(entry, row);
     if (row != null) {
       txn.put(entry.rawKey, row, isFormerKept);

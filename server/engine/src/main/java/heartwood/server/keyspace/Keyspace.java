@@ -273,7 +273,11 @@ public final class Keyspace {
     budget.begin(writeTxn != null);
     steps.beginCommand();
     writer.begin();
-    writer.recorder().begin(writeTxn != null && has(Feature.WRITE_MARKS));
+    writer
+        .recorder()
+        .begin(
+            writeTxn != null && has(Feature.WRITE_MARKS),
+            writeTxn != null && has(Feature.UNDO_PARTS));
     cache.begin();
     foundCount = 0;
     missedCount = 0;

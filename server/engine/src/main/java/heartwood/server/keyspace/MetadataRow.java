@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   offset  bytes
- *   0       1      format 1 (high four bits) │ type (low four bits)
+ *   0       1      format 1, or 2 with commands (high four bits) │ type (low four bits)
  *   1       1      flags: 01 expiry, 02 object, 04 full key, 08 large encoding,
  *                         10 elements may expire, 20 moved, 40 packed, 80 footprint
  *   2       8      expiry: milliseconds since 1970
@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *           8      the last of their expiries, or 0
  *           4      length of the full key
  *           n      the full key, when the raw key holds only its hash
+ *           1      length of the commands
+ *           n      what the row's revision ran on the key: see {@code CommandRecord}
  *           1      length of the footprint
  *           n      where the row's revision wrote in the object: see {@link Footprints}
  *           rest   payload: a string without an object; {@link PackedElements} if the value is
@@ -40,6 +42,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetadataRow {
   private static final int FORMAT = 1 << 4;
+
+  /** From cluster version 12. No flag was left for it. */
+  private static final int FORMAT_WITH_COMMANDS = 2 << 4;
+
   private static final int HAS_EXPIRY = 0x01;
   private static final int HAS_OBJECT = 0x02;
   private static final int HAS_FULL_KEY = 0x04;
@@ -56,7 +62,8 @@ public final class MetadataRow {
   private MetadataRow() {}
 
   /** Encodes an entry's row, and leaves room for the payload at the end. */
-  static byte[] encodeHead(KeyEntry entry, byte @Nullable [] footprint) {
+  static byte[] encodeHead(
+      KeyEntry entry, byte @Nullable [] commands, byte @Nullable [] footprint) {
     boolean isHashed = KeyLayout.isHashed(entry.rawKey.length, KeyLayout.DIRECTORY_HEAD);
     int flags =
         (entry.expiry() != KeyEntry.NO_EXPIRY ? HAS_EXPIRY : 0)
@@ -70,8 +77,10 @@ public final class MetadataRow {
     int position = fullKeyOffset(flags);
     int keyBytes = isHashed ? 4 + entry.key.length : 0;
     int footprintBytes = footprint == null ? 0 : 1 + footprint.length;
-    byte[] row = new byte[position + keyBytes + footprintBytes + entry.payloadLength()];
-    row[0] = (byte) (FORMAT | entry.requireType().code());
+    int footprintAt = position + keyBytes + (commands == null ? 0 : 1 + commands.length);
+    byte[] row = new byte[footprintAt + footprintBytes + entry.payloadLength()];
+    row[0] =
+        (byte) ((commands == null ? FORMAT : FORMAT_WITH_COMMANDS) | entry.requireType().code());
     row[1] = (byte) flags;
     if (entry.expiry() != KeyEntry.NO_EXPIRY) {
       KeyLayout.putLong(row, HEAD_BYTES, entry.expiry());
@@ -91,11 +100,16 @@ public final class MetadataRow {
       KeyLayout.putInt(row, position, entry.key.length);
       System.arraycopy(entry.key, 0, row, position + 4, entry.key.length);
     }
-    if (footprint != null) {
-      row[position + keyBytes] = (byte) footprint.length;
-      System.arraycopy(footprint, 0, row, position + keyBytes + 1, footprint.length);
-    }
+    putWithLength(commands, row, position + keyBytes);
+    putWithLength(footprint, row, footprintAt);
     return row;
+  }
+
+  private static void putWithLength(byte @Nullable [] bytes, byte[] row, int offset) {
+    if (bytes != null) {
+      row[offset] = (byte) bytes.length;
+      System.arraycopy(bytes, 0, row, offset + 1, bytes.length);
+    }
   }
 
   private static int objectOffset(int flags) {
@@ -117,7 +131,7 @@ public final class MetadataRow {
 
   static void requireFormat(ByteBuffer row) {
     int head = row.get(row.position());
-    if ((head & 0xf0) != FORMAT) {
+    if ((head & 0xf0) != FORMAT && !hasCommands(row)) {
       throw new IllegalStateException("format of a metadata row: " + (head >> 4 & 0xf));
     }
   }
@@ -237,6 +251,21 @@ public final class MetadataRow {
   }
 
   private static int footprintPosition(ByteBuffer row) {
+    int position = commandsPosition(row);
+    return hasCommands(row) ? position + 1 + (row.get(position) & 0xff) : position;
+  }
+
+  /** A view of the record of the revision's commands; null if it has none. */
+  public static @Nullable ByteBuffer commandsOf(ByteBuffer row) {
+    int from = commandsPosition(row) + 1;
+    return hasCommands(row) ? row.slice(from, footprintPosition(row) - from) : null;
+  }
+
+  private static boolean hasCommands(ByteBuffer row) {
+    return (row.get(row.position()) & 0xf0) == FORMAT_WITH_COMMANDS;
+  }
+
+  private static int commandsPosition(ByteBuffer row) {
     int flags = flags(row);
     int position = row.position() + fullKeyOffset(flags);
     return (flags & HAS_FULL_KEY) == 0 ? position : position + 4 + row.getInt(position);

@@ -315,7 +315,12 @@ public enum Feature {
   /** A cluster's first entry can fix defaults for its data. */
   DATA_TRAITS(12),
   /** A deletion of users can depend on the revision of their last change. */
-  CONDITIONAL_DELUSER(12);
+  CONDITIONAL_DELUSER(12),
+  /**
+   * History records all commands that a revision ran on a key. An undo can select parts, deletions
+   * and listed keys, can requeue, and writes only the members that differ.
+   */
+  UNDO_PARTS(12);
 
   private final int since;
 

@@ -17,7 +17,13 @@ public enum Cause {
   /** See {@link Doubts}, or an earlier undo is an {@link Obstacle}. */
   DOUBT,
   /** See {@link MoveCheck}. */
-  MOVE;
+  MOVE,
+  /** The undo selects only some of the commands that a transaction or script ran on the key. */
+  COMMANDS,
+  /** An undo of {@link Parts} would have to create or delete the key. */
+  EXISTENCE,
+  /** A deleted list holds ids that clients may have used again: see {@link Companions}. */
+  IDS;
 
   public String word() {
     return name().toLowerCase(Locale.ROOT);

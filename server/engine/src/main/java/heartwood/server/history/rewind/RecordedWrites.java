@@ -1,22 +1,30 @@
 package heartwood.server.history.rewind;
 
+import heartwood.server.history.CommandRecords;
 import heartwood.server.history.HistoryEvent;
 import heartwood.server.history.KeyHistory;
+import heartwood.server.keyspace.Footprints;
+import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.author.AmendingMark;
+import heartwood.server.keyspace.author.CommandRecord;
+import heartwood.server.keyspace.author.PartNames;
 import heartwood.server.keyspace.author.WriteMark;
 import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.Past;
+import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the {@link WriteMark}s of one key. A write without a mark counts as built on the whole key.
  * Confined to the thread of its keyspace, valid within one command.
  */
-final class RecordedWrites implements WriteRules {
+final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
   private static final int MAX_KNOWN = 256;
 
   /** Stand for the operation if the database was flushed or swapped, or the key is not listed. */
@@ -28,15 +36,110 @@ final class RecordedWrites implements WriteRules {
   private final Map<Long, Integer> known = new HashMap<>();
   private long probeCount;
 
+  /** The last record that was read, and its revision. */
+  private @Nullable CommandRecord record;
+
+  private long recordRevision = -1;
+
   RecordedWrites(UndoneKey past) {
     this.past = past;
   }
 
+  /** What a revision did to the key, or to its {@link UndoneKey#part}. */
   WriteMark markOf(long revision) {
     int operation = operationOf(revision);
-    return operation == RESET
-        ? WriteMark.of(WriteMark.Reach.REPLACES_KEY)
-        : markIn(operation, past.operations);
+    WriteMark mark =
+        operation == RESET
+            ? WriteMark.of(WriteMark.Reach.REPLACES_KEY)
+            : markIn(operation, past.operations);
+    Part part = past.part;
+    CommandRecord commands =
+        part == null || mark.replacesUnits() || mark.isIncrement() ? null : recordOf(revision);
+    if (part == null || commands == null) {
+      return mark;
+    } else if (part.isOnlyAddedTo(commands)) {
+      return WriteMark.ofIncrement(mark.setsExpiry());
+    }
+    return commands.setsOthers() ? WriteMark.of(WriteMark.Reach.SETS_UNITS) : mark;
+  }
+
+  private @Nullable CommandRecord recordOf(long revision) {
+    if (revision != recordRevision && past.rules.readsCommands()) {
+      probeCount++;
+      record = CommandRecords.find(past.keyspace, revision, rowIn(namespaceAt(revision)));
+      recordRevision = revision;
+    }
+    return record;
+  }
+
+  @Override
+  public List<Integer> commands(long revision) {
+    CommandRecord all = recordOf(revision);
+    return all == null ? List.of(command(revision)) : all.commands();
+  }
+
+  /** The commands of a revision that may have written the {@link UndoneKey#part}. */
+  List<Integer> commandsOnPart(long revision) {
+    Part part = past.part;
+    CommandRecord all = recordOf(revision);
+    if (part == null || all == null) {
+      return commands(revision);
+    }
+    boolean isAdded = part.isOnlyAddedTo(all);
+    return all.commands().stream()
+        .filter(each -> !past.operations.isOfExpiry(each))
+        .filter(each -> past.operations.isIncrement(each) ? isAdded || !all.setsOthers() : !isAdded)
+        .toList();
+  }
+
+  /** Whether a revision from before cluster version 12 has done more than its last command can. */
+  boolean hidesCommands(long revision) {
+    if (operationOf(revision) == RESET || recordOf(revision) != null) {
+      return false;
+    }
+    int command = commandOf(revision);
+    return !past.operations.mayLeave(command, markOf(revision))
+        || (past.operations.isOfExpiry(command) && changesValue(revision));
+  }
+
+  private boolean changesValue(long revision) {
+    probeCount += 2;
+    KeyEntry was = past.at(revision - 1, 0).entry();
+    KeyEntry is = past.at(revision, 0).entry();
+    if (!is.exists()) {
+      return false;
+    } else if (!was.exists()
+        || was.objectId() != is.objectId()
+        || was.size() != is.size()
+        || !was.payload().equals(is.payload())) {
+      return true;
+    }
+    Row row =
+        is.hasElementRows()
+            ? past.keyspace.past().at(revision).get(rowIn(namespaceAt(revision)))
+            : null;
+    return row != null && !List.of().equals(Footprints.read(past.keyspace, row));
+  }
+
+  /** Whether a revision that used the key may have seen one of the selected parts. */
+  boolean maySeeParts(long revision) {
+    CommandRecord all = recordOf(revision);
+    Parts parts = past.scope.parts();
+    List<byte[]> fields = parts.fieldNames();
+    if (all == null || !all.setsOthers() || fields == null) {
+      return true;
+    }
+    return fields.stream().map(PartNames::hashOfField).anyMatch(all.addedParts()::contains)
+        || parts.paths().stream()
+            .map(path -> path.get(path.size() - 1).onlyText())
+            .anyMatch(
+                name -> name == null || all.addedParts().contains(PartNames.hashOfPathTo(name)));
+  }
+
+  @Override
+  public Removal removal(long revision) {
+    probeCount++;
+    return past.at(revision, 0).entry().exists() ? Removal.NONE : Removal.by(markOf(revision));
   }
 
   static WriteMark markIn(int operation, UndoScope.Operations operations) {
@@ -60,7 +163,8 @@ final class RecordedWrites implements WriteRules {
   }
 
   /** The same as HISTORY shows it: a write that follows a flush in its revision hides the flush. */
-  int shownCommandOf(long revision) {
+  @Override
+  public int command(long revision) {
     int written =
         operationOf(revision) == RESET
             ? search(revision, rowIn(namespaceAt(revision)))

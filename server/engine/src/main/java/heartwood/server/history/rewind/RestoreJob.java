@@ -94,7 +94,10 @@ final class RestoreJob extends RewindJob {
             WriteSelector.ALL,
             false,
             head.rules(),
-            List.of());
+            List.of(),
+            ListedKeys.ALL,
+            Parts.ALL,
+            false);
     long last = LaterWrites.last(keyspace, target.key, until, keyspace.lastRevision());
     return LaterWrites.last(keyspace, target.key, target.revision, until) != 0
         && (last == 0

@@ -3,19 +3,32 @@ package heartwood.server.history.rewind;
 import heartwood.server.history.RevisionAuthors;
 import heartwood.server.keyspace.author.Author;
 import heartwood.storage.Sender;
+import java.util.List;
 import java.util.function.IntPredicate;
-import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A write of which only the revision is known so far. Confined to the thread of its keyspace.
  *
- * @param commandOf gives the command of a revision
  * @param rewinds tests the id of a command
  */
-record RevisionWrite(
-    RevisionAuthors authors, long revision, LongToIntFunction commandOf, IntPredicate rewinds)
+record RevisionWrite(RevisionAuthors authors, long revision, Effects effects, IntPredicate rewinds)
     implements WriteSelector.Write {
+  /** What revisions did to one key. */
+  @FunctionalInterface
+  interface Effects {
+    int command(long revision);
+
+    /** The defaults are those of a flush. */
+    default List<Integer> commands(long revision) {
+      return List.of(command(revision));
+    }
+
+    default Removal removal(long revision) {
+      return Removal.DELETED;
+    }
+  }
+
   @Override
   public @Nullable Author author() {
     return authors.of(revision);
@@ -28,7 +41,17 @@ record RevisionWrite(
 
   @Override
   public int command() {
-    return commandOf.applyAsInt(revision);
+    return effects.command(revision);
+  }
+
+  @Override
+  public List<Integer> commands() {
+    return effects.commands(revision);
+  }
+
+  @Override
+  public Removal removal() {
+    return effects.removal(revision);
   }
 
   @Override

@@ -62,6 +62,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
 
   private static final int MEASURES_SPACE = 2;
   private static final int SELECTS_SENDERS = 64;
+  private static final int SELECTS_PARTS = 128;
 
   /**
    * What a command asks for.
@@ -195,7 +196,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     int flags = in.get();
     int moreFlags = in.get();
     long earlierBytes = (moreFlags & MEASURES_SPACE) != 0 ? rest.getLong() : NONE;
-    UndoRules rules = (moreFlags & SELECTS_SENDERS) != 0 ? UndoRules.VERSION_11 : rulesIn(flags);
+    UndoRules rules = rulesIn(flags, moreFlags);
     long credit = rest.hasRemaining() ? rest.getLong() : 0;
     UndoScope scope = rest.hasRemaining() ? UndoScope.decode(rest, rules) : null;
     Mode mode =
@@ -217,8 +218,10 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     return found;
   }
 
-  private static UndoRules rulesIn(int flags) {
-    if ((flags & TREATS_EXPIRED_VALUES) != 0) {
+  private static UndoRules rulesIn(int flags, int moreFlags) {
+    if ((moreFlags & SELECTS_SENDERS) != 0) {
+      return (moreFlags & SELECTS_PARTS) == 0 ? UndoRules.VERSION_11 : UndoRules.VERSION_12;
+    } else if ((flags & TREATS_EXPIRED_VALUES) != 0) {
       return UndoRules.VERSION_10;
     } else if ((flags & CHECKS_SEQUENCES) != 0) {
       return (flags & SKIPS_FINISHED_UNDOS) == 0 ? UndoRules.VERSION_7 : UndoRules.VERSION_9;
@@ -387,7 +390,11 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   /** History does not know who dropped an index, so the last page names all that were dropped. */
   private List<KeyResult> droppedIndexes() {
     UndoScope scope = mode.scope();
-    if (scope == null || scope.isOnlyRewound() || !mode.listsCauses() || mode.cursor() != 0) {
+    if (scope == null
+        || scope.isOnlyRewound()
+        || scope.hasParts()
+        || !mode.listsCauses()
+        || mode.cursor() != 0) {
       return List.of();
     }
     ValueRestorer.Outcome outcome =
@@ -452,7 +459,8 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     out.flags(
         (mode.listsKeys() ? LISTS_KEYS : 0)
             | (mode.measuresSpace() ? MEASURES_SPACE : 0)
-            | (head.rules().selectsSenders() ? SELECTS_SENDERS : 0));
+            | (head.rules().selectsSenders() ? SELECTS_SENDERS : 0)
+            | (head.rules().selectsParts() ? SELECTS_PARTS : 0));
     out.number(mode.cursor()).number(mode.untilRevision());
     out.number(confirmedRevision).number(head.firstStampMillis()).count(targets.length).count(next);
     if (mode.measuresSpace()) {

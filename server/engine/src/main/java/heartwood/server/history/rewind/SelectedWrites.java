@@ -7,6 +7,7 @@ import heartwood.server.keyspace.Namespaces;
 import heartwood.server.keyspace.author.Author;
 import heartwood.storage.Sender;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -150,6 +151,16 @@ public final class SelectedWrites {
     @Override
     public int command() {
       return scan.operation();
+    }
+
+    @Override
+    public List<Integer> commands() {
+      return scan.commands();
+    }
+
+    @Override
+    public Removal removal() {
+      return Removal.in(scan);
     }
 
     @Override

@@ -1,6 +1,9 @@
 package heartwood.server.history.rewind;
 
+import heartwood.server.keyspace.name.GlobPattern;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Encodes the progress of a job, big endian. Confined to one thread. */
 final class StateWriter {
@@ -32,6 +35,13 @@ final class StateWriter {
     return this;
   }
 
+  /** Writes their number in 4 bytes, and then the {@link #bytes} of each. */
+  StateWriter patterns(List<GlobPattern> patterns) {
+    count(patterns.size());
+    patterns.forEach(each -> bytes(each.bytes()));
+    return this;
+  }
+
   /** Writes bytes without their length. */
   StateWriter rest(ByteBuffer more) {
     reserve(more.remaining()).put(more);
@@ -50,6 +60,10 @@ final class StateWriter {
     byte[] read = new byte[source.getInt()];
     source.get(read);
     return read;
+  }
+
+  static List<GlobPattern> patternsIn(ByteBuffer source) {
+    return Stream.generate(() -> new GlobPattern(bytesIn(source))).limit(source.getInt()).toList();
   }
 
   private ByteBuffer reserve(int count) {

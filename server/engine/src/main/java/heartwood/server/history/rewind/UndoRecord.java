@@ -174,7 +174,13 @@ record UndoRecord(
       }
       keyspace
           .budget()
-          .willVisit(1 + (last.keyHashes.length + last.scope.selector().valueCount()) / 64);
+          .willVisit(
+              1
+                  + (last.keyHashes.length
+                          + last.scope.selector().valueCount()
+                          + last.scope.keys().count()
+                          + last.scope.parts().stepCount())
+                      / 64);
       records.add(last);
       revision = last.first - 1;
     }

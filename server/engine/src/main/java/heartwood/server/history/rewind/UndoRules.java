@@ -14,11 +14,14 @@ public enum UndoRules {
   VERSION_7,
   VERSION_9,
   VERSION_10,
-  VERSION_11;
+  VERSION_11,
+  VERSION_12;
 
   /** The rules of a command that begins now. */
   public static UndoRules of(Keyspace keyspace) {
-    if (keyspace.has(Feature.UNDO_SELECTORS)) {
+    if (keyspace.has(Feature.UNDO_PARTS)) {
+      return VERSION_12;
+    } else if (keyspace.has(Feature.UNDO_SELECTORS)) {
       return VERSION_11;
     } else if (keyspace.has(Feature.FINISHED_UNDOS)) {
       return keyspace.has(Feature.EXPIRED_UNDOS) ? VERSION_10 : VERSION_9;
@@ -131,5 +134,20 @@ public enum UndoRules {
   /** Whether a key is right if a good expiry has removed it, and its old value has expired too. */
   boolean acceptsGoodExpiries() {
     return compareTo(VERSION_11) >= 0;
+  }
+
+  /** Whether it takes parts, deletions, ranges of connections and listed keys, and can requeue. */
+  public boolean selectsParts() {
+    return compareTo(VERSION_12) >= 0;
+  }
+
+  /** Whether it reads the {@link CommandRecord} of a revision. */
+  boolean readsCommands() {
+    return compareTo(VERSION_12) >= 0;
+  }
+
+  /** Whether it writes only the members that differ, if these are few. */
+  boolean editsInPlace() {
+    return compareTo(VERSION_12) >= 0;
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.history.KeyHistory;
 import heartwood.server.history.RevisionAuthors;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.author.WriteMark;
 import heartwood.server.keyspace.name.GlobPattern;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param selector the writes that it takes. Whoever made them is called the <i>author</i>
  * @param isOnlyRewound whether only REWIND counts as the author
  * @param patterns that of MATCH, and then those of EXCLUDE; empty if the command names its keys
+ * @param requeues whether a deleted list gets its elements back beside newer ones
  */
 public record UndoScope(
     long toRevision,
@@ -32,13 +34,22 @@ public record UndoScope(
     WriteSelector selector,
     boolean isOnlyRewound,
     UndoRules rules,
-    List<GlobPattern> patterns) {
+    List<GlobPattern> patterns,
+    ListedKeys keys,
+    Parts parts,
+    boolean requeues) {
   /**
    * Flags in the stored byte after the client. Without lists, a scope has the bytes of version 10.
    */
   private static final int IS_ONLY_REWOUND = 1;
 
   private static final int HAS_LISTS = 2;
+  private static final int HAS_KEYS = 4;
+  private static final int HAS_PARTS = 8;
+  private static final int REQUEUES = 16;
+
+  /** The bits from here on hold the selector's {@link Removal}. */
+  private static final int REMOVAL_SHIFT = 5;
 
   /** What happens to a key that was damaged and then written again. */
   public enum Policy {
@@ -68,6 +79,17 @@ public record UndoScope(
     /** Whether the command acts on keys as a whole, as DEL does and SREM does not. */
     boolean isOfWholeKeys(int operation);
 
+    boolean isIncrement(int operation);
+
+    /** Whether the command changes only the expiry of its key. */
+    boolean isOfExpiry(int operation);
+
+    /** Whether the command can leave a mark all by itself. */
+    boolean mayLeave(int operation, WriteMark mark);
+
+    /** What the command does to a list. */
+    QueueStep queueStepOf(int operation);
+
     // Only for LegacyRules.
 
     /** Whether the command builds on the value of a key, as RPUSH does and SET does not. */
@@ -77,23 +99,32 @@ public record UndoScope(
     boolean amendsUnits(int operation);
   }
 
-  /** Whether only some writes of the interval are undone. */
+  /**
+   * Whether only some writes of the interval are undone, so that each must be read. With parts,
+   * these are the writes to those parts.
+   */
   public boolean hasAuthor() {
-    return !selector.isAll() || isOnlyRewound;
+    return !selector.isAll() || isOnlyRewound || hasParts();
+  }
+
+  public boolean hasParts() {
+    return !parts.isAll();
   }
 
   boolean renews() {
     return onExpired == OnExpired.RENEW;
   }
 
-  /** Whether the selector takes a revision that flushed or swapped a database. */
+  /** Whether it takes a revision that flushed or swapped a database, for whole keys. */
   public boolean takesReset(Keyspace keyspace, RevisionAuthors authors, long revision) {
-    return selector.matches(
-        new RevisionWrite(
-            authors,
-            revision,
-            each -> KeyHistory.firstOperationOf(keyspace, each),
-            command -> false));
+    return !hasParts()
+        && keys.isAll()
+        && selector.matches(
+            new RevisionWrite(
+                authors,
+                revision,
+                each -> KeyHistory.firstOperationOf(keyspace, each),
+                command -> false));
   }
 
   /** Whether every author of another undo is certainly one of this undo too. */
@@ -101,7 +132,9 @@ public record UndoScope(
     return isOnlyRewound == other.isOnlyRewound && selector.contains(other.selector);
   }
 
-  /** Whether every write that another undo takes back is one of this undo too. */
+  /**
+   * Whether every write that another undo takes back is one of this undo too. Parts do not count.
+   */
   boolean contains(UndoScope other) {
     return toRevision <= other.toRevision
         && other.untilRevision <= untilRevision
@@ -124,7 +157,10 @@ public record UndoScope(
         selector,
         isOnlyRewound,
         rules,
-        patterns);
+        patterns,
+        keys,
+        parts,
+        requeues);
   }
 
   UndoScope with(List<GlobPattern> otherPatterns) {
@@ -137,15 +173,20 @@ public record UndoScope(
         selector,
         isOnlyRewound,
         rules,
-        otherPatterns);
+        otherPatterns,
+        keys,
+        parts,
+        requeues);
   }
 
-  /** Whether the patterns keep a key out of the rewind. */
+  /** Whether the patterns or the listed keys keep a key out of the rewind. */
   boolean leavesOut(byte[] key, Keyspace keyspace) {
-    return IntStream.range(0, patterns.size())
-        .anyMatch(i -> patterns.get(i).matches(key, keyspace.budget()) == (i > 0));
+    return !keys.contain(key)
+        || IntStream.range(0, patterns.size())
+            .anyMatch(i -> patterns.get(i).matches(key, keyspace.budget()) == (i > 0));
   }
 
+  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
   ByteBuffer toBuffer() {
     StateWriter out = new StateWriter();
     out.number(toRevision).number(toStampMillis).number(untilRevision);
@@ -156,13 +197,24 @@ public record UndoScope(
         out.bytes(text.getBytes(StandardCharsets.UTF_8));
       }
     }
-    out.flags((isOnlyRewound ? IS_ONLY_REWOUND : 0) | (selector.hasLists() ? HAS_LISTS : 0));
+    out.flags(
+        (isOnlyRewound ? IS_ONLY_REWOUND : 0)
+            | (selector.hasLists() ? HAS_LISTS : 0)
+            | (keys.isAll() ? 0 : HAS_KEYS)
+            | (hasParts() ? HAS_PARTS : 0)
+            | (requeues ? REQUEUES : 0)
+            | selector.removal().ordinal() << REMOVAL_SHIFT);
     if (selector.hasLists()) {
       selector.encodeLists(out);
     }
     if (rules.storesFindings()) {
-      out.count(patterns.size());
-      patterns.forEach(each -> out.bytes(each.bytes()));
+      out.patterns(patterns);
+    }
+    if (!keys.isAll()) {
+      out.bytes(keys.hashes().array());
+    }
+    if (hasParts()) {
+      parts.encode(out);
     }
     return out.toBuffer();
   }
@@ -181,12 +233,16 @@ public record UndoScope(
         untilRevision,
         Policy.valueOf(choices[0]),
         choices.length == 1 ? OnExpired.KEEP : OnExpired.valueOf(choices[1]),
-        WriteSelector.decode(user, client, (flags & HAS_LISTS) != 0, in),
+        WriteSelector.decode(
+            user, client, (flags & HAS_LISTS) != 0, Removal.values()[flags >> REMOVAL_SHIFT], in),
         (flags & IS_ONLY_REWOUND) != 0,
         rules,
-        Stream.generate(() -> new GlobPattern(StateWriter.bytesIn(in)))
-            .limit(rules.storesFindings() ? in.getInt() : 0)
-            .toList());
+        rules.storesFindings() ? StateWriter.patternsIn(in) : List.of(),
+        (flags & HAS_KEYS) == 0
+            ? ListedKeys.ALL
+            : new ListedKeys(ByteBuffer.wrap(StateWriter.bytesIn(in))),
+        (flags & HAS_PARTS) == 0 ? Parts.ALL : Parts.decode(in),
+        (flags & REQUEUES) != 0);
   }
 
   private static @Nullable String textIn(ByteBuffer in) {

@@ -69,6 +69,12 @@ final class UndoneKey {
    */
   long fallback;
 
+  /**
+   * The part whose writes are being judged; null for the key as a whole. One revision can add to
+   * one part and set another, and an earlier undo may have taken only some parts.
+   */
+  @Nullable Part part;
+
   private final RevisionAuthors authors;
   private final Map<Long, Units> open = new HashMap<>();
 
@@ -98,6 +104,16 @@ final class UndoneKey {
     return scope.hasAuthor() ? start : scope.untilRevision();
   }
 
+  /** Runs a step that judges the writes of one part. */
+  void judge(@Nullable Part one, Runnable step) {
+    part = rules.selectsParts() ? one : null;
+    try {
+      step.run();
+    } finally {
+      part = null;
+    }
+  }
+
   /** The last known replacement up to a revision, or 0. */
   long replacementUpTo(long revision) {
     return lastReplacement <= revision
@@ -119,9 +135,22 @@ final class UndoneKey {
       return false;
     }
     return undone
-        .selector()
-        .matches(
-            new RevisionWrite(authors, revision, recorded::shownCommandOf, operations::isRewind));
+            .selector()
+            .matches(new RevisionWrite(authors, revision, recorded, operations::isRewind))
+        && (!undone.hasParts()
+            || recorded.commandsOnPart(revision).stream()
+                .anyMatch(undone.selector()::takesCommand));
+  }
+
+  /** Whether COMMAND selects a revision of the damage, but maybe not all that it did to the key. */
+  boolean isPartlySelected(long revision) {
+    WriteSelector selector = scope.selector();
+    return rules.readsCommands()
+        && !selector.commands().isEmpty()
+        && !scope.hasParts()
+        && isIn(scope, revision)
+        && (recorded.hidesCommands(revision)
+            || !recorded.commands(revision).stream().allMatch(selector::takesCommand));
   }
 
   /** Whether a value had not expired at a revision. Most values need no search for its time. */

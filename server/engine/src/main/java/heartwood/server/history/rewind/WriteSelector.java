@@ -18,24 +18,28 @@ import org.jspecify.annotations.Nullable;
  * <p>The lists are stored only if one of them has a value, big endian:
  *
  * <pre>
- *   count 4 │ (length 4 │ address …) … │ count 4 │ connection 8 … │ count 4 │ command 4 …
+ *   count 4 │ (length 4 │ address …) … │ count 4 │ {@link ConnectionRange} … │ count 4 │ command 4 …
  * </pre>
  *
  * @param user the author's user; null: any
  * @param client a pattern for the author's client name; null: any
  * @param addresses sorted and distinct, like the other lists; empty: any
+ * @param connections they are {@linkplain ConnectionRange#disjoint disjoint}
  * @param commands the ids of commands
+ * @param removal the least that a write must have done to remove its key
  */
 public record WriteSelector(
     @Nullable String user,
     @Nullable String client,
     List<String> addresses,
-    List<Long> connections,
-    List<Integer> commands) {
+    List<ConnectionRange> connections,
+    List<Integer> commands,
+    Removal removal) {
   /** The most values of one kind. Each slice and each page of an undo stores them. */
   public static final int MAX_VALUES = 256;
 
-  static final WriteSelector ALL = new WriteSelector(null, null, List.of(), List.of(), List.of());
+  static final WriteSelector ALL =
+      new WriteSelector(null, null, List.of(), List.of(), List.of(), Removal.NONE);
 
   /** What a revision did to one key. Each fact may cost a search, so it is read only if needed. */
   public interface Write {
@@ -46,12 +50,17 @@ public record WriteSelector(
     /** The id of the revision's last command on the key, which HISTORY shows. */
     int command();
 
+    /** The ids of all its commands on the key, as far as history knows them. */
+    List<Integer> commands();
+
+    Removal removal();
+
     boolean isRewind();
   }
 
   /** Whether it takes every write. */
   public boolean isAll() {
-    return user == null && client == null && !hasLists();
+    return user == null && client == null && !hasLists() && removal == Removal.NONE;
   }
 
   /** Whether it has a kind that cluster version 11 has added. */
@@ -83,14 +92,17 @@ public record WriteSelector(
         && (connections.isEmpty()
             || (sender.connection() == Sender.NO_CONNECTION
                 ? ifUnknown
-                : has(connections, sender.connection())));
+                : ConnectionRange.of(sender.connection()).isIn(connections)));
   }
 
   /** An operator often works on the application's host, and must not undo an earlier undo. */
   private boolean matchesRest(Write write) {
     return ((user == null && client == null) || matchesAuthor(write.author()))
-        && (commands.isEmpty() || takesCommand(write.command()))
-        && !(hasLists() && write.isRewind());
+        && (removal == Removal.NONE || write.removal().isAtLeast(removal))
+        && (commands.isEmpty()
+            || takesCommand(write.command())
+            || write.commands().stream().anyMatch(this::takesCommand))
+        && !((hasLists() || removal != Removal.NONE) && write.isRewind());
   }
 
   private boolean matchesAuthor(@Nullable Author author) {
@@ -124,7 +136,10 @@ public record WriteSelector(
     return (user == null || user.equals(other.user))
         && hasClients
         && contains(addresses, other.addresses)
-        && contains(connections, other.connections)
+        && other.removal.isAtLeast(removal)
+        && (connections.isEmpty()
+            || (!other.connections.isEmpty()
+                && other.connections.stream().allMatch(each -> each.isIn(connections))))
         && contains(commands, other.commands);
   }
 
@@ -141,20 +156,27 @@ public record WriteSelector(
     out.count(addresses.size());
     addresses.forEach(each -> out.bytes(each.getBytes(StandardCharsets.UTF_8)));
     out.count(connections.size());
-    connections.forEach(out::number);
+    connections.forEach(each -> each.encode(out));
     out.count(commands.size());
     commands.forEach(out::count);
   }
 
   static WriteSelector decode(
-      @Nullable String user, @Nullable String client, boolean hasLists, ByteBuffer in) {
+      @Nullable String user,
+      @Nullable String client,
+      boolean hasLists,
+      Removal removal,
+      ByteBuffer in) {
     return new WriteSelector(
         user,
         client,
         Stream.generate(() -> new String(StateWriter.bytesIn(in), StandardCharsets.UTF_8))
             .limit(hasLists ? in.getInt() : 0)
             .toList(),
-        Stream.generate(in::getLong).limit(hasLists ? in.getInt() : 0).toList(),
-        Stream.generate(in::getInt).limit(hasLists ? in.getInt() : 0).toList());
+        Stream.generate(() -> ConnectionRange.decode(in))
+            .limit(hasLists ? in.getInt() : 0)
+            .toList(),
+        Stream.generate(in::getInt).limit(hasLists ? in.getInt() : 0).toList(),
+        removal);
   }
 }

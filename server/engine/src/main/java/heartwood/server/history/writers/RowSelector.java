@@ -1,5 +1,8 @@
 package heartwood.server.history.writers;
 
+
+import heartwood.server.history.rewind.ConnectionRange;
+import heartwood.server.history.rewind.Removal;
 import heartwood.server.history.rewind.WriteSelector;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.name.GlobPattern;
@@ -59,7 +62,14 @@ public final class RowSelector {
         || write.revision() > highestRevision) {
       return false;
     } else if (lists == null) {
-      lists = new WriteSelector(null, null, addresses(), connections(), commands());
+      lists =
+          new WriteSelector(
+              null,
+              null,
+              addresses(),
+              connections.stream().map(ConnectionRange::of).toList(),
+              commands(),
+              Removal.NONE);
     }
     return lists.matches(write)
         && (author == null || author.equals(write.author())) // Quicker than its pattern.

@@ -2,6 +2,7 @@ package heartwood.server.history.writers;
 
 import heartwood.server.history.ChangeId;
 import heartwood.server.history.ChangeScan;
+import heartwood.server.history.rewind.Removal;
 import heartwood.server.history.rewind.WriteSelector;
 import heartwood.server.keyspace.FlushedDatabase;
 import heartwood.server.keyspace.Keyspace;
@@ -10,6 +11,7 @@ import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.storage.Sender;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -143,6 +145,16 @@ public final class WriteLog {
         changes.skipPurgeCheck();
       }
       return isFlush || changes.isKeyAccepted(access.mayRead);
+    }
+
+    @Override
+    public List<Integer> commands() {
+      return changes.commands();
+    }
+
+    @Override
+    public Removal removal() {
+      return Removal.in(changes);
     }
 
     /** The changes that were read so far, also those that were skipped. */

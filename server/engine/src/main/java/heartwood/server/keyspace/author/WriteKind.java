@@ -45,6 +45,11 @@ public enum WriteKind {
     return first.isSource();
   }
 
+  /** Whether this is the mark of one of the command's keys. */
+  public boolean leaves(WriteMark mark) {
+    return first.equals(mark) || others.equals(mark);
+  }
+
   boolean isOfPath() {
     return this == SETS_PATH || this == AMENDS_PATH || this == INCREMENTS_PATH;
   }

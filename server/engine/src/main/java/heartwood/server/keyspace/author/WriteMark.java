@@ -47,7 +47,7 @@ public record WriteMark(
     this(reach, setsExpiry, isSource, isTarget, false);
   }
 
-  static WriteMark ofIncrement(boolean setsExpiry) {
+  public static WriteMark ofIncrement(boolean setsExpiry) {
     return new WriteMark(Reach.AMENDS_UNITS, setsExpiry, false, false, true);
   }
 

@@ -175,6 +175,19 @@ public final class GlobPattern {
     return new GlobPattern(beginning);
   }
 
+  /** The only text that it matches; null if it has a wildcard. */
+  public byte @Nullable [] onlyText() {
+    byte[] text = new byte[pattern.length];
+    int length = 0;
+    for (int p = 0; p < pattern.length; p = endOfElement(p)) {
+      if ("*?[".indexOf(pattern[p]) >= 0) {
+        return null;
+      }
+      text[length++] = pattern[endOfElement(p) - 1];
+    }
+    return Arrays.copyOf(text, length);
+  }
+
   /** A prefix of every text that it matches. */
   public byte[] literalPrefix() {
     int length = 0;

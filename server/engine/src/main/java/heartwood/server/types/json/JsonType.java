@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.acl.Selector;
 import heartwood.server.command.data.DataType;
 import heartwood.server.command.data.DocumentType;
 import heartwood.server.command.data.PayloadCheck;
@@ -14,6 +15,7 @@ import heartwood.server.history.diff.ValuePair;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.types.json.path.JsonPath;
 import heartwood.server.types.json.path.StepLimit;
 import heartwood.server.types.json.text.JsonPrinter;
@@ -121,6 +123,11 @@ public enum JsonType implements DataType, TreeType, DocumentType {
     matches.forEach(each -> each.emit(printer));
     printer.endArray();
     return printer.toArray();
+  }
+
+  @Override
+  public List<GlobPattern> stepsOf(Keyspace keyspace, byte[] path) {
+    return JsonPath.parse(path, keyspace.clusterVersion(), new StepLimit(keyspace)).namePatterns();
   }
 
   @Override

@@ -158,9 +158,13 @@ public final class RewindCommand {
         SlicedRewind.lastMomentOf(
             args,
             word ->
-                isSliced && keyspace.has(Feature.MERGING_REWIND) && options.isOption(args, word));
-    for (int i = end + 1; i + 1 < args.count(); i += 2) {
-      options.tryTake(args, i);
+                isSliced && keyspace.has(Feature.MERGING_REWIND) && options.isOption(args, word),
+            options.rules.selectsParts());
+    for (int i = end + 1; i < args.count(); i++) {
+      i = options.startsAt(args, i) ? options.take(args, i) : i;
+    }
+    if (!options.keys().isEmpty()) {
+      throw new CommandException("ERR KEY needs MATCH or DB");
     }
     boolean hasUntil = isSliced && args.is(end - 1, "until");
     int time = hasUntil ? end - 2 : end;
@@ -388,6 +392,9 @@ public final class RewindCommand {
                   .undo
                   .scope(point.revision(), point.stampMillis(), until, options.isOnlyRewound)
                   .within(options.page.pattern, options.page.excluded);
+      if (!options.undo.keys().isEmpty()) {
+        return planListedKeys(then, scope, until, confirmedRevision);
+      }
       // An author's key may exist at neither moment. The job finds out who wrote each key.
       boolean hasAuthor = scope != null && scope.hasAuthor();
       boolean hasTransientKeys =
@@ -427,15 +434,7 @@ public final class RewindCommand {
         Undo undo = new Undo(keyspace.databases().selected(), point.revision(), endRevision);
         keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
       }
-      Mode mode =
-          new Mode(
-              options.isDryRun,
-              options.listsKeys,
-              options.listsCauses,
-              next,
-              until,
-              scope,
-              options.earlierBytes);
+
       boolean mayRestoreIndexes =
           keyspace.has(Feature.SEARCH) && next == 0 && (!options.isDryRun || options.listsCauses);
       long flush =
@@ -447,13 +446,56 @@ public final class RewindCommand {
         keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
       }
       boolean restoresIndexes = mayRestoreIndexes && (undoesAll || flush != 0);
+      return planOf(
+          then,
+          modeOf(next, until, scope),
+          confirmedRevision,
+          restoresIndexes ? point.revision() : RewindJob.NONE);
+    }
+
+    /** With KEY, a cursor is the number of listed keys that earlier pages have taken. */
+    private Plan planListedKeys(
+        Keyspace then, @Nullable UndoScope scope, long until, long confirmedRevision) {
+      List<byte[]> listed = options.undo.keys();
+      if (options.page.cursor < 0 || options.page.cursor >= listed.size()) {
+        throw new CommandException(Errors.INVALID_CURSOR);
+      }
+      int next = (int) options.page.cursor;
+      for (long end = Math.min(listed.size(), next + options.page.count);
+          next < end && hasRoom();
+          next++) {
+        byte[] key = listed.get(next);
+        try {
+          if (options.page.matches(key, keyspace)) {
+            add(key, then);
+          }
+        } catch (BelowFloorException e) {
+          addMissing(new MissingKeys.Key(key, true, e.reason()), 0);
+        }
+      }
+      return planOf(
+          then, modeOf(next % listed.size(), until, scope), confirmedRevision, RewindJob.NONE);
+    }
+
+    private Mode modeOf(long cursor, long until, @Nullable UndoScope scope) {
+      return new Mode(
+          options.isDryRun,
+          options.listsKeys,
+          options.listsCauses,
+          cursor,
+          until,
+          scope,
+          options.earlierBytes);
+    }
+
+    private Plan planOf(Keyspace then, Mode mode, long confirmedRevision, long indexRevision) {
       return new Plan(
           keys,
           Collections.nCopies(keys.size(), then),
           List.copyOf(missing.values()),
           mode,
           confirmedRevision,
-          restoresIndexes ? point.revision() : RewindJob.NONE);
+          indexRevision);
     }
 
     /** The last flush or swap of the database among the writes that are undone, or 0. */
@@ -476,8 +518,8 @@ public final class RewindCommand {
         return !options.listsMissing
             || addMissing(new MissingKeys.Key(key, true, FloorReason.CACHE), 0);
       }
-      keys.add(key);
       KeyEntry was = then.find(key);
+      keys.add(key);
       pageRows += rowsOf(was) + (options.undo.isEmpty() ? 0 : UNDO_ROWS);
       pageBytes += ValueRestorer.keyBytes(was) + (options.undo.isEmpty() ? 0 : UNDO_BYTES);
       long indexBytes = keyspace.indexes().bytesToRewind(then, was);

@@ -63,9 +63,9 @@ final class RewindOptions {
         isOnlyRewound = true;
       } else if (canMerge && args.is(i, "exclude") && hasNext) {
         page.exclude(args.bytes(++i));
-      } else if (canMerge && undo.tryTake(args, i)) {
+      } else if (canMerge && undo.startsAt(args, i)) {
         listsKeys = true;
-        i++;
+        i = undo.take(args, i);
       } else {
         i = page.take(args, i);
         if (i == 0) {

@@ -1,14 +1,19 @@
 package heartwood.server.command.data.history;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.history.rewind.ConnectionRange;
+import heartwood.server.history.rewind.Removal;
 import heartwood.server.history.rewind.WriteSelector;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.SenderText;
-import heartwood.storage.Sender;
+import heartwood.server.version.Feature;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -28,10 +33,13 @@ final class SelectorLists {
   private static final Set<String> CARRIERS =
       Set.of("eval", "evalsha", "fcall", "exec", "multi", "once");
 
+  /** Whenever these remove a key, that is {@link Removal#DELETED}. */
+  private static final Set<String> DELETIONS = Set.of("del", "unlink", "flushdb", "flushall");
+
   private final Keyspace keyspace;
   private final CommandTable table;
   private final SortedSet<String> addresses = new TreeSet<>();
-  private final SortedSet<Long> connections = new TreeSet<>();
+  private final Set<ConnectionRange> connections = new HashSet<>();
   private final SortedSet<Integer> commands = new TreeSet<>();
 
   SelectorLists(Keyspace keyspace, CommandTable table) {
@@ -78,9 +86,9 @@ final class SelectorLists {
     return address;
   }
 
-  private static long connection(String text) {
-    long connection = SenderText.parseConnection(text);
-    if (connection == Sender.NO_CONNECTION) {
+  private ConnectionRange connection(String text) {
+    ConnectionRange connection = ConnectionRange.parse(text);
+    if (connection == null || (text.contains("..") && !keyspace.has(Feature.UNDO_PARTS))) {
       throw invalid("CONNECTION takes an id that HISTORY shows, such as 3f09a61c2-1742", text);
     }
     return connection;
@@ -118,8 +126,21 @@ final class SelectorLists {
     return addresses.isEmpty() && connections.isEmpty() && commands.isEmpty();
   }
 
-  WriteSelector with(@Nullable String user, @Nullable String client) {
+  WriteSelector with(@Nullable String user, @Nullable String client, boolean isOnlyDeleted) {
     return new WriteSelector(
-        user, client, List.copyOf(addresses), List.copyOf(connections), List.copyOf(commands));
+        user,
+        client,
+        List.copyOf(addresses),
+        ConnectionRange.disjoint(connections),
+        List.copyOf(commands),
+        isOnlyDeleted ? removal() : Removal.NONE);
+  }
+
+  /** A queue's last pop removes its key too. Such a write counts only if COMMAND asks for it. */
+  private Removal removal() {
+    return commands.stream()
+            .allMatch(each -> DELETIONS.contains(requireNonNull(table.byId(each)).name()))
+        ? Removal.DELETED
+        : Removal.EMPTIED;
   }
 }

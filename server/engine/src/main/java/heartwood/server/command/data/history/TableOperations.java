@@ -7,7 +7,9 @@ import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.WriteKinds;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.history.rewind.QueueStep;
 import heartwood.server.history.rewind.UndoScope;
+import heartwood.server.keyspace.author.WriteMark;
 import java.util.List;
 
 /** Tells a rewind what the commands in the history are. Immutable. */
@@ -38,6 +40,38 @@ record TableOperations(CommandTable table) implements UndoScope.Operations {
   public boolean isOfWholeKeys(int operation) {
     CommandSpec spec = table.byId(operation);
     return spec != null && spec.isIn(AclCategory.KEYSPACE);
+  }
+
+  @Override
+  public boolean isIncrement(int operation) {
+    return WriteKinds.isIncrement(nameOf(operation));
+  }
+
+  @Override
+  public boolean isOfExpiry(int operation) {
+    return WriteKinds.isOfExpiry(nameOf(operation));
+  }
+
+  @Override
+  public boolean mayLeave(int operation, WriteMark mark) {
+    return WriteKinds.mayLeave(nameOf(operation), mark);
+  }
+
+  @Override
+  public QueueStep queueStepOf(int operation) {
+    return switch (nameOf(operation)) {
+      case "lpush", "lpushx" -> QueueStep.PUSH_LEFT;
+      case "rpush", "rpushx" -> QueueStep.PUSH_RIGHT;
+      case "lpop", "blpop" -> QueueStep.POP_LEFT;
+      case "rpop", "brpop", "rpoplpush", "brpoplpush" -> QueueStep.POP_RIGHT;
+      case "lmpop", "blmpop", "lmove", "blmove" -> QueueStep.POP;
+      default -> isOfExpiry(operation) ? QueueStep.NONE : QueueStep.OTHER;
+    };
+  }
+
+  private String nameOf(int operation) {
+    CommandSpec spec = table.byId(operation);
+    return spec == null ? "" : spec.name();
   }
 
   @Override

@@ -85,8 +85,8 @@ final class UndoCommands {
     for (int i = isSummary ? 5 : 4; i < args.count(); i++) {
       if (isSummary && args.is(i, "alldbs")) {
         hasAllDatabases = true;
-      } else if (isSummary && options.tryTake(args, i)) {
-        i++;
+      } else if (isSummary && options.startsAt(args, i)) {
+        i = options.take(args, i);
       } else if (args.is(i, "match") && i + 1 < args.count()) {
         page.pattern = new GlobPattern(args.bytes(++i));
       } else if (args.is(i, "exclude") && i + 1 < args.count()) {
@@ -102,7 +102,7 @@ final class UndoCommands {
     long to = interval.to().revision();
     long until = interval.until().revision();
     if (isSummary) {
-      SelectedWrites.Keys keys = keysOf(args, page, hasAllDatabases, keyspace);
+      SelectedWrites.Keys keys = keysOf(args, page, options, hasAllDatabases, keyspace);
       SelectedWrites writes = new SelectedWrites(keyspace, options.selector(), keys, operations);
       if (page.cursor != 0 && (page.cursor < to || page.cursor > until)) {
         throw new CommandException(Errors.INVALID_CURSOR);
@@ -154,6 +154,7 @@ final class UndoCommands {
   private static SelectedWrites.Keys keysOf(
       Arguments args,
       TimelineCommands.PageOptions page,
+      UndoOptions options,
       boolean hasAllDatabases,
       Keyspace keyspace) {
     String denial =
@@ -165,7 +166,7 @@ final class UndoCommands {
     boolean mayReadAll = keyspace.rights().mayReadAnyKey(args);
     return new SelectedWrites.Keys(
         database -> hasAllDatabases || database == selected,
-        key -> page.matches(key, keyspace),
+        key -> page.matches(key, keyspace) && options.hasKey(key),
         key -> mayReadAll || keyspace.rights().mayRead(args, key));
   }
 
@@ -225,8 +226,8 @@ final class UndoCommands {
       boolean knowsAll = keyspace.has(Feature.WRITE_MARKS) || !keyspace.isWriting();
       boolean takesForm =
           knowsAll && form == ConflictPage.Form.CONFLICTS && !listsWrites && !findsObstacle;
-      if (options.tryTake(args, i)) {
-        i++;
+      if (options.startsAt(args, i)) {
+        i = options.take(args, i);
       } else if (takesForm && args.is(i, "withsums")) {
         form = ConflictPage.Form.WITH_SUMS;
       } else if (takesForm && options.rules.findsCauses() && args.is(i, "withcauses")) {

@@ -4,19 +4,24 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.history.rewind.ListedKeys;
 import heartwood.server.history.rewind.OnExpired;
+import heartwood.server.history.rewind.Parts;
 import heartwood.server.history.rewind.RewindJob;
 import heartwood.server.history.rewind.UndoRules;
 import heartwood.server.history.rewind.UndoScope;
 import heartwood.server.history.rewind.WriteSelector;
 import heartwood.server.keyspace.Keyspace;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options ONCONFLICT, ONEXPIRED, BY and CLIENT, and the {@link SelectorLists}, which describe
- * an {@link UndoScope}. Confined to one command.
+ * The options ONCONFLICT, ONEXPIRED, BY, CLIENT, KEY and REQUEUE, the {@link SelectorLists} and the
+ * {@link PartOptions}, which describe an {@link UndoScope}. Confined to one command.
  */
 final class UndoOptions {
   /** A job stores the user and the pattern in each slice. */
@@ -24,6 +29,10 @@ final class UndoOptions {
 
   final UndoRules rules;
   private final SelectorLists lists;
+  private final PartOptions parts;
+  private final Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+  private boolean isOnlyDeleted;
+  private boolean requeues;
   private UndoScope.@Nullable Policy policy;
   private @Nullable OnExpired onExpired;
   private @Nullable String user;
@@ -32,21 +41,39 @@ final class UndoOptions {
   UndoOptions(Keyspace keyspace, CommandTable table) {
     rules = UndoRules.of(keyspace);
     lists = new SelectorLists(keyspace, table);
+    parts = new PartOptions(keyspace);
   }
 
-  /** Whether an argument is one of these options in the entry's cluster version. */
+  /**
+   * Whether an argument is one of these options in the entry's cluster version, and takes a word.
+   */
   boolean isOption(Arguments args, int argument) {
     return SlicedRewind.isDamageOption(args, argument)
         && (rules.treatsExpiredValues() || !SlicedRewind.isOnExpired(args, argument))
-        && (rules.selectsSenders() || !SlicedRewind.isListOption(args, argument));
+        && (rules.selectsSenders() || !SlicedRewind.isListOption(args, argument))
+        && (rules.selectsParts() || !SlicedRewind.isPartOption(args, argument));
   }
 
-  /** Reads the option at an argument, with the word after it. Returns false if there is none. */
-  boolean tryTake(Arguments args, int argument) {
-    if (argument + 1 >= args.count() || !isOption(args, argument)) {
-      return false;
+  /** Whether one of these options begins at an argument. */
+  boolean startsAt(Arguments args, int argument) {
+    return (rules.selectsParts() && SlicedRewind.isFlag(args, argument))
+        || (argument + 1 < args.count() && isOption(args, argument));
+  }
+
+  /**
+   * Reads the option that {@link #startsAt} an argument, and returns the position of its last word.
+   */
+  int take(Arguments args, int argument) {
+    if (SlicedRewind.isFlag(args, argument)) {
+      requeues |= args.is(argument, "requeue");
+      isOnlyDeleted |= args.is(argument, "onlydeleted");
+      return argument;
     }
-    if (SlicedRewind.isOnExpired(args, argument)) {
+    if (args.is(argument, "key")) {
+      takeKey(args.bytes(argument + 1));
+    } else if (SlicedRewind.isPartOption(args, argument)) {
+      parts.take(args, argument);
+    } else if (SlicedRewind.isOnExpired(args, argument)) {
       takeOnExpired(args, argument + 1);
     } else if (SlicedRewind.isListOption(args, argument)) {
       lists.take(args, argument);
@@ -59,7 +86,13 @@ final class UndoOptions {
     } else {
       throw new CommandException("ERR ONCONFLICT, BY and CLIENT may each be given only once");
     }
-    return true;
+    return argument + 1;
+  }
+
+  private void takeKey(byte[] key) {
+    if (keys.add(key) && keys.size() > ListedKeys.MAX_KEYS) {
+      throw new CommandException("ERR KEY may be given at most " + ListedKeys.MAX_KEYS + " times");
+    }
   }
 
   private void takeOnExpired(Arguments args, int argument) {
@@ -95,15 +128,36 @@ final class UndoOptions {
   }
 
   boolean isEmpty() {
-    return policy == null && onExpired == null && selector().isAll();
+    return policy == null && onExpired == null && selector().isAll() && !hasOptionsOfVersion12();
+  }
+
+  private boolean hasOptionsOfVersion12() {
+    return isOnlyDeleted || requeues || !keys.isEmpty() || !parts().isAll();
+  }
+
+  /** The keys after KEY, sorted and distinct. */
+  List<byte[]> keys() {
+    return List.copyOf(keys);
+  }
+
+  /** Whether KEY names a key, or was not given. */
+  boolean hasKey(byte[] key) {
+    return keys.isEmpty() || keys.contains(key);
+  }
+
+  Parts parts() {
+    return parts.parts();
   }
 
   WriteSelector selector() {
-    return lists.with(user, client);
+    return lists.with(user, client, isOnlyDeleted);
   }
 
   /** The error for a command that lacks what these options need. */
   CommandException lack(String needed) {
+    if (hasOptionsOfVersion12()) {
+      return new CommandException("ERR FIELD, PATH, KEY, ONLYDELETED and REQUEUE need " + needed);
+    }
     String options = onExpired == null ? "ONCONFLICT, BY and CLIENT need " : "ONEXPIRED needs ";
     return new CommandException(
         "ERR " + (lists.isEmpty() ? options : "ADDRESS, CONNECTION and COMMAND need ") + needed);
@@ -116,8 +170,10 @@ final class UndoOptions {
     } else if (isOnlyRewound && !lists.isEmpty()) {
       throw new CommandException("ERR ONLYREWOUND does not go with ADDRESS, CONNECTION or COMMAND");
     }
+    requireCompatible(isOnlyRewound);
     WriteSelector selector = selector();
-    UndoScope.Policy usual = selector.isAll() ? UndoScope.Policy.KEEP : UndoScope.Policy.MERGE;
+    UndoScope.Policy usual =
+        selector.isAll() && parts().isAll() ? UndoScope.Policy.KEEP : UndoScope.Policy.MERGE;
     return new UndoScope(
         toRevision,
         toStampMillis,
@@ -127,6 +183,22 @@ final class UndoOptions {
         selector,
         isOnlyRewound,
         rules,
-        List.of());
+        List.of(),
+        ListedKeys.of(keys()),
+        parts(),
+        requeues);
+  }
+
+  private void requireCompatible(boolean isOnlyRewound) {
+    boolean hasParts = !parts().isAll();
+    if (hasParts && (policy == UndoScope.Policy.KEEP || policy == UndoScope.Policy.RESTORE)) {
+      throw new CommandException("ERR with FIELD or PATH, ONCONFLICT must be MERGE or SUBTRACT");
+    } else if (hasParts && (requeues || (onExpired != null && onExpired != OnExpired.KEEP))) {
+      throw new CommandException("ERR FIELD and PATH do not go with ONEXPIRED or REQUEUE");
+    } else if (requeues && policy == UndoScope.Policy.RESTORE) {
+      throw new CommandException("ERR REQUEUE does not go with ONCONFLICT RESTORE");
+    } else if (isOnlyRewound && isOnlyDeleted) {
+      throw new CommandException("ERR ONLYREWOUND does not go with ONLYDELETED");
+    }
   }
 }

@@ -1,12 +1,15 @@
 package heartwood.server.types.json.path;
 
 import heartwood.server.command.CommandException;
+import heartwood.server.history.KeyPatterns;
+import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.types.json.path.Segment.Indexes;
 import heartwood.server.types.json.path.Segment.Names;
 import heartwood.server.types.json.text.Utf8;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
 import heartwood.server.version.Feature;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +79,21 @@ public final class JsonPath {
   /** The name with which a static path ends; null if it ends with an index. Not for the root. */
   public byte @Nullable [] lastName() {
     return segments.get(segments.size() - 1) instanceof Names last ? last.names().get(0) : null;
+  }
+
+  /** A pattern for each segment, if all are single names or stars. Otherwise empty. */
+  public List<GlobPattern> namePatterns() {
+    List<GlobPattern> patterns = new ArrayList<>();
+    for (Segment segment : segments) {
+      if (segment instanceof Names names && names.names().size() == 1) {
+        patterns.add(new GlobPattern(KeyPatterns.globOf(names.names().get(0))));
+      } else if (segment instanceof Segment.Wildcard) {
+        patterns.add(new GlobPattern(new byte[] {'*'}));
+      } else {
+        return List.of();
+      }
+    }
+    return patterns;
   }
 
   /** A static path without its last segment. Not for the root. */
