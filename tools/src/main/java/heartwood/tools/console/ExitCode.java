@@ -7,5 +7,8 @@ public final class ExitCode {
   public static final int USAGE = 2;
   public static final int UNHEALTHY = 3;
 
+  /** An undo has run, but has left a key possibly wrong. */
+  public static final int POSSIBLY_WRONG = 4;
+
   private ExitCode() {}
 }

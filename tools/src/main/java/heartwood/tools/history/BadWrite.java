@@ -24,9 +24,6 @@ record BadWrite(
     boolean isCut,
     long otherCount,
     List<List<Reply>> others) {
-  private static final int SHOWN = 4;
-  private static final int LINE_CHARS = 100;
-
   static BadWrite of(Reply row) {
     List<Reply> parts = Words.list(row);
     return new BadWrite(
@@ -36,32 +33,6 @@ record BadWrite(
         Words.number(parts.get(3)) == 1,
         Words.number(parts.get(4)),
         Words.list(parts.get(5)).stream().map(Words::list).toList());
-  }
-
-  /** For example {@code @48120 lpop: - element 0 = job7}. */
-  String text() {
-    List<String> sides = RevisionText.linesOf(changes, ZoneOffset.UTC);
-    String shown =
-        sides.stream()
-            .limit(SHOWN)
-            .map(each -> each.length() > LINE_CHARS ? each.substring(0, LINE_CHARS) + "..." : each)
-            .collect(joining(", "));
-    return "@"
-        + revision
-        + " "
-        + command
-        + (sides.isEmpty() ? "" : ": " + shown + (isCut || sides.size() > SHOWN ? ", ..." : ""));
-  }
-
-  String otherKeys() {
-    String names =
-        others.stream()
-            .limit(SHOWN)
-            .map(each -> KeyText.quote(Words.bytes(each.get(1))))
-            .collect(joining(" "));
-    return otherCount > SHOWN
-        ? names + " and " + (otherCount - SHOWN) + " more, which TIMELINE SHOW lists"
-        : names;
   }
 
   Map<String, Object> json() {

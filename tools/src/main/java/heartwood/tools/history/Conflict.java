@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind {@code key}, {@code expiry}, or a type's word for a part, such as {@code field}
  * @param name the name of that part
- * @param sum what the bad writes added to it in all, if it is a number
- * @param cause null in a preview of a merge
+ * @param sum what the selected writes added to it in all, if clients use it as a counter
+ * @param cause {@link Cause#NONE} in a preview of a merge
  */
 record Conflict(
     String kind,
@@ -33,13 +33,12 @@ record Conflict(
     @Nullable Value after,
     @Nullable Value now,
     @Nullable String sum,
-    @Nullable String cause) {
+    Cause cause) {
   /** Stands for the conflicts of a key that could not be read. */
-  static final Conflict UNKNOWN = new Conflict("unknown", null, null, null, null, null, null);
+  static final Conflict UNKNOWN = new Conflict("unknown", null, null, null, null, null, Cause.NONE);
 
   private static final String JSON_TYPE = "ReJSON-RL";
   private static final int SHOWN_PARTS = 4;
-  private static final int MAX_WRITES = 10_000;
 
   /** TIMELINE CONFLICTS truncates a name, and the content of a value, to this length. */
   private static final int MAX_BYTES = 4096;
@@ -54,14 +53,21 @@ record Conflict(
 
   static Conflict of(Reply row) {
     List<Reply> parts = Words.list(row);
+    Cause cause = parts.size() > 6 ? causeOf(parts.get(6)) : Cause.NONE;
+    // Any number has a difference, but that of a timestamp or a price is no sum.
+    boolean hasSum = cause == Cause.INCREMENTED && parts.get(5) instanceof Reply.BulkString;
     return new Conflict(
         Words.text(parts.get(0)),
         parts.get(1) instanceof Reply.Null ? null : Words.bytes(parts.get(1)),
         value(parts.get(2)),
         value(parts.get(3)),
         value(parts.get(4)),
-        parts.size() > 5 && parts.get(5) instanceof Reply.BulkString sum ? Words.text(sum) : null,
-        parts.size() > 6 ? Words.text(parts.get(6)) : null);
+        hasSum ? Words.text(parts.get(5)) : null,
+        cause);
+  }
+
+  static Cause causeOf(Reply word) {
+    return Cause.valueOf(Words.text(word).toUpperCase(Locale.ROOT));
   }
 
   private static @Nullable Value value(Reply reply) {
@@ -77,42 +83,20 @@ record Conflict(
         Words.list(parts.get(4)).stream().map(Words::bytes).toList());
   }
 
-  boolean isOverwritten() {
-    return Cause.OVERWRITTEN.word().equals(cause);
-  }
-
   boolean isIncremented() {
-    return Cause.INCREMENTED.word().equals(cause);
+    return cause == Cause.INCREMENTED;
   }
 
-  /** Whether this is a field of a hash or of a JSON document, whose name other keys share. */
-  boolean isField() {
-    return kind.equals("field")
-        || (name != null
-            && Stream.of(before, after, now)
-                .anyMatch(value -> value != null && value.type.equals(JSON_TYPE)));
+  boolean isOfDeletedList() {
+    return before != null && before.type.equals("list") && after == null;
   }
 
-  /** The kind, and the name of a field. */
-  String part() {
-    return name != null && isField() ? kind + " " + KeyText.quote(name) : kind;
-  }
-
-  /** For example {@code field "cents": before "900", after absent, now "5"}. */
+  /** For example {@code field "cents" was "900", became absent, and is now "5".}. */
   String text() {
-    if (equals(UNKNOWN)) {
-      return "values unknown: its history is gone or too long, or it is changing too fast";
-    }
-    String subject =
-        switch (kind) {
-          case "doubt" -> "a later write may depend on a bad one";
-          case "move" -> "kept, because the source of its move does not come back";
-          default -> name == null ? kind : kind + " " + KeyText.quote(name);
-        };
-    return subject
-        + (": before " + text(before) + ", after " + text(after) + ", now " + text(now))
-        + (sum == null ? "" : "; the bad writes added " + sum)
-        + (isOverwritten() ? "; overwritten" : "");
+    String part = name == null ? "the value" : kind + " " + KeyText.quote(name);
+    return (kind.equals("expiry") ? "the expiry" : part)
+        + (" was " + text(before) + ", became " + text(after) + ", and is now " + text(now) + ".")
+        + (sum == null ? "" : " The selected writes added " + sum + ".");
   }
 
   private String text(@Nullable Value value) {
@@ -138,14 +122,9 @@ record Conflict(
     return name == null && !value.type.equals("string") && !value.type.equals(JSON_TYPE);
   }
 
-  /**
-   * @param writes those of the key, which only its first line has
-   */
-  String json(Rewind.Key key, Iterator<BadWrite> writes) throws JsonProcessingException {
+  /** Its part of a line in the file of conflicts. */
+  Map<String, @Nullable Object> members() {
     Map<String, @Nullable Object> members = new LinkedHashMap<>();
-    members.put("db", key.database());
-    JsonLine.put(members, "key", key.name());
-    members.put("recreated", key.isRecreated());
     members.put("kind", kind);
     if (name != null) {
       JsonLine.put(members, "name", name);
@@ -158,21 +137,13 @@ record Conflict(
       members.put("after", json(after));
       members.put("now", json(now));
     }
-    if (cause != null) {
-      members.put("cause", cause);
+    if (cause != Cause.NONE) {
+      members.put("cause", cause.word());
     }
     if (sum != null) {
       members.put("sum", sum);
     }
-    if (writes.hasNext()) {
-      List<Object> listed = new ArrayList<>();
-      while (listed.size() < MAX_WRITES && writes.hasNext()) {
-        listed.add(writes.next().json());
-      }
-      members.put("writes", listed);
-      members.put("writes_truncated", writes.hasNext());
-    }
-    return JsonLine.of(members);
+    return members;
   }
 
   private @Nullable Map<String, Object> json(@Nullable Value value) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 enum OnConflict {
   KEEP("leave these keys as they are now"),
   MERGE("restore their fields, members, entries and groups that were not written again"),
-  SUBTRACT("merge, and take the bad writes out of integers to which clients have only added"),
+  SUBTRACT("merge, and take the selected writes out of integers to which clients have only added"),
   RESTORE("give these keys their old values, and drop their later writes");
 
   final String meaning;
@@ -20,11 +20,6 @@ enum OnConflict {
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);
-  }
-
-  /** Of two choices, the one that changes more. Null stands for no choice. */
-  static @Nullable OnConflict stronger(@Nullable OnConflict one, @Nullable OnConflict other) {
-    return one == null || (other != null && other.compareTo(one) > 0) ? other : one;
   }
 
   boolean merges() {

@@ -1,6 +1,9 @@
 package heartwood.tools.history;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import heartwood.resp.Reply;
+import heartwood.server.history.MissingKeys;
 import heartwood.server.history.rewind.Cause;
 import heartwood.server.history.rewind.Obstacle;
 import heartwood.server.history.rewind.OnExpired;
@@ -41,9 +44,8 @@ record Rewind(
   private static final List<String> PASSING_ERRORS =
       List.of("ERR REWIND was interrupted", "ERR REWIND was abandoned");
 
-  /** These commands leave all that a list or a string has. */
-  private static final Set<String> GROWING_COMMANDS =
-      Set.of("lpush", "rpush", "lpushx", "rpushx", "linsert", "append");
+  private static final Set<Outcome> MISSING =
+      Set.of(Outcome.TRIMMED, Outcome.PURGED, Outcome.EXCLUDED, Outcome.FORMER_CACHE);
 
   private static final List<String> HISTORY_ERRORS =
       List.of("PURGED", "COMPACTED", "ERR the read took longer");
@@ -67,6 +69,15 @@ record Rewind(
     boolean hasConflicts() {
       return conflictCount > 0 || outcome == Outcome.SKIPPED;
     }
+
+    boolean lacksHistory() {
+      return MISSING.contains(outcome);
+    }
+
+    /** Whether the name is a pattern for flushed keys whose own names are gone. */
+    boolean standsForMore() {
+      return lacksHistory() && new String(name, ISO_8859_1).endsWith(MissingKeys.Key.REST_SUFFIX);
+    }
   }
 
   /**
@@ -76,6 +87,16 @@ record Rewind(
    */
   record Page(List<Conflict> rows, boolean isRead, boolean isLast) {
     static final Page UNREAD = new Page(List.of(), false, false);
+
+    /** Whether the key is known to have no rows at all. */
+    boolean isEmpty() {
+      return isRead && isLast && rows.isEmpty();
+    }
+
+    /** The conflicts that no good write has overwritten. */
+    List<Conflict> damaged() {
+      return rows.stream().filter(each -> each.cause() != Cause.OVERWRITTEN).toList();
+    }
   }
 
   static boolean isEmpty(RetryingClient cluster, int database, long revision) {
@@ -185,7 +206,7 @@ record Rewind(
         Words.number(result.get(4)),
         Words.number(result.get(5)),
         Words.number(result.get(6)) == 1,
-        hasCause ? Cause.valueOf(Words.text(result.get(7)).toUpperCase(Locale.ROOT)) : unknown,
+        hasCause ? Conflict.causeOf(result.get(7)) : unknown,
         hasCause && Words.number(result.get(8)) == 1);
   }
 
@@ -229,20 +250,32 @@ record Rewind(
         Words.text(page.elements().get(0)).equals(FIRST_CURSOR));
   }
 
-  /** Whether history shows that all writes after the interval have only added to a key. */
-  boolean hasOnlyGrown(Key key) {
-    List<byte[]> command = Words.of("HISTORY", key.name(), "FROM", "@" + untilRevision);
-    command.addAll(Words.of("COUNT", PAGE_SIZE, "NOVALUES"));
-    if (!(call(key.database(), command) instanceof Reply.Array versions)) {
-      return false;
+  /** The groups that miss restored entries, for each key of one database, in one round trip. */
+  List<List<PassedGroup>> passedGroups(List<Key> keys) {
+    List<Key> streams = keys.stream().filter(this::mayHavePassedGroups).toList();
+    List<List<byte[]>> commands = streams.stream().map(key -> conflictsOf(key, 1)).toList();
+    commands.forEach(command -> command.add(Words.word("GROUPS")));
+    Iterator<Reply> replies =
+        streams.isEmpty()
+            ? Collections.emptyIterator()
+            : cluster.callAll(streams.get(0).database(), commands).iterator();
+    return keys.stream()
+        .map(key -> mayHavePassedGroups(key) ? groupsIn(replies.next()) : List.<PassedGroup>of())
+        .toList();
+  }
+
+  /** Only a merge puts old entries behind a group's current position. */
+  private boolean mayHavePassedGroups(Key key) {
+    return key.type().equals("stream") && onConflict.merges();
+  }
+
+  /** A node of release 0.11.0 does not know the option. */
+  private static List<PassedGroup> groupsIn(Reply reply) {
+    if (isError(reply, List.of("ERR syntax"))) {
+      return List.of();
     }
-    List<String> later =
-        versions.elements().stream()
-            .map(Words::list)
-            .filter(version -> Words.number(version.get(0)) > untilRevision)
-            .map(version -> Words.text(version.get(2)))
-            .toList();
-    return !later.isEmpty() && later.size() < PAGE_SIZE && GROWING_COMMANDS.containsAll(later);
+    List<Reply> page = Words.list(RewindCommand.require(reply, "TIMELINE CONFLICTS"));
+    return Words.list(page.get(1)).stream().map(PassedGroup::of).toList();
   }
 
   /** The bad writes to a key that stays damaged, the newest first. */

@@ -31,7 +31,8 @@ import picocli.CommandLine.Option;
     description = "Undoes the changes since a moment, or those between two moments.",
     customSynopsis = "heartwood rewind --to MOMENT [--until MOMENT] [OPTIONS]",
     footer = {
-      "heartwood writers finds bad writes, and prints this command for them.",
+      "heartwood diff, status and writers find what went wrong, and print this command for it.",
+      "The exit code is 0 if all selected keys are right, 4 if any is possibly wrong, and 1 if no write matches. --dry-run exits as the run would.",
       "A moment is a time ago (-5m), a revision (@48213), a timestamp (2026-11-21T03:15:55Z) or the name of a pin (#before-deploy).",
       "Without an address, it uses the local cluster if nothing listens on 6379, but only if it can ask at a terminal first."
     })
@@ -90,9 +91,9 @@ public final class RewindCommand implements Callable<Integer> {
       cluster.returnQuotaErrors();
       Rewind rewind = plan(cluster);
       RewindPin pin = new RewindPin(rewind, nodes.get(0).user());
-      String program = "heartwood rewind " + connect.arguments();
+      Remedies remedies = new Remedies(connect.arguments(), nodes.get(0).address());
       try {
-        int exitCode = new RewindRun(rewind, options, program, pin, Stdio.outWriter()).run();
+        int exitCode = new RewindRun(rewind, options, remedies, pin, Stdio.outWriter()).run();
         pin.remove();
         return exitCode;
       } catch (UndoSpace.Refused e) {

@@ -25,7 +25,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -61,13 +61,13 @@ final class RewindRun {
     @Option(
         names = "--conflicts",
         paramLabel = "FILE",
-        description = "Write all conflicts to this file, as JSON lines. It is replaced.")
+        description = "Write all conflicts and possibly wrong keys to this file, as JSON lines. It is replaced.")
     @Nullable Path conflictFile;
 
     @Option(
         names = "--fail-on-conflict",
         description =
-            "Exit with 1 if a conflict or a bad value stays, or would after --dry-run. The rest is still undone.")
+            "Exit with 1 in place of 4, and also if a good write has overwritten a bad value. The rest is still undone.")
     private boolean failsOnConflict;
 
     @Option(names = "--dry-run", description = "Show the preview, and change no key.")
@@ -76,7 +76,7 @@ final class RewindRun {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isConfirmed;
 
-    @Option(names = "--list", description = "Print every key with its database and result.")
+    @Option(names = "--list", description = "Print every key with its database and result, and why it is possibly wrong.")
     private boolean lists;
 
     /** Fails if these options contradict each other, or the selection. */
@@ -106,17 +106,17 @@ final class RewindRun {
 
   private static final int MAX_EXAMINED_KEYS = 20_000;
 
+  /** What one pass over all keys has found. */
+  private record Pass(Tally tally, Verdict verdict) {}
+
   private final Options options;
-  private final String program;
+  private final Remedies remedies;
   private final RewindPin pin;
   private final PrintWriter out;
   private final BufferedReader in = new BufferedReader(new InputStreamReader(Stdio.in(), UTF_8));
   private final Writers writers;
   private final WriteCounts writes;
   private Rewind rewind;
-
-  /** Compares the run with the last preview. */
-  private Shortfall shortfall;
 
   /** The interval with the author's writes just outside it; null until the first preview. */
   private @Nullable Rewind wider;
@@ -129,226 +129,175 @@ final class RewindRun {
   /** This rewind has written only after this revision. Valid once it {@link #hasRun}. */
   private long startRevision;
 
-  /**
-   * @param program the beginning of the commands that it prints
-   */
-  RewindRun(Rewind rewind, Options options, String program, RewindPin pin, PrintWriter out) {
+  RewindRun(Rewind rewind, Options options, Remedies remedies, RewindPin pin, PrintWriter out) {
     this.pin = pin;
     this.isResumed = pin.isLeftOver();
     this.rewind = rewind;
     this.options = options;
-    this.program = program;
+    this.remedies = remedies;
     this.out = out;
     writers = new Writers(rewind);
     writes = WriteCounts.of(rewind);
-    shortfall = new Shortfall(rewind.onConflict());
   }
 
   /** Returns the exit code. */
   int run() throws IOException {
     pin.set();
-    String table = writers.table(rewind, program);
+    String table = writers.table(rewind, remedies.program());
     if (!table.isEmpty()) {
       say("%n%s", table.stripTrailing());
     }
-    Tally tally = preview();
+    Pass last = preview();
     boolean asks =
-        options.asksAtTerminal() && options.onConflict == null && tally.losses().hasDamage();
+        options.asksAtTerminal() && options.onConflict == null && last.verdict.hasWrongConflicts();
     do {
       if (asks) {
-        OnConflict choice = askOnConflict(tally.losses().recommended(rewind.onConflict()));
+        OnConflict choice = askOnConflict(last.verdict.recommended());
         if (choice == null) {
           return decline();
         } else if (choice != rewind.onConflict()) {
           rewind = rewind.with(choice);
-          tally = preview();
+          last = preview();
         } else if (hasRun) {
           break;
         }
       }
       if (options.isDryRun) {
         break;
-      } else if (tally.changesNothing()) {
+      } else if (last.tally.changesNothing()) {
         if (isResumed) {
           pin.removeHolds();
         }
         break;
-      } else if (!options.isConfirmed && !confirm(tally)) {
+      } else if (!options.isConfirmed && !confirm(last.tally)) {
         return decline();
       }
-      tally = undo(tally);
-      asks = options.asksAtTerminal() && shortfall.hasConflicts();
+      long expectedCount = last.verdict.wrongCount();
+      last = undo(last.tally);
+      asks =
+          options.asksAtTerminal()
+              && last.verdict.wrongCount() > expectedCount
+              && last.verdict.hasWrongConflicts();
     } while (asks);
-    return exitCode(tally);
+    return exitCode(last);
   }
 
-  private int exitCode(Tally tally) {
-    boolean hasConflicts = tally.losses().exist() && rewind.onConflict() != OnConflict.RESTORE;
-    return options.failsOnConflict && (hasConflicts || isIncomplete(tally))
-        ? ExitCode.FAILED
-        : ExitCode.OK;
+  private int exitCode(Pass pass) {
+    boolean isWrong = pass.verdict.wrongCount() > 0 || !doubts(pass).isEmpty();
+    if (matchesNothing(pass)
+        || (options.failsOnConflict && (isWrong || pass.verdict.hasOverwrittenKeys()))) {
+      return ExitCode.FAILED;
+    }
+    return isWrong ? ExitCode.POSSIBLY_WRONG : ExitCode.OK;
   }
 
-  private boolean isIncomplete(Tally tally) {
-    return !writers.warnings().isEmpty()
-        || !writes.warnings().isEmpty()
-        || !tally.leftOut().isEmpty()
-        || (tally.losses().hasDamage() && rewind.onConflict() != OnConflict.RESTORE);
+  /** A mistyped name must not look like an undo that has succeeded. */
+  private boolean matchesNothing(Pass pass) {
+    return pass.tally.isEmpty()
+        && !rewind.selection().narrowingOptions().isEmpty()
+        && !writes.mayHaveAny();
   }
 
-  private Tally preview() throws IOException {
-    shortfall = new Shortfall(rewind.onConflict());
+  /** The warnings about damage that may stay, in keys that have no name here. */
+  private List<String> doubts(Pass pass) {
+    return Stream.of(writers.warnings(), writes.warnings(), pass.tally.warnings())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private Pass preview() throws IOException {
     rewind.space().beginPreview();
-    Tally preview = pass(true, Progress.UNKNOWN);
-    writers.countNote(preview.count(Outcome.values())).forEach(note -> say("%s", note));
-    List<String> warnings = warnings(preview, true);
-
-    if (preview.changesNothing()) {
-      say(warnings.isEmpty() ? "Nothing to undo." : "No key can be changed.");
-    } else if (options.isDryRun) {
-      say("This would change %s. No key was changed.", Tally.keys(preview.changed()));
+    Pass preview = pass(true, options.isDryRun, Progress.UNKNOWN);
+    Tally tally = preview.tally;
+    if (matchesNothing(preview)) {
+      doubts(preview).forEach(this::sayLine);
+      say(
+          "No write in the interval matches%s, so nothing was done.%s",
+          rewind.selection().narrowingOptions(), writers.similarNames());
+      return preview;
+    } else if (tally.changesNothing() && options.lists && !options.isDryRun) {
+      pass(true, true, tally.count(Outcome.values())); // No run follows that could list the keys.
     }
-    preview.cacheNote().forEach(note -> say("%s", note));
-    if (!preview.changesNothing()) {
-      writes.notes(writersCommand()).forEach(note -> say("%s", note));
+    say("%n%s", tally.table());
+    writers.countNote(tally.count(Outcome.values())).forEach(this::sayLine);
+    if (tally.changesNothing()) {
+      say(preview.verdict.wrongCount() == 0 ? "Nothing to undo." : "No key can be changed.");
+    } else {
+      if (options.isDryRun) {
+        say("This would change %s. No key was changed.", Tally.keys(tally.changed()));
+      }
+      writes.notes(remedies.writers(rewind)).forEach(this::sayLine);
     }
-    warnings.forEach(line -> say("%s", line));
-    rewind.space().warnings().forEach(line -> say("%s", line));
+    rewind.space().warnings().forEach(this::sayLine);
+    report(preview, !tally.changesNothing());
     return preview;
   }
 
-  private Tally undo(Tally preview) throws IOException {
+  private Pass undo(Tally preview) throws IOException {
     if (!hasRun) {
       startRevision = isResumed ? rewind.untilRevision() : rewind.lastRevision();
     }
     hasRun = true;
     pin.set(); // The quota may have refused it before the preview.
-    say("If this is interrupted, resume it with:");
-    say("  %s%s", commandOf(rewind), Selection.option("--conflicts", conflictFile(false)));
-    Tally done = pass(false, preview.count(Outcome.values()));
+    say("%nIf this is interrupted, resume it with:");
+    say("  %s%s", remedies.undo(rewind), Selection.option("--conflicts", conflictFile(false)));
+    Pass done = pass(false, true, preview.count(Outcome.values()));
 
-    say("Changed %s. To undo this rewind:", Tally.keys(done.changed()));
-    say(
-        "  %s --only-rewound%s",
-        commandLine(rewind.selection().keyOptions(), startRevision, rewind.lastRevision())
-            + rewind.selection().partOptions(),
-        rewind.onConflict().merges() ? " --on-conflict " + rewind.onConflict() : "");
+    say("Changed %s. To undo this rewind:", Tally.keys(done.tally.changed()));
+    say("  %s", remedies.takeBack(rewind.selection(), startRevision, rewind.lastRevision()));
     if (isResumed) {
       say("That includes the interrupted run, and every other rewind after @%d.", startRevision);
     }
-    done.cacheNote().forEach(note -> say("%s", note));
-    warnings(done, false).forEach(line -> say("%s", line));
+    report(done, false);
     return done;
   }
 
-  private String commandOf(Rewind plan) {
-    Selection selection = plan.selection();
-    return commandOf(
-        plan, selection.keyOptions() + Selection.option("--blocked-in", selection.blockedIn));
-  }
-
-  private String commandOf(Rewind plan, Rewind.Key key) {
-    return commandOf(plan, plan.selection().optionsOf(key.database(), key.name()));
-  }
-
-  private String commandOf(Rewind plan, String keyOptions) {
-    boolean isDefault = plan.onConflict() == plan.selection().defaultOnConflict();
-    return commandLine(keyOptions, plan.toRevision(), plan.untilRevision())
-        + plan.selection().authorOptions()
-        + plan.selection().partOptions()
-        + (plan.requeues() ? " --requeue" : "")
-        + (isDefault ? "" : " --on-conflict " + plan.onConflict())
-        + (plan.onExpired() == OnExpired.KEEP ? "" : " --on-expired " + plan.onExpired());
-  }
-
-  private String writersCommand() {
-    return program.replaceFirst("^heartwood rewind", "heartwood writers")
-        + (" --since @" + rewind.toRevision() + " --until @" + rewind.untilRevision());
-  }
-
-  private String commandLine(String keyOptions, long first, long last) {
-    return program + keyOptions + " --to @" + first + " --until @" + last;
-  }
-
-  /** Goes over all keys once, and prints the totals. */
-  private Tally pass(boolean isPreview, long keyCount) throws IOException {
-    Tally tally = new Tally(rewind.onConflict(), rewind.onExpired());
-    Consumer<Diagnosis> judge = diagnosis -> addConflict(diagnosis, tally.losses());
-    judge = judge.andThen(isPreview ? shortfall::onPreview : shortfall::onRun);
-    // A restore leaves no conflict to examine.
-    boolean examines = isPreview || rewind.onConflict() != OnConflict.RESTORE;
+  /** Goes over all keys once. */
+  private Pass pass(boolean isPreview, boolean mayList, long keyCount) throws IOException {
+    Pass pass = new Pass(new Tally(rewind.onExpired()), new Verdict(rewind, remedies));
+    boolean lists = mayList && options.lists;
     long examinedCount = 0;
     Path path = conflictFile(isPreview);
-    try (Output file = path == null ? null : OutputFile.create(path, true);
+    try (ConflictFile file = path == null ? null : new ConflictFile(rewind, path);
         Progress progress = Progress.beginKeys(isPreview ? "comparing" : "rewinding", keyCount)) {
       for (int database : rewind.selection().databases()) {
         List<Rewind.Key> batch = new ArrayList<>();
         for (Rewind.Key key : rewind.keys(database, isPreview)) {
-          if (!tally.add(key)) {
+          if (!pass.tally.add(key)) {
             continue;
           }
           progress.add(1);
-          if (examines && key.hasConflicts() && examinedCount++ < MAX_EXAMINED_KEYS) {
+          if (Diagnosis.mayHideLoss(key)
+              || (key.hasConflicts() && examinedCount++ < MAX_EXAMINED_KEYS)) {
             batch.add(key);
           } else {
-            judge.accept(Diagnosis.byCause(rewind, key));
+            judge(List.of(Diagnosis.byResult(rewind, key, writes.isBlind())), pass, lists, file);
           }
           if (batch.size() == BATCH_KEYS) {
-            Diagnosis.of(rewind, batch).forEach(judge);
+            judge(Diagnosis.of(rewind, batch, writes.isBlind()), pass, lists, file);
             batch.clear();
           }
-          if (options.lists && isPreview == options.isDryRun) {
-            String outcome = key.outcome().name().toLowerCase(Locale.ROOT);
-            say("%d %s %s", database, outcome, KeyText.quoteWhole(key.name()));
-          }
-          if (file != null && key.hasConflicts()) {
-            Iterator<BadWrite> writes = rewind.writes(key, Rewind.PAGE_SIZE);
-            for (Conflict conflict : rewind.conflicts(key, Rewind.PAGE_SIZE)) {
-              file.stream().write((conflict.json(key, writes) + "\n").getBytes(US_ASCII));
-              writes = Collections.emptyIterator();
-            }
-          }
         }
-        Diagnosis.of(rewind, batch).forEach(judge);
+        judge(Diagnosis.of(rewind, batch, writes.isBlind()), pass, lists, file);
       }
       if (file != null) {
         file.commit();
       }
     }
-    say("%n%s", tally.table(isPreview));
-    if (tally.revivedCount() > 0) {
-      say(
-          "The bad writes had removed %s of these. Writes that found no key meanwhile, such as DEL or EXPIRE, are not replayed.",
-          Tally.keys(tally.revivedCount()));
-    }
-    return tally;
+    return pass;
   }
 
-  private void addConflict(Diagnosis diagnosis, Losses losses) {
-    Rewind.Key key = diagnosis.key();
-    if (!key.hasConflicts()) {
-      return;
+  private void judge(List<Diagnosis> keys, Pass pass, boolean lists, @Nullable ConflictFile file)
+      throws IOException {
+    for (Diagnosis each : keys) {
+      pass.verdict.add(each);
+      if (lists) {
+        sayLine(each.line());
+      }
+      if (file != null) {
+        file.add(each);
+      }
     }
-    Obstacle obstacle = rewind.obstacle(key);
-    if (obstacle != null && !(obstacle.restoresKey() && diagnosis.needsNoRestore())) {
-      losses.obstacles.add(key, obstacle, commandPast(obstacle, key));
-    } else if (key.outcome() != Outcome.EXPIRED || key.cause() == Cause.OVERWRITTEN) {
-      losses.add(diagnosis); // Otherwise the expiry is in the way, and no later write.
-    }
-  }
-
-  /** The command changes only keys that have this obstacle. */
-  private String commandPast(Obstacle obstacle, Rewind.Key key) {
-    long to = obstacle.toRevision();
-    long until = obstacle.untilRevision();
-    if (obstacle.restoresKey()) {
-      return commandLine(rewind.selection().optionsOf(key.database(), key.name()), to, until)
-          + " --on-conflict restore";
-    }
-    Rewind remedy = rewind.between(to, until);
-    return rewind.selection().blockedIn == null
-        ? commandOf(remedy) + BlockedKeys.optionOf(rewind)
-        : commandOf(remedy, key);
   }
 
   /** The file that a pass writes. A restore ends its conflicts, so the preview's file stays. */
@@ -356,26 +305,17 @@ final class RewindRun {
     return isPreview || rewind.onConflict() != OnConflict.RESTORE ? options.conflictFile : null;
   }
 
-  /** All that does not get its old value, and the later writes that are dropped. */
-  private List<String> warnings(Tally tally, boolean isPreview) {
-    List<String> lines = new ArrayList<>(writers.warnings());
-    lines.addAll(writes.warnings());
-    lines.addAll(tally.leftOut());
-    lines.addAll(tally.expired().lines(rewind, this::commandOf));
-    if (tally.losses().exist()) {
-      lines.addAll(tally.losses().lines(rewind, isPreview));
-      lines.add(whereConflictsAre(isPreview));
+  /** Prints the notes and warnings, and last the verdict. */
+  private void report(Pass pass, boolean isExpected) {
+    List<String> doubts = doubts(pass);
+    Stream.of(pass.tally.notes(), pass.verdict.notes(), widerLines(), doubts)
+        .flatMap(List::stream)
+        .forEach(this::sayLine);
+    if (rewind.selection().hasPipedKeys()) {
+      say("A printed command with --keys - needs the same list on standard input, and --yes.");
     }
-    boolean hasRestored = !isPreview && rewind.onConflict() == OnConflict.RESTORE;
-    if (!hasRestored && !shortfall.hasConflicts()) {
-      lines.addAll(tally.losses().recommendation(rewind, this::commandOf));
-    }
-    lines.addAll(widerLines());
-    lines.addAll(shortfall.lines(rewind, this::commandOf, this::commandOf));
-    if (isIncomplete(tally)) {
-      lines.add(isPreview ? "The undo would be incomplete." : "The undo is incomplete.");
-    }
-    return lines;
+    say("");
+    pass.verdict.lines(isExpected, !doubts.isEmpty()).forEach(this::sayLine);
   }
 
   private List<String> widerLines() {
@@ -396,17 +336,7 @@ final class RewindRun {
             "WARNING: this writer also wrote "
                 + String.join(" and ", sides)
                 + ". If those writes are bad too, stop it and run:",
-            "  " + commandOf(wider.with(rewind.onConflict())));
-  }
-
-  private String whereConflictsAre(boolean isPreview) {
-    String all = isPreview || conflictFile(false) != null ? "All" : "The preview's";
-    if (options.conflictFile != null) {
-      return all + " conflicts are in " + options.conflictFile + ".";
-    }
-    return rewind.onConflict() == OnConflict.RESTORE && !isPreview
-        ? "HISTORY shows the dropped writes."
-        : "--conflicts FILE saves all conflicts.";
+            "  " + remedies.undo(wider.with(rewind.onConflict())));
   }
 
   /**
@@ -460,11 +390,15 @@ final class RewindRun {
 
   private int decline() {
     if (hasRun) {
-      say("No further key was changed. The undo is incomplete.");
-      return options.failsOnConflict ? ExitCode.FAILED : ExitCode.OK;
+      say("No further key was changed.");
+      return options.failsOnConflict ? ExitCode.FAILED : ExitCode.POSSIBLY_WRONG;
     }
     say("No key was changed.%s", Terminals.isInput() ? "" : " Without a terminal, add --yes.");
     return ExitCode.FAILED;
+  }
+
+  private void sayLine(String line) {
+    say("%s", line);
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency of this module.

@@ -291,10 +291,18 @@ final class Selection {
     }
   }
 
+  String patternOptions() {
+    return escapes.option() + option("--match", pattern);
+  }
+
+  /** All options that can make an undo select no write. Empty if there are none. */
+  String narrowingOptions() {
+    return option("--match", pattern) + option("--keys", keyFile) + authorOptions() + partOptions();
+  }
+
   /** The options that select the same keys, for a shell. */
   String keyOptions() {
-    return escapes.option()
-        + option("--match", pattern)
+    return patternOptions()
         + (database == null ? "" : " --db " + database)
         + (database == null && (isAll || !namesKeys()) ? " --all" : "")
         + options("--exclude", excluded)

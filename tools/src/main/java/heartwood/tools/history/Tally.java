@@ -26,18 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class Tally {
   private static final int EXAMPLES = 3;
 
-  /** The closing lines name this many keys of each database and result. */
-  private static final int NAMED = 10;
-
-  private static final Set<Outcome> MISSING =
-      EnumSet.of(Outcome.TRIMMED, Outcome.PURGED, Outcome.EXCLUDED, Outcome.FORMER_CACHE);
-
   /** Hashes of the keys without history, which several pages may report. */
   private final Set<Long> missing = new HashSet<>();
 
   private final Map<Integer, Map<Outcome, Row>> rows = new TreeMap<>();
-  private final Losses losses;
-  private final ExpiredKeys expired = new ExpiredKeys();
   private final OnExpired onExpired;
 
   private final List<String> droppedIndexes = new ArrayList<>();
@@ -54,9 +46,8 @@ final class Tally {
     private boolean hasMore;
   }
 
-  Tally(OnConflict onConflict, OnExpired onExpired) {
+  Tally(OnExpired onExpired) {
     this.onExpired = onExpired;
-    losses = new Losses(onConflict != OnConflict.RESTORE);
   }
 
   /**
@@ -71,41 +62,32 @@ final class Tally {
               + " of database "
               + key.database()
               + " "
-              + describe(key.outcome(), false));
+              + describe(key.outcome()));
       return false;
     }
     if (key.outcome() == Outcome.CACHE) {
       cacheKey = cacheKey == null ? key : cacheKey;
       return false;
     }
-    expired.add(key);
     revivedCount += key.isRevived() ? 1 : 0;
-    if (MISSING.contains(key.outcome()) && !missing.add(Hash64.hash(key.database(), key.name()))) {
+    if (key.lacksHistory() && !missing.add(Hash64.hash(key.database(), key.name()))) {
       return false;
     }
     Row row =
         rows.computeIfAbsent(key.database(), each -> new EnumMap<>(Outcome.class))
             .computeIfAbsent(key.outcome(), each -> new Row());
-    if (MISSING.contains(key.outcome())
-        && new String(key.name(), ISO_8859_1).endsWith(MissingKeys.Key.REST_SUFFIX)) {
+    if (key.standsForMore()) {
       row.hasMore = true;
       row.examples.add(0, KeyText.quote(key.name()));
-    } else if (row.count++ < NAMED) {
+    } else if (row.count++ < EXAMPLES) {
       row.examples.add(KeyText.quote(key.name()));
     }
     return true;
   }
 
-  long revivedCount() {
-    return revivedCount;
-  }
-
-  Losses losses() {
-    return losses;
-  }
-
-  ExpiredKeys expired() {
-    return expired;
+  /** Whether the undo has met no key and no index at all. */
+  boolean isEmpty() {
+    return rows.isEmpty() && cacheKey == null && droppedIndexes.isEmpty();
   }
 
   long count(Outcome... outcomes) {
@@ -128,8 +110,8 @@ final class Tally {
     return changed() + count(Outcome.REINDEXED) == 0;
   }
 
-  /** One line for each database and result; empty if there are no keys. */
-  String table(boolean isPreview) {
+  /** The counts of a preview, by database and result; empty if there are no keys. */
+  String table() {
     TextTable table = new TextTable("DB", "KEYS", "RESULT", "EXAMPLES");
     rows.forEach(
         (database, ofDatabase) ->
@@ -138,69 +120,50 @@ final class Tally {
                     table.row(
                         database.toString(),
                         String.format(Locale.ROOT, row.hasMore ? "over %,d" : "%,d", row.count),
-                        describe(outcome, isPreview),
+                        describe(outcome),
                         row.examples.stream().limit(EXAMPLES).collect(joining(" ")))));
     return rows.isEmpty() ? "" : table.toString();
   }
 
-  /**
-   * The lines that name the dropped indexes, and the keys whose old value is gone; empty if there
-   * are none.
-   */
-  List<String> leftOut() {
-    List<String> lines = new ArrayList<>(droppedIndexes);
-    for (Outcome outcome :
-        EnumSet.of(
-            Outcome.EXPIRED,
-            Outcome.TRIMMED,
-            Outcome.PURGED,
-            Outcome.EXCLUDED,
-            Outcome.FORMER_CACHE)) {
-      rows.forEach(
-          (database, ofDatabase) -> {
-            Row row = ofDatabase.get(outcome);
-            if (row != null) {
-              lines.add(
-                  String.format(
-                      Locale.ROOT,
-                      "WARNING: %s of database %d %s: %s%s",
-                      (row.hasMore ? "over " : "") + keys(row.count),
-                      database,
-                      describe(outcome, false),
-                      String.join(" ", row.examples),
-                      row.count > NAMED ? " and more, which --list prints" : ""));
-            }
-          });
-    }
-    return lines;
+  /** A line for each index that stays dropped. */
+  List<String> warnings() {
+    return droppedIndexes;
   }
 
-  /** Says that cache keys were left out, if any were. That makes no undo incomplete. */
-  List<String> cacheNote() {
-    return cacheKey == null
-        ? List.of()
-        : List.of(
-            "Cache keys are left as they are, such as %s in database %d."
-                .formatted(KeyText.quote(cacheKey.name()), cacheKey.database()));
+  /** The lines about what an undo never changes. They make no key possibly wrong. */
+  List<String> notes() {
+    List<String> lines = new ArrayList<>();
+    if (revivedCount > 0) {
+      lines.add(
+          "The selected writes had removed "
+              + keys(revivedCount)
+              + ". Writes that found no key meanwhile, such as DEL or EXPIRE, are not replayed.");
+    }
+    if (cacheKey != null) {
+      lines.add(
+          "Cache keys are left as they are, such as %s in database %d."
+              .formatted(KeyText.quote(cacheKey.name()), cacheKey.database()));
+    }
+    return lines;
   }
 
   static String keys(long count) {
     return Plural.of(count, "key");
   }
 
-  private String describe(Outcome outcome, boolean isPreview) {
+  private String describe(Outcome outcome) {
     String orExpired = onExpired == OnExpired.DELETE ? ", or would have expired" : "";
     return switch (outcome) {
-      case RESTORED -> isPreview ? "to restore" : "restored";
-      case DELETED -> isPreview ? "to delete (they did not exist" + orExpired + ")" : "deleted";
-      case MERGED -> isPreview ? "to merge" : "merged";
+      case RESTORED -> "to restore";
+      case DELETED -> "to delete (they did not exist" + orExpired + ")";
+      case MERGED -> "to merge";
       case UNCHANGED -> "already have the old value";
       case EXPIRED -> "not restored (the old value has expired)";
       case SKIPPED -> "kept (in conflict with other writes)";
       case TRIMMED -> "not restored (history trimmed by history-max-versions-per-key)";
       case DROPPED ->
           "was dropped in the interval, and is not restored. Create it again with FT.CREATE.";
-      case REINDEXED -> isPreview ? "indexes to restore" : "indexes restored";
+      case REINDEXED -> "indexes to restore";
       case PURGED -> "not restored (history purged)";
       case EXCLUDED -> "not restored (no history, by history-exclude-pattern)";
       case CACHE -> "left out (cache keys)";

@@ -98,12 +98,21 @@ final class WriteCounts {
     return reply instanceof Reply.Null ? "" : Words.text(reply);
   }
 
-  /** The lines about bad writes that may stay. They make an undo incomplete. */
+  /** Whether the undo may take a write. The count ignores a list of keys, and the parts. */
+  boolean mayHaveAny() {
+    return !selection.hasParts() && !selection.hasKeyFile() && (!isComplete || selectedCount > 0);
+  }
+
+  /** Whether the undo takes several writes, and nothing says which of them were wrong. */
+  boolean isBlind() {
+    return !selection.isSelective()
+        && !selection.isOnlyRewound
+        && !(isComplete && selectedCount <= 1);
+  }
+
+  /** The lines about bad writes that may stay, in keys that the undo cannot name. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>();
-    if (isComplete && selection.hasLists() && selectedCount == 0) {
-      lines.add("WARNING: No write in the interval matches" + selection.authorOptions() + ".");
-    }
     if (unknownCount > 0) {
       lines.add(
           "WARNING: history lacks the address or connection of "

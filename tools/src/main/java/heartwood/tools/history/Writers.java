@@ -171,23 +171,18 @@ final class Writers {
         .count();
   }
 
-  /**
-   * The lines about a mistyped author, and about writes that may be the selected author's, and
-   * stay.
-   */
+  /** A sentence with the names that the user may have meant; empty if there are none. */
+  String similarNames() {
+    String similar =
+        similar("--by", selection.user, Writer::user)
+            + similar("--client", selection.client, Writer::client);
+    return similar.isEmpty() || count(this::isSelected) > 0 ? "" : " Similar names:" + similar;
+  }
+
+  /** The lines about writes that may be the selected author's, and stay. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>();
     boolean hasName = selection.user != null || selection.client != null;
-    if (hasName && !selection.hasLists() && count(this::isSelected) == 0) {
-      String similar =
-          similar("--by", selection.user, Writer::user)
-              + similar("--client", selection.client, Writer::client);
-      lines.add(
-          "WARNING: No write in the interval matches"
-              + selection.authorOptions()
-              + "."
-              + (similar.isEmpty() ? "" : " Similar names:" + similar));
-    }
     long withoutAuthor = count(writer -> writer.user == null);
     if (hasName && withoutAuthor > 0) {
       lines.add(

@@ -1,0 +1,174 @@
+package heartwood.tools.history;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import heartwood.rdb.KeyText;
+import heartwood.resp.ByteText;
+import heartwood.server.history.rewind.Obstacle;
+import heartwood.server.history.rewind.OnExpired;
+import heartwood.tools.client.Words;
+import heartwood.tools.console.ShellWord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The commands that {@code heartwood rewind} prints, quoted for a shell. Immutable.
+ *
+ * @param connect the options that reach the cluster
+ * @param address of one node, for programs that do not take those options
+ */
+record Remedies(String connect, String address) {
+  /** The prefix and the name of a BullMQ queue, in the name of one of its lists. */
+  private static final Pattern BULLMQ_LIST =
+      Pattern.compile("([!-~]+):([!-~&&[^:]]+):(?:wait|paused|active)");
+
+  private static final ByteText ESCAPES = ByteText.asciiExcept("\\");
+
+  String program() {
+    return "heartwood rewind " + connect;
+  }
+
+  /** The command that runs an undo. */
+  String undo(Rewind plan) {
+    Selection selection = plan.selection();
+    return undo(
+        plan, selection.keyOptions() + Selection.option("--blocked-in", selection.blockedIn));
+  }
+
+  private String undo(Rewind plan, String keyOptions) {
+    boolean isDefault = plan.onConflict() == plan.selection().defaultOnConflict();
+    return commandLine(keyOptions, plan.toRevision(), plan.untilRevision())
+        + plan.selection().authorOptions()
+        + plan.selection().partOptions()
+        + (plan.requeues() ? " --requeue" : "")
+        + (isDefault ? "" : " --on-conflict " + plan.onConflict())
+        + (plan.onExpired() == OnExpired.KEEP ? "" : " --on-expired " + plan.onExpired());
+  }
+
+  /**
+   * The command that takes back the rewinds between two revisions. It subtracts whatever the undo
+   * did, because clients may add to any restored counter before it runs.
+   */
+  String takeBack(Selection selection, long first, long last) {
+    return commandLine(selection.keyOptions(), first, last)
+        + (selection.partOptions() + " --only-rewound --on-conflict " + OnConflict.SUBTRACT);
+  }
+
+  private String commandLine(String keyOptions, long first, long last) {
+    return program() + keyOptions + " --to @" + first + " --until @" + last;
+  }
+
+  String writers(Rewind plan) {
+    return "heartwood writers %s --since @%s --until @%s"
+        .formatted(connect, plan.toRevision(), plan.untilRevision());
+  }
+
+  private String diff(Rewind plan, int database) {
+    return "heartwood diff %s%s --db %s --from @%s --to @%s"
+        .formatted(
+            connect,
+            plan.selection().patternOptions(),
+            database,
+            plan.toRevision(),
+            plan.untilRevision());
+  }
+
+  /**
+   * The commands for all keys with a problem. Empty if each key needs {@linkplain #ofKey its own}.
+   *
+   * @param advised the undo with the choices that repair the most keys
+   */
+  List<String> ofAll(Rewind advised, Problem problem, Rewind.Key example) {
+    return switch (problem) {
+      case KEPT, INCREMENTED, QUEUE -> List.of(undo(advised));
+      case UNSELECTED, COMMANDS -> List.of(diff(advised, example.database()));
+      case EXPIRED ->
+          List.of(undo(advised.with(OnExpired.DELETE)), undo(advised.with(OnExpired.RENEW)));
+      case NOT_RENEWED -> List.of(undo(advised.with(OnExpired.DELETE)));
+      case MOVE, EXISTENCE, AMENDED, DOUBT ->
+          List.of(cli(example, "HISTORY", example.name(), "WITHAUTHOR"));
+      case TRIMMED, PURGED, EXCLUDED, FORMER_CACHE -> List.of("heartwood help restore");
+      case BLOCKED, ENTANGLED, GROUP, IDS, IN_FLIGHT -> List.of();
+    };
+  }
+
+  /** The lines for one key. Keys may share them. */
+  List<String> ofKey(Rewind plan, Problem problem, Diagnosis diagnosis) {
+    Rewind.Key key = diagnosis.key();
+    return switch (problem) {
+      case BLOCKED, ENTANGLED -> List.of(past(plan, requireNonNull(diagnosis.obstacle()), key));
+      case GROUP -> deliveries(key, diagnosis.groups());
+      case IN_FLIGHT -> List.of(copy(key, beforeDeletion(plan, diagnosis)));
+      case IDS -> List.of(oldJobs(key, beforeDeletion(plan, diagnosis)));
+      default -> List.of();
+    };
+  }
+
+  /** The command changes only keys that have this obstacle. */
+  private String past(Rewind plan, Obstacle obstacle, Rewind.Key key) {
+    String keyOptions = plan.selection().optionsOf(key.database(), key.name());
+    Rewind wider = plan.between(obstacle.toRevision(), obstacle.untilRevision());
+    if (obstacle.restoresKey()) {
+      return commandLine(keyOptions, wider.toRevision(), wider.untilRevision())
+          + " --on-conflict restore";
+    }
+    return plan.selection().blockedIn == null
+        ? undo(wider) + BlockedKeys.optionOf(plan)
+        : undo(wider, keyOptions);
+  }
+
+  private List<String> deliveries(Rewind.Key key, List<PassedGroup> groups) {
+    List<String> lines = new ArrayList<>();
+    for (PassedGroup group : groups) {
+      lines.add(cli(key, "XGROUP", "SETID", key.name(), group.name(), group.id()));
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "  The group %s then gets %,d that it has missed, and %,d a second time.",
+              KeyText.quote(group.name()),
+              group.missedCount(),
+              group.twiceCount()));
+    }
+    return lines;
+  }
+
+  /** With a selector, good writes may have changed a list between --to and its deletion. */
+  private static long beforeDeletion(Rewind plan, Diagnosis diagnosis) {
+    Conflict conflict = diagnosis.example();
+    Conflict.Value before = conflict == null ? null : conflict.before();
+    return before == null ? plan.toRevision() : Math.max(plan.toRevision(), before.revision());
+  }
+
+  private String oldJobs(Rewind.Key key, long revision) {
+    Matcher name = BULLMQ_LIST.matcher(new String(key.name(), ISO_8859_1));
+    if (!name.matches()) {
+      return copy(key, revision);
+    }
+    return "node docs/examples/requeue.js %s %s %s %s"
+        .formatted(
+            ShellWord.of("redis://" + address + "/" + key.database()),
+            ShellWord.of(name.group(2)),
+            revision,
+            ShellWord.of(name.group(1)));
+  }
+
+  /** The copy's name has the key's slot, which a redirect port requires. */
+  private String copy(Rewind.Key key, long revision) {
+    String name = new String(key.name(), ISO_8859_1);
+    String copy = (name.contains("}") ? name : "{" + name + "}") + ":old";
+    return cli(key, "REWIND", key.name(), "TO", "@" + revision, "AS", copy.getBytes(ISO_8859_1));
+  }
+
+  private String cli(Rewind.Key key, Object... words) {
+    List<String> texts = Words.of(words).stream().map(ESCAPES::of).toList();
+    return ("heartwood cli " + connect + " -c")
+        + (key.database() == 0 ? "" : " -n " + key.database())
+        + (texts.stream().anyMatch(text -> text.contains("\\")) ? " --escaped " : " ")
+        + texts.stream().map(ShellWord::of).collect(joining(" "));
+  }
+}
