@@ -1,12 +1,8 @@
 package heartwood.tools.history;
 
-import static java.util.stream.Collectors.joining;
 
-import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
-import heartwood.tools.cli.RevisionText;
 import heartwood.tools.client.Words;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

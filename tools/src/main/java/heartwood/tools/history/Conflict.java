@@ -2,19 +2,15 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
 import heartwood.server.history.rewind.Cause;
 import heartwood.tools.client.Words;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -120,6 +120,10 @@ record Diagnosis(
     } else if (problem == Problem.MOVE && example != null && example.isOfDeletedList()) {
       problem = Problem.IN_FLIGHT;
     }
+    if (groups.contains(PassedGroup.UNKNOWN)) {
+      Problem doubt = problem == null ? Problem.DOUBT : problem;
+      return new Diagnosis(key, doubt, example, obstacle, List.of());
+    }
     return new Diagnosis(key, problem, example, obstacle, groups);
   }
 

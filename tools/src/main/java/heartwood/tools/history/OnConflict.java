@@ -1,7 +1,6 @@
 package heartwood.tools.history;
 
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** What a rewind does with a key that was written again after the damage. */
 enum OnConflict {

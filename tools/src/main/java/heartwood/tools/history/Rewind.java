@@ -271,11 +271,10 @@ record Rewind(
 
   /** A node of release 0.11.0 does not know the option. */
   private static List<PassedGroup> groupsIn(Reply reply) {
-    if (isError(reply, List.of("ERR syntax"))) {
-      return List.of();
+    if (!(reply instanceof Reply.Array page)) {
+      return isError(reply, List.of("ERR syntax")) ? List.of() : List.of(PassedGroup.UNKNOWN);
     }
-    List<Reply> page = Words.list(RewindCommand.require(reply, "TIMELINE CONFLICTS"));
-    return Words.list(page.get(1)).stream().map(PassedGroup::of).toList();
+    return Words.list(page.elements().get(1)).stream().map(PassedGroup::of).toList();
   }
 
   /** The bad writes to a key that stays damaged, the newest first. */

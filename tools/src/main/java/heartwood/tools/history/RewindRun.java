@@ -1,17 +1,11 @@
 package heartwood.tools.history;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.rdb.KeyText;
-import heartwood.server.history.rewind.Cause;
-import heartwood.server.history.rewind.Obstacle;
 import heartwood.server.history.rewind.OnExpired;
 import heartwood.server.history.rewind.ValueRestorer.Outcome;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
-import heartwood.tools.console.Output;
-import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Progress;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Terminals;
@@ -21,8 +15,6 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -61,7 +53,8 @@ final class RewindRun {
     @Option(
         names = "--conflicts",
         paramLabel = "FILE",
-        description = "Write all conflicts and possibly wrong keys to this file, as JSON lines. It is replaced.")
+        description =
+            "Write all conflicts and possibly wrong keys to this file, as JSON lines. It is replaced.")
     @Nullable Path conflictFile;
 
     @Option(
@@ -76,7 +69,9 @@ final class RewindRun {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isConfirmed;
 
-    @Option(names = "--list", description = "Print every key with its database and result, and why it is possibly wrong.")
+    @Option(
+        names = "--list",
+        description = "Print every key with its database and result, and why it is possibly wrong.")
     private boolean lists;
 
     /** Fails if these options contradict each other, or the selection. */

@@ -1,10 +1,8 @@
 package heartwood.tools.history;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
 import heartwood.rdb.KeyText;
-import heartwood.server.history.MissingKeys;
 import heartwood.server.history.rewind.OnExpired;
 import heartwood.server.history.rewind.ValueRestorer.Outcome;
 import heartwood.storage.Hash64;
@@ -12,7 +10,6 @@ import heartwood.tools.console.Plural;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;

@@ -13,6 +13,7 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.collection.GroupedType;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.version.Feature;
@@ -24,7 +25,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The type of streams, with their consumer groups. */
-public enum StreamType implements DataType, UnitType {
+public enum StreamType implements DataType, GroupedType {
   STREAM;
 
   @Override
@@ -139,6 +140,16 @@ public enum StreamType implements DataType, UnitType {
   @Override
   public boolean diff(ValuePair values, DiffPage page) {
     return new StreamDiff(values, page).diff();
+  }
+
+  @Override
+  public byte[] positionOf(Unit group) {
+    return StreamUnits.positionOf(group);
+  }
+
+  @Override
+  public String textOf(byte[] entryId) {
+    return StreamLayout.idOf(ByteBuffer.wrap(entryId)).toString();
   }
 
   @Override

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.server.command.RedisText;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.collection.Unit;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,13 @@ final class StreamUnits {
 
   static boolean hasPendingEntries(Unit unit) {
     return unit.kind().equals(GROUP) && !unit.content().get(1).equals(textOf(0));
+  }
+
+  /** The unit id of the group's last delivered entry. */
+  static byte[] positionOf(Unit group) {
+    StreamId id = idOf(KeyLayout.bytes(group.content().get(0)));
+    byte[] rawKey = StreamLayout.entryKey(0, id);
+    return Arrays.copyOfRange(rawKey, KeyLayout.ELEMENT_HEAD - 1, rawKey.length);
   }
 
   static boolean put(StreamValue draft, Unit unit, StreamValue source) {
@@ -135,7 +144,11 @@ final class StreamUnits {
   }
 
   private static StreamId idOf(Unit entry) {
-    String[] parts = new String(entry.name(), StandardCharsets.US_ASCII).split("-", 2);
+    return idOf(entry.name());
+  }
+
+  private static StreamId idOf(byte[] text) {
+    String[] parts = new String(text, StandardCharsets.US_ASCII).split("-", 2);
     return new StreamId(Long.parseUnsignedLong(parts[0]), Long.parseUnsignedLong(parts[1]));
   }
 }
