@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
     name = "erase",
     description = "Removes the old values of keys from the history, and from every node's files.",
     footer = {
-      "Without --delete, it keeps current values.",
+      "Without --delete, it keeps current values. If no key matches, the exit code is 1.",
       "Without an address, it uses the local cluster if nothing listens on 6379, but only if it can ask at a terminal first."
     })
 @Page(
@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
     },
     groups = {
       "What to erase: --match --db --all --delete --escaped",
-      "The run: --dry-run --yes",
+      "The run: --dry-run --yes --again",
       "If something is in the way: --force --shorten-history"
     })
 public final class EraseCommand implements Callable<Integer> {
@@ -83,6 +83,11 @@ public final class EraseCommand implements Callable<Integer> {
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean isConfirmed;
+
+  @Option(
+      names = "--again",
+      description = "Repeat an erasure. Its keys are purged already, so it succeeds without a match.")
+  private boolean isRepeated;
 
   @Option(
       names = "--force",
@@ -129,7 +134,7 @@ public final class EraseCommand implements Callable<Integer> {
       String noMatch = pattern == null || found.hasMatch ? "" : noMatchWarning(purge, cluster);
       out.append(noMatch).flush();
       if (isDryRun) {
-        return ExitCode.OK;
+        return exitCode(found);
       } else if (!silent.isEmpty() && !isForced) {
         throw Failure.unhealthy(
             "nothing was erased. Start or remove "
@@ -148,8 +153,16 @@ public final class EraseCommand implements Callable<Integer> {
       Map<String, String> left = files.run();
       report(purged, files.orphansObstacle(), left, out);
       out.append(purged.hasMatch ? "" : noMatch).flush();
-      return left.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+      return left.isEmpty() ? exitCode(purged) : ExitCode.FAILED;
     }
+  }
+
+  /** A mistyped name must not look like an erasure that has succeeded. */
+  private int exitCode(Purge.Count count) {
+    if (count.keyCount == 0 && !isRepeated) {
+      throw Failure.failed("no key matched. If this repeats an earlier erasure, add --again.");
+    }
+    return ExitCode.OK;
   }
 
   private List<Integer> databases() {
@@ -289,7 +302,7 @@ public final class EraseCommand implements Callable<Integer> {
     out.println(
         left.isEmpty()
             ? "Apart from these, the old values are in no node's log or state."
-            : "The erasure is incomplete. Remove the cause, and run the same command again.");
+            : "The erasure is incomplete. Remove the cause, and run the same command with --again.");
     out.flush();
   }
 
@@ -302,7 +315,7 @@ public final class EraseCommand implements Callable<Integer> {
 
   /** Those that repeat this erasure. They delete nothing, because a key may have a new value. */
   private String arguments() {
-    List<String> words = new ArrayList<>(List.of(connect.arguments()));
+    List<String> words = new ArrayList<>(List.of(connect.arguments(), "--again"));
     ParseResult given = requireNonNull(spec).commandLine().getParseResult();
     for (String name : List.of("--db", "--all", "--escaped", "--force", "--yes", "--match")) {
       if (given.hasMatchedOption(name)) {

@@ -116,7 +116,7 @@ class EraseTest {
       assertThat(filesWithMarker(cluster.directory(1))).isEmpty();
 
       cluster.start(3);
-      assertThat(run(cluster, "erase", "k\u00fc", "typo", "--yes")).as(output.toString()).isZero();
+      assertThat(run(cluster, "erase", "k\u00fc", "typo", "--yes", "--again")).as(output.toString()).isZero();
       assertThat(output.toString()).containsPattern("database 0 has no history of .*\"typo\"");
       NODES.forEach(node -> assertThat(filesWithMarker(cluster.directory(node))).isEmpty());
     }
@@ -146,23 +146,20 @@ class EraseTest {
   }
 
   @Test
-  void theLastLineWarnsOfAPatternWithoutAMatch() {
+  void erasureWithoutAMatchFails() {
     try (LocalCluster cluster = LocalCluster.of(1)) {
       cluster.awaitVersion();
       String script = "for db=1,9,8 do redis.call('SELECT', db) redis.call(unpack(ARGV)) end";
       cluster.call(1, "EVAL", script, "0", "SET", "user:42:mail", MARKER);
       cluster.call(1, "EVAL", script, "0", "DEL", "user:42:mail");
 
-      assertThat(run(cluster, "erase", "--match", "user:42:*", "--yes")).isZero();
-      assertThat(output.toString().lines())
-          .last()
-          .asString()
+      assertThat(run(cluster, "erase", "--match", "user:42:*", "--yes")).isOne();
+      assertThat(output.toString())
           .contains("WARNING", "no key in database 0", "keys in databases 1, 9:");
-      assertThat(run(cluster, "erase", "--match", "usr:*", "--all", "--dry-run")).isZero();
-      assertThat(output.toString().lines())
-          .last()
-          .asString()
-          .contains("WARNING", "no key in any database");
+      assertThat(run(cluster, "erase", "--match", "usr:*", "--all", "--dry-run")).isOne();
+      assertThat(output.toString()).contains("WARNING", "no key in any database");
+      assertThat(run(cluster, "erase", "typo", "--yes")).isOne();
+      assertThat(output.toString().lines()).last().asString().contains("no key matched");
       assertThat(run(cluster, "erase", "--match", "user:42:*", "--all", "--yes")).isZero();
       assertThat(output.toString().lines()).last().asString().startsWith("Apart from these");
     }
