@@ -80,9 +80,8 @@ class UndoPageTest {
 
     assertThat(mail.get()).contains("jobs ran once");
     assertThat(output)
-        .containsSubsequence("Changed ", "overwritten the bad values in 1 key", "\"visitor\"")
-        .containsSubsequence("All conflicts are in", "job 1 was active")
-        .doesNotContain("incomplete")
+        .containsSubsequence("Changed ", "overwritten selected values in 1 key", "\"visitor\"")
+        .containsSubsequence("Result:", "possibly wrong  0 keys", "job 1 was active")
         .containsOnlyOnce("job 2 is now 2-" + (flush - 1));
     assertThat(conflicts()).containsOnlyKeys("visitor");
     List<String> orders = IntStream.range(0, orderCount.get()).mapToObj(i -> "" + i).toList();
@@ -132,17 +131,18 @@ class UndoPageTest {
             "both\nm\ny\n",
             "\"$JAVA_HOME/bin/java\" -Dheartwood.terminals=in -cp \"$HEARTWOOD_CLASSPATH\" "
                 + Main.class.getName()
-                + " rewind --db 0 -p %d --to @%d --until @%d".formatted(port, flush - 1, flush));
+                + " rewind --db 0 -p %d --to @%d --until @%d".formatted(port, flush - 1, flush)
+                + "; test $? = 4");
 
     assertThat(output)
         .containsSubsequence(
             "No key can be changed",
-            "A kept counter can hand out old ids again",
+            "incremented, 1 key",
             "keep, merge, subtract, restore or quit [subtract]: keep, merge, subtract, restore or quit [subtract]: ",
             "to merge",
             "Change 1 key?",
             "--on-conflict merge",
-            "field \"cents\": before \"900\", after absent, now \"5\"");
+            "field \"cents\" was \"900\", became absent, and is now \"5\"");
     assertThat(Replied.texts(call("HMGET ledger cents currency"))).containsExactly("5", "EUR");
   }
 
@@ -185,7 +185,7 @@ class UndoPageTest {
                 .formatted(port, Main.class.getName(), port, before));
 
     assertThat(output)
-        .containsSubsequence("Changed 0 keys", "fell short", "How should", "Changed 1 key");
+        .containsSubsequence("Changed 0 keys", "kept, 1 key", "How should", "Changed 1 key");
     assertThat(Replied.texts(call("HMGET table a heartbeat"))).containsExactly("1", "1");
   }
 

@@ -39,7 +39,8 @@ class CacheUndoTest extends MigrationRig {
   }
 
   private String undo(String moment) {
-    return new ToolRun("rewind", "-p", heartwood.port, "--all", "--to", moment, "--yes").expect(0);
+    return new ToolRun("rewind", "-p", heartwood.port, "--all", "--to", moment, "--yes")
+        .expectVerdict();
   }
 
   @Test
@@ -53,8 +54,8 @@ class CacheUndoTest extends MigrationRig {
       heartwood.run("MSET order bad page:1 new page:3 new", "DEL page:2");
 
       assertThat(undo(moment))
-          .contains("Changed 1 key.", "Cache keys are left as they are")
-          .doesNotContain("WARNING", "incomplete");
+          .contains("Changed 1 key.", "Cache keys are left as they are", "possibly wrong  0 keys")
+          .doesNotContain("WARNING");
       assertThat(Replied.texts(heartwood.call("MGET", "order", "page:1", "page:3")))
           .containsExactly("good", "new", "new");
     }
@@ -66,7 +67,9 @@ class CacheUndoTest extends MigrationRig {
     String moment = now();
     heartwood.run("FLUSHALL");
 
-    assertThat(undo(moment)).contains("Changed 1 key.").doesNotContain("WARNING", "incomplete");
+    assertThat(undo(moment))
+        .contains("Changed 1 key.", "possibly wrong  0 keys")
+        .doesNotContain("WARNING");
     assertThat(Replied.number(heartwood.call("DBSIZE"))).isZero();
   }
 
@@ -76,7 +79,8 @@ class CacheUndoTest extends MigrationRig {
     String moment = now();
     heartwood.run("SET order bad", "CONFIG SET cache-keys page:*");
 
-    assertThat(undo(moment)).contains("because they were cache keys", "\"order\"", "incomplete");
+    assertThat(undo(moment))
+        .contains("because they were cache keys", "former-cache, 1 key: \"order\"");
     assertThat(export(moment).expect(1)).contains("--allow-missing");
   }
 
@@ -102,10 +106,10 @@ class CacheUndoTest extends MigrationRig {
     Await.until("the sweep", () -> storedNames() == 1 || storedNames() < count);
 
     String line = "rewind -p %d --to %s --yes %s".formatted(heartwood.port, moment, options);
-    String report = new ToolRun((Object[]) line.split(" ", -1)).expect(0);
+    String report =
+        new ToolRun((Object[]) line.split(" ", -1)).expect(output.startsWith("C") ? 0 : 4);
 
     assertThat(report).contains(output);
-    assertThat(report.contains("incomplete")).isEqualTo(!output.startsWith("C"));
   }
 
   @Test
@@ -121,9 +125,9 @@ class CacheUndoTest extends MigrationRig {
 
     String report =
         new ToolRun("rewind", "-p", heartwood.port, "--match", "s:*", "--to", moment, "--yes")
-            .expect(0);
+            .expect(4);
 
-    assertThat(report).contains("incomplete");
+    assertThat(report).contains("former-cache, ");
   }
 
   private int storedNames() {

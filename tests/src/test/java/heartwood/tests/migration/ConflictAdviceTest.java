@@ -31,7 +31,7 @@ class ConflictAdviceTest extends MigrationRig {
 
   @ParameterizedTest
   @ValueSource(strings = {"keep", "merge", "subtract"})
-  void keysThatGoodWritesRepairDuringTheRunAreNoShortfall(String choice) {
+  void keysThatGoodWritesRepairDuringTheRunAreRightAlready(String choice) {
     heartwood.run("HSET product price 10 stock 5", "MSET rate 1 other 1");
     String interval = damage("HSET product price 0", "MSET rate 0 other 0");
 
@@ -40,8 +40,8 @@ class ConflictAdviceTest extends MigrationRig {
             interval + " --on-conflict " + choice, "HSET product price 12 stock 4", "SET rate 2");
 
     assertThat(output)
-        .contains("overwritten the bad values in 2 keys", "The new values of field \"price\" stay")
-        .doesNotContain("fell short", "incomplete", "--on-conflict restore", "leave bad values");
+        .contains("overwritten selected values in 2 keys")
+        .endsWith("  right already   2 keys\n  possibly wrong  0 keys\n");
   }
 
   @ParameterizedTest
@@ -58,12 +58,13 @@ class ConflictAdviceTest extends MigrationRig {
             "LPOP drained 2",
             "RPUSH drained b",
             "RPUSH jobs b");
-    commandsAfter("fell short", output).forEach(command -> run(command + " --yes"));
+    commandsAfter("Result:", output).forEach(command -> run(command + " --yes"));
 
     assertThat(Replied.text(heartwood.call("HGET", "product", "price"))).isEqualTo("12");
     assertThat(Replied.text(heartwood.call("GET", "rate"))).isEqualTo("2");
     assertThat(Replied.texts(heartwood.call("LRANGE", "drained", "0", "-1"))).containsExactly("b");
-    assertThat(Replied.texts(heartwood.call("LRANGE", "jobs", "0", "-1"))).containsExactly("a");
+    assertThat(Replied.texts(heartwood.call("LRANGE", "jobs", "0", "-1")))
+        .containsExactly("a", "b");
   }
 
   @Test
@@ -73,10 +74,9 @@ class ConflictAdviceTest extends MigrationRig {
     heartwood.run("SET a 2");
 
     assertThat(run(interval + " --dry-run"))
-        .contains("overwritten the bad values in 1 key")
-        .doesNotContain("incomplete", "Recommended");
+        .contains("right already   1 key", "possibly wrong  0 keys");
     assertThat(run(interval + " --dry-run --on-conflict restore"))
-        .contains("already replaced the bad values in 1 key: \"a\"", "Recommended: merge");
+        .contains("restore drops the later writes of 1 key: \"a\"");
   }
 
   @Test
@@ -86,7 +86,7 @@ class ConflictAdviceTest extends MigrationRig {
     String before = now();
     heartwood.call("EVAL", products(1, 300, "'HSET', key, 'price', 0"), "0");
     heartwood.call("EVAL", products(1, 20, "'HINCRBY', key, 'views', 50"), "0");
-    String interval = interval(before);
+    String interval = interval(before) + " --by default --on-conflict keep";
     heartwood.call("EVAL", products(21, 250, "'HINCRBY', key, 'stock', -1"), "0");
     heartwood.call("EVAL", products(1, 20, "'HINCRBY', key, 'views', 1"), "0");
     heartwood.call("EVAL", products(251, 260, "'HSET', key, 'price', 12"), "0");
@@ -98,15 +98,14 @@ class ConflictAdviceTest extends MigrationRig {
     assertThat(output)
         .doesNotContain("hash of 3")
         .containsSubsequence(
-            "overwritten the bad values in 10 keys",
-            "leave bad values in 250 keys",
-            "and 229 keys like it",
-            "field \"price\": before \"10\", after \"0\", now \"0\"; not written again",
-            "and 19 keys like it",
-            "field \"views\": before \"0\", after \"50\", now \"51\"; the bad writes added 50",
-            "Recommended: subtract. It keeps the later writes, and repairs 250 keys:");
-    assertThat(run(commandsAfter("Recommended", output).get(0) + " --yes"))
-        .doesNotContain("incomplete");
+            "right already   10 keys",
+            "possibly wrong  250 keys",
+            "kept, 230 keys",
+            "field \"price\" was \"10\", became \"0\", and is now \"0\".",
+            "incremented, 20 keys",
+            "field \"views\" was \"0\", became \"50\", and is now \"51\". The selected writes added 50.");
+    assertThat(run(commandsAfter("Expected result", output).get(0) + " --yes"))
+        .endsWith("possibly wrong  0 keys\n");
     assertThat(Stream.of(1, 21, 251, 300).map(this::product))
         .containsExactly("10 5 1", "10 4 0", "12 5 0", "10 5 0");
   }
@@ -118,7 +117,7 @@ class ConflictAdviceTest extends MigrationRig {
     heartwood.run("RPUSH jobs b");
 
     assertThat(run(interval + " --dry-run"))
-        .contains("Recommended: stay with keep")
+        .contains("amended, 1 key")
         .doesNotContain("heartwood rewind");
   }
 
@@ -153,7 +152,7 @@ class ConflictAdviceTest extends MigrationRig {
             heartwood.run(writes);
           }
         };
-    return ToolRun.observed(write, words(command + " --yes")).expect(0);
+    return ToolRun.observed(write, words(command + " --yes")).expectVerdict();
   }
 
   private static List<String> commandsAfter(String text, String output) {
@@ -167,7 +166,7 @@ class ConflictAdviceTest extends MigrationRig {
   }
 
   private static String run(String command) {
-    return new ToolRun(words(command)).expect(0);
+    return new ToolRun(words(command)).expectVerdict();
   }
 
   /** No quoted word has a space. */

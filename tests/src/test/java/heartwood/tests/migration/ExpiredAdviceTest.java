@@ -32,9 +32,9 @@ class ExpiredAdviceTest extends MigrationRig {
   private static final Pattern ADVICE =
       Pattern.compile("(?m)^  (heartwood .* --on-expired (\\w+))$");
 
-  /** The lines of {@code --list}, and those that name a merged key with conflicts. */
+  /** The lines of {@code --list} for keys that are possibly wrong, or not restored. */
   private static final Pattern NAMED =
-      Pattern.compile("(?m)^(?:0 (?:expired|skipped) |  )\"(session:\\d+)\"");
+      Pattern.compile("(?m)^0 (?=expired|skipped|.* possibly wrong)\\w+ \"(session:\\d+)\"");
 
   @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
   private final Node node = new Node();
@@ -56,9 +56,8 @@ class ExpiredAdviceTest extends MigrationRig {
     run("heartwood rewind -p " + heartwood.port + " --client bad --to @" + to);
 
     assertThat(output)
-        .contains("The bad values stay in 1 key with an expired old value", "reviving a lock")
-        .contains("No bad value is left in 1 key", "The undo would be incomplete")
-        .doesNotContain("later writes");
+        .contains("expired, 1 key: \"price\"", "reviving a lock")
+        .contains("right already   1 key", "possibly wrong  1 key");
     assertThat(advice()).containsOnlyKeys("delete", "renew");
 
     run(requireNonNull(advice().get("renew")));
@@ -119,7 +118,7 @@ class ExpiredAdviceTest extends MigrationRig {
 
   private static String run(String command, String options) {
     String line = command.replace("'", "") + " " + options;
-    return new ToolRun(Stream.of(line.split(" ", -1)).skip(1).toArray()).expect(0);
+    return new ToolRun(Stream.of(line.split(" ", -1)).skip(1).toArray()).expectVerdict();
   }
 
   private final class Node implements SessionOracle.Server {

@@ -27,7 +27,10 @@ class RewindAgainTest extends MigrationRig {
   void badDeployIsUndoneAfterAFlushWas() {
     String output = undoFlushAndThenDeploy(heartwood);
 
-    assertThat(output).contains("Changed 2 keys").doesNotContain("WARNING", "incomplete");
+    assertThat(output)
+        .contains("Changed 2 keys")
+        .doesNotContain("WARNING")
+        .endsWith("possibly wrong  0 keys\n");
     assertThat(Replied.texts(heartwood.call("MGET", "a", "b"))).containsExactly("100", "100");
   }
 
@@ -44,8 +47,8 @@ class RewindAgainTest extends MigrationRig {
 
     String output = rewind(heartwood, "--client bad --on-conflict subtract --to " + late);
 
-    assertThat(output).contains("earlier undo is in the way in 1 key").doesNotContain("later w");
-    assertThat(runAdvice(output, "To get past it")).doesNotContain("incomplete");
+    assertThat(output).contains("possibly wrong  1 key\nblocked, 1 key");
+    assertThat(runAdvice(output, "To get past it")).contains("Changed 1 key");
     assertThat(Replied.texts(heartwood.call("MGET", "stock"))).containsExactly("98");
   }
 
@@ -61,7 +64,7 @@ class RewindAgainTest extends MigrationRig {
 
     String output = rewind(heartwood, "--client bad --to " + before);
 
-    assertThat(output).contains("earlier undo is in the way in 1 key");
+    assertThat(output).contains("entangled, 1 key");
     assertThat(runAdvice(output, "DROP the key's good writes")).contains("Changed 1 key");
     assertThat(Replied.texts(heartwood.call("LRANGE", "jobs*", "0", "-1"))).containsExactly("a");
     assertThat(Replied.number(heartwood.call("LLEN", "jobs2"))).isEqualTo(2);
@@ -89,7 +92,7 @@ class RewindAgainTest extends MigrationRig {
 
   private static String rewind(Client client, String options) {
     String line = "rewind --yes -p " + client.port + " " + options;
-    return new ToolRun((Object[]) line.split(" ", -1)).expect(0);
+    return new ToolRun((Object[]) line.split(" ", -1)).expectVerdict();
   }
 
   private static String now(Client client) {

@@ -45,7 +45,7 @@ class RewindReportTest extends MigrationRig {
   }
 
   @Test
-  void lastLinesNameEveryKeyThatKeepsItsDamage() {
+  void lastLinesNameEveryKeyThatKeepsItsDamage() throws IOException {
     heartwood.run(
         "CONFIG SET history-max-versions-per-key 10",
         "CONFIG SET history-exclude-pattern session:*",
@@ -59,18 +59,24 @@ class RewindReportTest extends MigrationRig {
     heartwood.run("TIMELINE PURGE secret", "SET ledger later");
 
     for (String mode : List.of(" --dry-run", " --yes", " --yes --list")) {
-      assertThat(lastLines(rewind(options + mode).expect(0)))
+      assertThat(rewind(options + mode).expect(4))
           .containsSubsequence(
-              "1 key of database 0 not restored (history trimmed",
-              "counter",
-              "1 key of database 0 not restored (history purged",
-              "secret",
-              "1 key of database 3 not restored (no history",
-              "session:1",
-              "overwritten the bad values in 1 key",
-              "ledger")
-          .endsWith(" incomplete.\n");
+              "overwritten selected values in 1 key: \"ledger\"",
+              "possibly wrong  3 keys",
+              "trimmed, 1 key: \"counter\"",
+              "purged, 1 key: \"secret\"",
+              "excluded, 1 key: \"session:1\" (db 3)");
     }
+    assertThat(rewind(options + " --yes --list --conflicts " + conflictFile()).expect(4).lines())
+        .contains(
+            "0 trimmed \"counter\" possibly wrong: trimmed",
+            "0 purged \"secret\" possibly wrong: purged",
+            "3 excluded \"session:1\" possibly wrong: excluded",
+            "0 skipped \"ledger\"");
+    assertThat(conflicts())
+        .filteredOn(each -> each.path("possibly_wrong").asBoolean())
+        .extracting(each -> each.path("key").asText())
+        .containsExactlyInAnyOrder("counter", "secret", "session:1");
     assertThat(Replied.texts(heartwood.call("MGET", "price", "counter")))
         .containsExactly("old", "30");
   }
@@ -83,30 +89,28 @@ class RewindReportTest extends MigrationRig {
     heartwood.run("SADD few c", "RPUSH many f", "HINCRBY ledger cents 5");
     IntStream.range(0, 10).forEach(i -> heartwood.run("INCR id:" + i));
 
-    assertThat(lastLines(rewind(options).expect(0)))
+    assertThat(lastLines(rewind(options).expect(4)))
         .containsSubsequence(
-            "leave bad values in 13 keys",
-            "\"id:0\" in database 0, string, created again, and 9 keys like it",
-            "before \"7\", after absent, now \"1\"",
-            "\"many\" in database 0, list, created again",
-            "before list of 5 (\"a\" \"b\" \"c\" \"d\" ...), after absent, now list of 1 (\"f\")",
-            "\"few\" in database 0, set, created again",
-            "and 1 more",
-            "A kept counter can hand out old ids again")
+            "possibly wrong  13 keys",
+            "kept, 1 key: \"few\"",
+            "incremented, 11 keys: \"ledger\" \"id:0\" \"id:1\" and more",
+            "--requeue --on-conflict subtract",
+            "field \"cents\" was \"900\", became absent, and is now \"5\"",
+            "queue, 1 key: \"many\"",
+            "was list of 5 (\"a\" \"b\" \"c\" \"d\" ...), became absent, and is now list of 1 (\"f\")")
         // Members come in the order of their hashes, which differs between clusters.
-        .containsPattern("member \"[ab]\": before present, after absent, now absent; not written");
+        .containsPattern("member \"[ab]\" was present, became absent, and is now absent");
     assertThat(conflicts()).hasSize(13);
 
-    assertThat(lastLines(rewind(options + " --on-conflict merge").expect(0)))
-        .contains("leave bad values in 12 keys")
+    assertThat(lastLines(rewind(options + " --on-conflict merge").expect(4)))
+        .contains("possibly wrong  12 keys")
         .doesNotContain("\"few\"");
     assertThat(Replied.texts(heartwood.call("HMGET", "ledger", "cents", "currency")))
         .containsExactly("5", "EUR");
     assertThat(conflicts()).hasSize(12);
 
-    assertThat(lastLines(rewind(options + " --on-conflict restore").expect(0)))
-        .contains("restore drops the later writes of")
-        .doesNotContain("incomplete");
+    assertThat(rewind(options + " --on-conflict restore").expect(0))
+        .contains("restore drops the later writes of");
     assertThat(Replied.texts(heartwood.call("HMGET", "ledger", "cents"))).containsExactly("900");
     assertThat(conflicts()).isNotEmpty();
   }
@@ -121,7 +125,7 @@ class RewindReportTest extends MigrationRig {
     heartwood.call("EVAL", write, "0", "x".repeat(5000));
 
     assertThat(rewind(options + " --conflicts " + conflictFile()).expect(0))
-        .contains("overwritten the bad values in 1 key: \"h\\xff\"", "may be another record");
+        .contains("overwritten selected values in 1 key: \"h\\xff\"");
 
     assertThat(conflicts())
         .allSatisfy(
@@ -146,7 +150,7 @@ class RewindReportTest extends MigrationRig {
     heartwood.run("HSET h d after");
     assertThat(Replied.texts(heartwood.call("HKEYS", "h"))).containsOnly("a", "b", "c", "d");
 
-    rewind("--yes " + output.substring(output.lastIndexOf("--db")).strip()).expect(0);
+    rewind("--yes " + lastCommand(output)).expect(0);
 
     assertThat(Replied.texts(heartwood.call("HKEYS", "h"))).containsOnly("c", "d");
   }
@@ -165,7 +169,7 @@ class RewindReportTest extends MigrationRig {
 
     ToolRun run = ToolRun.observed(purge, words("rewind -p " + heartwood.port + " " + options));
 
-    assertThat(lastLines(run.expect(0))).containsSubsequence("\"lost\"", "history is gone");
+    assertThat(lastLines(run.expect(4))).contains("1 key: \"lost\"");
     assertThat(conflictFile()).content().contains("\"kind\":\"unknown\"").doesNotContain("before");
   }
 
@@ -175,8 +179,8 @@ class RewindReportTest extends MigrationRig {
     String options = "--db 0 --dry-run --on-conflict merge " + damage("EXPIREAT h 4000000000");
     heartwood.run("EXPIREAT h 4100000000 GT");
 
-    assertThat(rewind(options).expect(0))
-        .containsSubsequence("expiry: before hash of 2, after hash of 2 until 2096", "until 2099");
+    assertThat(rewind(options).expect(4))
+        .containsSubsequence("expiry was hash of 2, became hash of 2 until 2096", "until 2099");
   }
 
   @Test
@@ -190,10 +194,7 @@ class RewindReportTest extends MigrationRig {
 
     rewind(options + " --dry-run").expect(1);
     assertThat(lastLines(rewind(options + " --yes --conflicts " + conflictFile()).expect(1)))
-        .contains(
-            "lpop: - element 0 = job1",
-            "the bad writes added 30",
-            "only in part. It also wrote \"ann\"");
+        .contains("amended, 1 key: \"queue\"", "The selected writes added 30");
 
     assertThat(conflicts())
         .extracting(
@@ -235,11 +236,11 @@ class RewindReportTest extends MigrationRig {
         .contains(
             "held no key at -1h",
             "are not replayed",
-            "overwritten the bad values in 1 key: \"a\"",
-            "leave bad values in 1 key",
+            "overwritten selected values in 1 key: \"a\"",
+            "incremented, 1 key: \"b\"",
             "--on-conflict subtract");
     assertThat(rewind(options + " --on-conflict subtract").expect(1))
-        .doesNotContain("leave bad values");
+        .contains("possibly wrong  0 keys");
 
     assertThat(Replied.texts(heartwood.call("MGET", "a", "b", "gone")))
         .containsExactly("160", "110", "1");
@@ -260,7 +261,7 @@ class RewindReportTest extends MigrationRig {
         ToolRun.observed(beat, words("rewind -p " + heartwood.port + options)).expect(1);
     rewind("--yes --fail-on-conflict " + lastCommand(output)).expect(0);
 
-    assertThat(lastLines(output)).contains("fell short of its preview in 1 key");
+    assertThat(lastLines(output)).contains("kept, 1 key: \"table\"");
     assertThat(Replied.texts(heartwood.call("HMGET", "table", "a", "b", "heartbeat")))
         .containsExactly("1", "2", "1");
   }
@@ -308,7 +309,7 @@ class RewindReportTest extends MigrationRig {
     assertThat(rewind(options + " --by default --only-rewound").expect(2)).contains("--by");
     assertThat(rewind(options + " --all --conflicts " + directory.resolve("no/file")).expect(1))
         .contains("does not exist");
-    assertThat(rewind(options + " --db 0 --by defualt").expect(0))
+    assertThat(rewind(options + " --db 0 --by defualt").expect(1))
         .containsPattern("default +\\(no name\\) +1 +no")
         .contains("No write in the interval matches --by 'defualt'");
 

@@ -161,10 +161,10 @@ class RewindSelectorTest extends MigrationRig {
       String to = " --to " + now(client);
       client.run("SET b 2", "CONFIG SET history-addresses no", "SET a 2");
 
-      assertThat(rewind(client, senderOf(client, "b") + to).expect(0))
-          .contains("Changed 1 key", "lacks the address or connection of 1 write", "incomplete");
+      assertThat(rewind(client, senderOf(client, "b") + to).expect(4))
+          .contains("Changed 1 key", "lacks the address or connection of 1 write", "the warnings");
       assertThat(Replied.texts(client.call("MGET", "a", "b"))).containsExactly("2", "1");
-      assertThat(rewind(client, "--command set" + to).expect(0)).doesNotContain("incomplete");
+      rewind(client, "--command set" + to).expect(0);
       assertThat(Replied.texts(client.call("MGET", "a", "b"))).containsExactly("1", "1");
     }
   }

@@ -187,11 +187,12 @@ class RewindToolTest {
       assertThat(rewind(node, options + " --dry-run").expect(0)).contains("would change 2 keys");
       assertThat(client.call("MGET", "price:1", "price:2", "name")).isEqualTo(damaged);
 
-      List<String> lines = rewind(node, options + " --yes").expect(0).lines().toList();
+      String output = rewind(node, options + " --yes").expect(0);
       assertThat(client.call("GET", "price:1")).isEqualTo(client.call("ECHO", "good"));
       assertThat(client.call("EXISTS", "price:2")).isEqualTo(new Reply.IntegerReply(0));
 
-      String undo = lines.get(lines.size() - 1).replaceFirst(".* --match", "--match");
+      String undo =
+          output.substring(output.lastIndexOf("--match")).lines().findFirst().orElseThrow();
       rewind(node, undo.replace("'", "") + " --yes").expect(0);
       assertThat(client.call("MGET", "price:1", "price:2", "name")).isEqualTo(damaged);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
+import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Stdio;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,18 @@ final class ToolRun implements AutoCloseable {
   String expect(int wantedExitCode) {
     assertThat(awaitExitCode()).as(output.toString()).isEqualTo(wantedExitCode);
     return output.toString();
+  }
+
+  /** The same for an undo that may leave keys possibly wrong. Its exit code must say whether. */
+  String expectVerdict() {
+    awaitExitCode();
+    String text = output.toString();
+    String last = text.substring(Math.max(0, text.lastIndexOf("  possibly wrong  ")));
+    if (text.contains("No write in the interval matches")) {
+      return expect(ExitCode.FAILED);
+    }
+    return expect(
+        last.startsWith("  possibly wrong  0 keys\n") ? ExitCode.OK : ExitCode.POSSIBLY_WRONG);
   }
 
   int awaitExitCode() {

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 class UndoAdviceTest extends MigrationRig {
   private static final Pattern OBSTACLE =
-      Pattern.compile("  (.*): the undo at @\\d+ took other writes\\. (.*)\n +(heartwood .*)");
+      Pattern.compile(
+          "(?m)^(blocked|entangled), [^:]*: (.*?)\\. An earlier.*\n((?:  heartwood .*\n)+)");
 
   /** Each write adds its number to a key. In the counter, it sets the bit with that number. */
   private record Write(String key, int number, String client, long revision) {}
@@ -111,9 +112,10 @@ class UndoAdviceTest extends MigrationRig {
         };
     Object[] words = words("heartwood rewind --all -p " + heartwood.port + " " + interval);
 
-    run(commandAfter("To finish", ToolRun.observed(push, words).expect(0)));
+    run(commandAfter("queue, 1 key", ToolRun.observed(push, words).expect(4)));
 
-    assertThat(Replied.texts(heartwood.call("LRANGE", "jobs", "0", "-1"))).containsExactly("a");
+    assertThat(Replied.texts(heartwood.call("LRANGE", "jobs", "0", "-1")))
+        .containsExactly("a", "b");
     assertThat(Replied.text(heartwood.call("GET", "price"))).isEqualTo("2");
   }
 
@@ -191,23 +193,30 @@ class UndoAdviceTest extends MigrationRig {
 
   private void followObstacles(String output) {
     // The preview has the same advice.
-    String last = output.substring(Math.max(0, output.lastIndexOf("WARNING: an earlier undo")));
+    String last = output.substring(Math.max(0, output.lastIndexOf("  possibly wrong  ")));
     for (Matcher advice = OBSTACLE.matcher(last); advice.find(); ) {
-      String names = advice.group(1);
-      boolean drops = advice.group(2).contains("DROP");
-      Map<String, List<String>> before = read();
-      run(advice.group(3));
-      Map<String, List<String>> after = read();
-
-      assertThat(changedSince(before))
-          .as("%s", transcript)
-          .allMatch(key -> names.contains('"' + key + '"') || names.endsWith("and more"));
-      good.removeIf(write -> drops && names.equals('"' + write.key() + '"'));
-      assertThat(good)
-          .as("%s", transcript)
-          .noneMatch(write -> has(before, write) && !has(after, write));
-      followed.merge(drops ? "restore" : "widen", 1, Integer::sum);
+      boolean drops = advice.group(1).equals("entangled");
+      for (String command : advice.group(3).lines().map(String::strip).toList()) {
+        // A command that drops good writes must name its one key.
+        String named = '"' + command.replaceFirst(".* --match '(.*?)'.*", "$1") + '"';
+        follow(command, drops ? named : advice.group(2), drops);
+      }
     }
+  }
+
+  private void follow(String command, String names, boolean drops) {
+    Map<String, List<String>> before = read();
+    run(command);
+    Map<String, List<String>> after = read();
+
+    assertThat(changedSince(before))
+        .as("%s", transcript)
+        .allMatch(key -> names.contains('"' + key + '"') || names.endsWith("and more"));
+    good.removeIf(write -> drops && names.equals('"' + write.key() + '"'));
+    assertThat(good)
+        .as("%s", transcript)
+        .noneMatch(write -> has(before, write) && !has(after, write));
+    followed.merge(drops ? "restore" : "widen", 1, Integer::sum);
   }
 
   private static boolean has(Map<String, List<String>> keys, Write write) {
@@ -247,7 +256,7 @@ class UndoAdviceTest extends MigrationRig {
 
   private String run(String command) {
     transcript.append("after @%d: %s\n".formatted(now(), command));
-    return new ToolRun(words(command)).expect(0);
+    return new ToolRun(words(command)).expectVerdict();
   }
 
   /** No quoted word has a space. */

@@ -1,6 +1,5 @@
 package heartwood.tools.history;
 
-
 import heartwood.resp.Reply;
 import heartwood.tools.client.Words;
 import java.util.ArrayList;

@@ -86,7 +86,8 @@ public final class EraseCommand implements Callable<Integer> {
 
   @Option(
       names = "--again",
-      description = "Repeat an erasure. Its keys are purged already, so it succeeds without a match.")
+      description =
+          "Repeat an erasure. Its keys are purged already, so it succeeds without a match.")
   private boolean isRepeated;
 
   @Option(

@@ -116,7 +116,9 @@ class EraseTest {
       assertThat(filesWithMarker(cluster.directory(1))).isEmpty();
 
       cluster.start(3);
-      assertThat(run(cluster, "erase", "k\u00fc", "typo", "--yes", "--again")).as(output.toString()).isZero();
+      assertThat(run(cluster, "erase", "k\u00fc", "typo", "--yes", "--again"))
+          .as(output.toString())
+          .isZero();
       assertThat(output.toString()).containsPattern("database 0 has no history of .*\"typo\"");
       NODES.forEach(node -> assertThat(filesWithMarker(cluster.directory(node))).isEmpty());
     }

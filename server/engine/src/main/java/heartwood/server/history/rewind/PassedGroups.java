@@ -1,7 +1,6 @@
 package heartwood.server.history.rewind;
 
 import heartwood.server.history.HistoryEvent;
-import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.collection.GroupedType;
 import heartwood.server.keyspace.collection.Unit;
@@ -147,7 +146,9 @@ public final class PassedGroups {
     return !units.ids(id, successorOf(id), 1).isEmpty();
   }
 
-  /** Judges, for one group, the entries that the stream has at one revision and lacks at another. */
+  /**
+   * Judges, for one group, the entries that the stream has at one revision and lacks at another.
+   */
   private final class Search {
     private final GroupedType type;
     private final byte[] groupId;

@@ -15,7 +15,6 @@ import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.collection.GroupedType;
 import heartwood.server.keyspace.collection.Unit;
-import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;

@@ -13,6 +13,7 @@ import heartwood.server.history.KeyDiff;
 import heartwood.server.history.RevisionAuthors;
 import heartwood.server.history.rewind.ConflictPage;
 import heartwood.server.history.rewind.Obstacle;
+import heartwood.server.history.rewind.PassedGroups;
 import heartwood.server.history.rewind.SelectedWrites;
 import heartwood.server.history.rewind.ShownValue;
 import heartwood.server.history.rewind.UndoScope;
@@ -30,8 +31,10 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class UndoCommands {
   private static final int MAX_CONFLICTS = 1000;
   private static final Arguments SELECT = Arguments.of("SELECT", "1");
+  private static final Set<String> GROUP_MOVES = Set.of("xgroup|setid", "xgroup|create");
 
   private UndoCommands() {}
 
@@ -218,6 +222,7 @@ final class UndoCommands {
     ConflictPage.Form form = ConflictPage.Form.CONFLICTS;
     boolean listsWrites = false;
     boolean findsObstacle = false;
+    boolean findsGroups = false;
     TimelineCommands.PageOptions keys = new TimelineCommands.PageOptions();
     byte[] cursor = {};
     long count = TimelineCommands.DEFAULT_COUNT;
@@ -225,7 +230,7 @@ final class UndoCommands {
       // In a transaction that writes, all nodes run this, so older ones must know the option.
       boolean knowsAll = keyspace.has(Feature.WRITE_MARKS) || !keyspace.isWriting();
       boolean takesForm =
-          knowsAll && form == ConflictPage.Form.CONFLICTS && !listsWrites && !findsObstacle;
+          knowsAll && form == ConflictPage.Form.CONFLICTS && !listsWrites && !findsObstacle && !findsGroups;
       if (options.startsAt(args, i)) {
         i = options.take(args, i);
       } else if (takesForm && args.is(i, "withsums")) {
@@ -240,6 +245,8 @@ final class UndoCommands {
           && args.is(i, "obstacle")
           && (keyspace.has(Feature.FINISHED_UNDOS) || !keyspace.isWriting())) {
         findsObstacle = true;
+      } else if (takesForm && args.is(i, "groups") && !keyspace.isWriting()) {
+        findsGroups = true; // No budget bounds its search, so it is never logged.
       } else if (knowsAll && args.is(i, "match") && i + 1 < args.count()) {
         keys.pattern = new GlobPattern(args.bytes(++i));
       } else if (knowsAll && args.is(i, "exclude") && i + 1 < args.count()) {
@@ -269,6 +276,11 @@ final class UndoCommands {
           table,
           reply);
       return;
+    } else if (findsGroups) {
+      IntPredicate movesGroup = each -> GROUP_MOVES.contains(RevisionCauses.name(each, table));
+      replyGroups(
+          new PassedGroups(keyspace, scope, operations, args.bytes(2), movesGroup).find(), reply);
+      return;
     }
     ConflictPage conflicts = new ConflictPage(keyspace, scope, operations, args.bytes(2), form);
     if (!conflicts.accepts(cursor)) {
@@ -283,6 +295,19 @@ final class UndoCommands {
     reply.array(conflicts.found().size());
     for (ConflictPage.Conflict each : conflicts.found()) {
       replyConflict(each, form, reply);
+    }
+  }
+
+  private static void replyGroups(List<PassedGroups.Group> groups, ReplySink reply) {
+    reply.array(2);
+    reply.bulk("0");
+    reply.array(groups.size());
+    for (PassedGroups.Group group : groups) {
+      reply.array(4);
+      reply.bulk(group.name());
+      reply.bulk(group.id());
+      reply.integer(group.missedCount());
+      reply.integer(group.twiceCount());
     }
   }
 
