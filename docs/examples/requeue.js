@@ -1,11 +1,12 @@
-// requeue.js PORT QUEUE REVISION
+// requeue.js PORT|URL QUEUE REVISION [PREFIX]
 // Enqueues the jobs again that a BullMQ queue held at a revision. See ../history/undo-recipes.md.
+// A URL may have a login and a database, as in redis://user:password@host:6379/0.
 const { Job, Queue } = require('bullmq');
 const { Redis } = require('ioredis');
 
-async function requeue(port, name, revision) {
-  const redis = new Redis({ host: '127.0.0.1', port });
-  const queue = new Queue(name, { connection: redis });
+async function requeue(server, name, revision, prefix = 'bull') {
+  const redis = new Redis(/^\d+$/.test(server) ? `redis://127.0.0.1:${server}` : server);
+  const queue = new Queue(name, { connection: redis, prefix });
   /** @returns {Promise<any>} */
   const old = (command, key, ...rest) =>
     redis.call('AT', `@${revision}`, command, queue.toKey(key), ...rest);

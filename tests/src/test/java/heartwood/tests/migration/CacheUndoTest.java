@@ -90,8 +90,8 @@ class CacheUndoTest extends MigrationRig {
       textBlock =
           """
           # setting               | keys | later  | options       | output
-          cache-keys              | 1    | page:* | --all         | 1 key of database 0 not restored
-          cache-keys              | 500  | page:* | --all         | over 1 key of database 0 not restored
+          cache-keys              | 1    | page:* | --all         | former-cache, 1 key
+          cache-keys              | 500  | page:* | --all         | former-cache, over 1 key
           cache-keys              | 500  | s:*    | --all         | Cache keys are left as they are
           history-exclude-pattern | 500  | s:*    | --match s:49? | "s:* (more keys)"
           history-exclude-pattern | 500  | s:*    | --match o*    | Changed 1 key.
@@ -127,7 +127,7 @@ class CacheUndoTest extends MigrationRig {
         new ToolRun("rewind", "-p", heartwood.port, "--match", "s:*", "--to", moment, "--yes")
             .expect(4);
 
-    assertThat(report).contains("former-cache, ");
+    assertThat(report).contains("excluded, over 1 key");
   }
 
   private int storedNames() {

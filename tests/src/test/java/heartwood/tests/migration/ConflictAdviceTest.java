@@ -86,7 +86,7 @@ class ConflictAdviceTest extends MigrationRig {
     String before = now();
     heartwood.call("EVAL", products(1, 300, "'HSET', key, 'price', 0"), "0");
     heartwood.call("EVAL", products(1, 20, "'HINCRBY', key, 'views', 50"), "0");
-    String interval = interval(before) + " --by default --on-conflict keep";
+    String interval = interval(before) + " --command hset --command hincrby --on-conflict keep";
     heartwood.call("EVAL", products(21, 250, "'HINCRBY', key, 'stock', -1"), "0");
     heartwood.call("EVAL", products(1, 20, "'HINCRBY', key, 'views', 1"), "0");
     heartwood.call("EVAL", products(251, 260, "'HSET', key, 'price', 12"), "0");

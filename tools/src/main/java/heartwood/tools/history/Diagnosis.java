@@ -115,7 +115,7 @@ record Diagnosis(
       problem = Problem.BLOCKED;
     } else if (obstacle != null && problem != null && !hasRemedy) {
       problem = Problem.ENTANGLED;
-    } else if (hasRemedy && isBlind && !key.isRecreated()) {
+    } else if (hasRemedy && isBlind) {
       problem = Problem.UNSELECTED;
     } else if (problem == Problem.MOVE && example != null && example.isOfDeletedList()) {
       problem = Problem.IN_FLIGHT;

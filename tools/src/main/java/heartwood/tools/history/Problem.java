@@ -13,7 +13,7 @@ enum Problem {
   QUEUE("Clients have pushed to a deleted list. To give it its old elements back:"),
   UNSELECTED(
       "Clients have written these since, and nothing says which earlier writes were wrong."
-          + " To choose a field:"),
+          + " To choose them:"),
   COMMANDS("A transaction or script also ran other commands on these. To choose a field:"),
   EXPIRED(
       "The old values have expired, and reviving a lock or a token can do harm. To delete the keys,"

@@ -89,9 +89,11 @@ public final class RewindCommand implements Callable<Integer> {
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       cluster.waitWhileAlive(RetryingClient.TIMEOUT); // One large key may take minutes.
       cluster.returnQuotaErrors();
+      boolean hasVersion12 = !probe(cluster, Words.of("ONLYDELETED")).startsWith("ERR syntax");
+      requireVersion(hasVersion12);
       Rewind rewind = plan(cluster);
       RewindPin pin = new RewindPin(rewind, nodes.get(0).user());
-      Remedies remedies = new Remedies(connect.arguments(), nodes.get(0).address());
+      Remedies remedies = new Remedies(connect.arguments(), nodes.get(0).address(), hasVersion12);
       try {
         int exitCode = new RewindRun(rewind, options, remedies, pin, Stdio.outWriter()).run();
         pin.remove();
@@ -109,7 +111,6 @@ public final class RewindCommand implements Callable<Integer> {
   }
 
   private Rewind plan(RetryingClient cluster) {
-    requireVersion(cluster);
     requireKnownSelectors(cluster);
     OnConflict onConflict = requireNonNullElse(options.onConflict, selection.defaultOnConflict());
     long first = resolve(cluster, "--to", to);
@@ -144,9 +145,8 @@ public final class RewindCommand implements Callable<Integer> {
         new UndoSpace(Stdio.outWriter()));
   }
 
-  private void requireVersion(RetryingClient cluster) {
-    if ((selection.needsVersion12() || options.requeues)
-        && probe(cluster, Words.of("ONLYDELETED")).startsWith("ERR syntax")) {
+  private void requireVersion(boolean hasVersion12) {
+    if (!hasVersion12 && (selection.needsVersion12() || options.requeues)) {
       throw Failure.failed(
           "--field, --path, --deleted, --requeue, --keys and ranges of connections need cluster"
               + " version 12, so nothing was done. Upgrade all nodes, and remove a lower"
