@@ -61,7 +61,7 @@ class StreamGroupAdviceTest extends UndoRig {
     rewind(undo + " --yes").expect(0);
 
     assertThat(read("workers", 9)).containsExactly("3-0", "4-0", "5-0", "6-0");
-    rewind(undo + " --yes").expect(0);
+    assertThat(rewind(undo + " --yes").expectVerdict()).doesNotContain("SETID");
   }
 
   @Test

@@ -230,7 +230,11 @@ final class UndoCommands {
       // In a transaction that writes, all nodes run this, so older ones must know the option.
       boolean knowsAll = keyspace.has(Feature.WRITE_MARKS) || !keyspace.isWriting();
       boolean takesForm =
-          knowsAll && form == ConflictPage.Form.CONFLICTS && !listsWrites && !findsObstacle && !findsGroups;
+          knowsAll
+              && form == ConflictPage.Form.CONFLICTS
+              && !listsWrites
+              && !findsObstacle
+              && !findsGroups;
       if (options.startsAt(args, i)) {
         i = options.take(args, i);
       } else if (takesForm && args.is(i, "withsums")) {
