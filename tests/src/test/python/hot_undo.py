@@ -1,7 +1,8 @@
 """Beside a counter with a million later increments, a preview and a rewind must not delay another client."""
+import subprocess
 import time
 
-from rig import Rig, require, require_linux, run
+from rig import Rig, require, require_linux
 from rig.costs import Bystander
 from rig.servers import start_server
 
@@ -29,7 +30,10 @@ def hot_undo(rig: Rig) -> None:
 
     for flags in "--match price --dry-run", "--match price --yes", "--client bad --dry-run", "--client bad --yes":
         with (other := Bystander(node, "SET other value")):
-            report = run(*rig.heartwood, "rewind", "-p", node.port, "--to", f"@{to}", "--until", f"@{until}", *flags.split())
+            undo = subprocess.run([*map(str, rig.heartwood), "rewind", "-p", str(node.port), "--to", f"@{to}", "--until", f"@{until}",
+                                   *flags.split()], stdout=subprocess.PIPE, text=True, check=False)
+        report = undo.stdout
+        assert undo.returncode == (4 if "--client" in flags else 0), report  # A merge leaves the counter wrong.
         millis = 1000 * max(write.replied - write.sent for write in other.acknowledged)
         text = f"{flags}: another client waited up to {millis:.0f} ms, and {other.longest_millis:.0f} ms of CPU time"
         print(f"{text}, in {time.monotonic() - other.began:.1f} s")

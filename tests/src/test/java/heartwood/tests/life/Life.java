@@ -490,7 +490,8 @@ final class Life implements AutoCloseable {
     operator.up();
     String key =
         pick(oracle.keys.isEmpty() ? List.of("hash:0") : List.copyOf(oracle.keys.keySet()));
-    online("erase --yes --delete --db " + Type.databaseOf(key) + " " + key);
+    // The key may be unknown, or erased already.
+    online("erase --yes --allow-missing --delete --db " + Type.databaseOf(key) + " " + key);
     oracle.onDeleted(key::equals);
     beforeWrites = null;
     String search = "find -L . -type f -exec grep -lF '%s' {} + 2>/dev/null; true";

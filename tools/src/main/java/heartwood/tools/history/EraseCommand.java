@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
     },
     groups = {
       "What to erase: --match --db --all --delete --escaped",
-      "The run: --dry-run --yes --again",
+      "The run: --dry-run --yes --allow-missing",
       "If something is in the way: --force --shorten-history"
     })
 public final class EraseCommand implements Callable<Integer> {
@@ -85,10 +85,10 @@ public final class EraseCommand implements Callable<Integer> {
   private boolean isConfirmed;
 
   @Option(
-      names = "--again",
+      names = "--allow-missing",
       description =
-          "Repeat an erasure. Its keys are purged already, so it succeeds without a match.")
-  private boolean isRepeated;
+          "Succeed also if no key matches, as when you repeat an erasure, or the keys have left the history.")
+  private boolean allowsMissing;
 
   @Option(
       names = "--force",
@@ -160,8 +160,9 @@ public final class EraseCommand implements Callable<Integer> {
 
   /** A mistyped name must not look like an erasure that has succeeded. */
   private int exitCode(Purge.Count count) {
-    if (count.keyCount == 0 && !isRepeated) {
-      throw Failure.failed("no key matched. If this repeats an earlier erasure, add --again.");
+    if (count.keyCount == 0 && !allowsMissing) {
+      throw Failure.failed(
+          "no key matched. If the keys were purged before, or have left the history, add --allow-missing.");
     }
     return ExitCode.OK;
   }
@@ -303,7 +304,7 @@ public final class EraseCommand implements Callable<Integer> {
     out.println(
         left.isEmpty()
             ? "Apart from these, the old values are in no node's log or state."
-            : "The erasure is incomplete. Remove the cause, and run the same command with --again.");
+            : "The erasure is incomplete. Remove the cause, and run the same command with --allow-missing.");
     out.flush();
   }
 
@@ -316,7 +317,7 @@ public final class EraseCommand implements Callable<Integer> {
 
   /** Those that repeat this erasure. They delete nothing, because a key may have a new value. */
   private String arguments() {
-    List<String> words = new ArrayList<>(List.of(connect.arguments(), "--again"));
+    List<String> words = new ArrayList<>(List.of(connect.arguments(), "--allow-missing"));
     ParseResult given = requireNonNull(spec).commandLine().getParseResult();
     for (String name : List.of("--db", "--all", "--escaped", "--force", "--yes", "--match")) {
       if (given.hasMatchedOption(name)) {

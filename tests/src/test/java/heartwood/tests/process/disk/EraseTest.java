@@ -116,7 +116,7 @@ class EraseTest {
       assertThat(filesWithMarker(cluster.directory(1))).isEmpty();
 
       cluster.start(3);
-      assertThat(run(cluster, "erase", "k\u00fc", "typo", "--yes", "--again"))
+      assertThat(run(cluster, "erase", "k\u00fc", "typo", "--yes", "--allow-missing"))
           .as(output.toString())
           .isZero();
       assertThat(output.toString()).containsPattern("database 0 has no history of .*\"typo\"");
@@ -255,7 +255,8 @@ class EraseTest {
       cluster.awaitVersion();
       Map<String, String> before = sequences.historyOfOthers(cluster);
 
-      assertThat(run(cluster, "erase", "--match", "person:*", "--all", "--yes"))
+      // With a retention of 0, no key is left to match, but the files still have the values.
+      assertThat(run(cluster, "erase", "--match", "person:*", "--all", "--yes", "--allow-missing"))
           .as(output.toString())
           .isZero();
 
