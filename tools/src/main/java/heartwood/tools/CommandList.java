@@ -17,7 +17,7 @@ final class CommandList {
 
   private static final List<Group> GROUPS =
       List.of(
-          new Group("Every day", "status cli writers rewind watch changes"),
+          new Group("Every day", "status cli diff writers rewind watch changes"),
           new Group("Run nodes", "demo server redis-server cluster init certs"),
           new Group("Back up and move data", "backup restore verify archive import export"),
           new Group("Maintain and repair", "usage defrag erase recover bug-report"),

@@ -29,6 +29,7 @@ import heartwood.tools.export.ExportCommand;
 import heartwood.tools.help.HelpPage;
 import heartwood.tools.help.Page;
 import heartwood.tools.history.ChangesCommand;
+import heartwood.tools.history.DiffCommand;
 import heartwood.tools.history.EraseCommand;
 import heartwood.tools.history.RewindCommand;
 import heartwood.tools.history.UsageCommand;
@@ -85,6 +86,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ArchiveCommand.class,
       RestoreCommand.class,
       CertsCommand.class,
+      DiffCommand.class,
       WritersCommand.class,
       RewindCommand.class,
       ChangesCommand.class,

@@ -51,6 +51,7 @@ public final class ToolRights {
           "TIMELINE RESOLVE now",
           "XREAD STREAMS " + FeedName.PREFIX + "* 0");
   public static final ToolRights WRITERS = new ToolRights(READ_ALL, "TIMELINE WRITERS now now");
+  public static final ToolRights DIFF = new ToolRights(READ_ALL, "TIMELINE SUMMARY now now");
   public static final ToolRights EXPORT = new ToolRights(READ_ALL, "EXPORT");
   public static final ToolRights IMPORT_ABORT =
       new ToolRights(WRITE_ALL, "IMPORT STATUS", "IMPORT END");

@@ -68,6 +68,19 @@ final class Moments {
     return find(new Moment.Time(time.millis() - 1)).revision() + 1;
   }
 
+  /** Whether a moment has left the history. */
+  boolean isBeforeHorizon(Moment moment) {
+    long horizon = keyspace.past().horizon();
+    if (moment instanceof Moment.Ago ago) {
+      return keyspace.past().revisionAt(keyspace.clock().nowMillis() - ago.millis()) < horizon;
+    } else if (moment instanceof Moment.Time time) {
+      return keyspace.past().revisionAt(time.millis()) < horizon;
+    }
+    return moment instanceof Moment.Revision asked
+        && !asked.isForeign(keyspace.incarnation())
+        && asked.revision() < horizon;
+  }
+
   /** The keyspace at a moment. For the present, this is the command's own keyspace. */
   Keyspace open(Moment moment, Timeline.Point point) {
     return moment instanceof Moment.Now

@@ -78,6 +78,7 @@ public final class RewindCommand {
     RewindSlices.register(table, operations);
     UndoCommands.register(table, operations);
     WritersCommand.register(table);
+    SummaryCommand.register(table, operations);
   }
 
   /** Rewinds in one revision, as leaders log it before cluster version 3. */

@@ -1,0 +1,113 @@
+package heartwood.server.history.summary;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.history.ScalarType;
+import heartwood.server.history.TreeType;
+import heartwood.server.history.rewind.ConflictPage;
+import heartwood.server.history.rewind.ShownValue;
+import heartwood.server.history.rewind.UndoScope;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.Keyspace;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that an undo would make now, from the present value to the one that it would write.
+ * Valid within one command.
+ */
+public final class UndoPreview implements ChangeSource {
+  private static final int PAGE_UNITS = 1000;
+
+  /** A page of the summary cannot end within a key. */
+  private static final int MAX_PAGES = 500;
+
+  private final Keyspace present;
+  private final UndoScope scope;
+  private final UndoScope.Operations operations;
+  private boolean isComplete;
+
+  public UndoPreview(Keyspace present, UndoScope scope, UndoScope.Operations operations) {
+    this.present = present;
+    this.scope = scope;
+    this.operations = operations;
+  }
+
+  @Override
+  public boolean visit(byte[] key, Consumer<PartChange> visitor) {
+    ValueDiff.Visitor parts =
+        (type, part, before, after) -> {
+          PartChange.Kind kind = PartChange.Kind.of(part, before, after);
+          visitor.accept(new PartChange(type.redisName(), part, kind, before, after, null, 0, 0));
+        };
+    ValueDiff diff = new ValueDiff(present, part -> true, parts);
+    isComplete = true;
+    byte[] cursor = {};
+    int pageCount = 0;
+    do {
+      long mark = present.meter().collectedBytes();
+      ConflictPage page =
+          new ConflictPage(present, scope, operations, key, ConflictPage.Form.PREVIEW);
+      cursor = page.page(cursor, PAGE_UNITS);
+      page.found().forEach(each -> expand(key, each, diff, parts));
+      present.meter().dropCollectedSince(mark);
+    } while (cursor.length > 0 && ++pageCount < MAX_PAGES);
+    return isComplete && cursor.length == 0 && diff.isComplete();
+  }
+
+  private void expand(
+      byte[] key, ConflictPage.Conflict unit, ValueDiff diff, ValueDiff.Visitor parts) {
+    ShownValue now = unit.now();
+    ShownValue result = unit.before();
+    if (now == null && result == null) {
+      return;
+    }
+    KeyType type = requireNonNull(result == null ? now : result).type();
+    if (unit.kind().equals("expiry")) {
+      diff.compareExpiries(type, Part.EXPIRY, expiryOf(now), expiryOf(result));
+    } else if (unit.name() == null) {
+      expandKey(key, result, diff, parts);
+    } else {
+      Part part = Part.of(Part.Kind.of(unit.kind()), unit.name());
+      boolean hasOtherExpiry = expiryOf(now) != expiryOf(result);
+      if (!hasOtherExpiry || !Arrays.equals(contentOf(now), contentOf(result))) {
+        parts.onPart(type, part, contentOf(now), contentOf(result));
+      }
+      Part expiry = new Part(Part.Kind.FIELD_EXPIRY, part.names());
+      diff.compareExpiries(type, expiry, expiryOf(now), expiryOf(result));
+    }
+  }
+
+  private void expandKey(
+      byte[] key, @Nullable ShownValue result, ValueDiff diff, ValueDiff.Visitor parts) {
+    KeyVersion now =
+        KeyVersions.at(present, key, present.lastRevision()).at(present.context().stampMillis());
+    if (result == null) {
+      diff.compareAllParts(now, now.absent());
+    } else if (result.revision() > 0) {
+      KeyVersion old = KeyVersions.at(present, key, result.revision());
+      diff.compareAllParts(now, old.withExpiry(result.expiry()));
+    } else if (result.type() instanceof ScalarType
+        && requireNonNull(contentOf(result)).length == result.size()) {
+      diff.compareTexts(result.type(), now.text(), contentOf(result));
+    } else {
+      // The result of a merge is stored nowhere, and only its beginning is known.
+      isComplete &= !(result.type() instanceof TreeType);
+      byte[] size = KeyVersion.sizeText(result.type(), result.size());
+      parts.onPart(result.type(), Part.KEY, now.shown(), size);
+    }
+  }
+
+  private static long expiryOf(@Nullable ShownValue value) {
+    return value == null ? KeyEntry.NO_EXPIRY : value.expiry();
+  }
+
+  private static byte @Nullable [] contentOf(@Nullable ShownValue value) {
+    if (value == null) {
+      return null;
+    }
+    return Part.bytes(String.join(" ", value.content().stream().map(Part::text).toList()));
+  }
+}
