@@ -3,12 +3,14 @@ package heartwood.server.history.rewind;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.server.history.BytesType;
+import heartwood.server.history.QueueType;
 import heartwood.server.history.TreeType;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.limit.LargeChangeException;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -110,8 +113,14 @@ public final class ConflictPage {
         return addUnits(type, Arrays.copyOfRange(cursor, 1, cursor.length), count);
       }
       WholeTrace trace = requireNonNull(traced);
+      QueueType queues = trace.queueType();
       KeyType type = trace.mergedType();
-      if (type instanceof BytesType) {
+      if (queues != null) {
+        addQueue(trace, queues);
+        return Units.FIRST;
+      } else if (past.scope.hasParts() && type != null) {
+        return addParts(trace, type, count);
+      } else if (type instanceof BytesType) {
         addString(trace, type);
         return Units.FIRST;
       } else if (type != null) {
@@ -128,7 +137,12 @@ public final class ConflictPage {
       addKey(trace);
     } catch (NotMergeableException e) {
       found.clear();
-      addKey(past.rules.findsDoubts() ? requireNonNull(traced) : trace());
+      WholeTrace trace = past.rules.findsDoubts() ? requireNonNull(traced) : trace();
+      if (e.conflict == Cause.NONE) {
+        addKey(trace);
+      } else {
+        addUnmerged(trace, e.conflict);
+      }
     }
     return Units.FIRST;
   }
@@ -162,7 +176,53 @@ public final class ConflictPage {
     }
   }
 
+  private void addQueue(WholeTrace trace, QueueType type) {
+    QueueMerge merge = new QueueMerge(past, UnitMerge.Place.NOWHERE, type);
+    complete(merge::advance);
+    if (form == Form.PREVIEW && merge.hasRestored()) {
+      addPreview("key", trace.key, merge.result());
+    }
+  }
+
+  /** A dry run of the merge tells what holds for the key as a whole. */
+  private byte[] addParts(WholeTrace trace, KeyType type, long count) {
+    Set<byte[]> ids =
+        type instanceof MemberType members
+            ? SparseMerge.idsOf(past, trace.key, members, Slice.unlimited())
+            : null;
+    boolean isInDoubt = form != Form.PREVIEW && trace.isInDoubt();
+    if (isInDoubt
+        || (type instanceof MemberType && now().entry().size() <= ChangedMembers.MAX_MEMBERS)) {
+      Merge merge =
+          type instanceof TreeType trees
+              ? new TreeMerge(past, trees)
+              : ids != null
+                  ? new SparseMerge(past, (MemberType) type, true, ids)
+                  : new UnitMerge(past, UnitMerge.Place.NOWHERE, (UnitType) type);
+      complete(merge::advance);
+      if (merge.deletesKey()) {
+        throw new NotMergeableException(Cause.EXISTENCE);
+      }
+      if (isInDoubt && merge.hasDamage()) {
+        addWhole("doubt", trace.key, null, Cause.DOUBT);
+      }
+    }
+    return ids == null
+        ? addUnits(type, Units.FIRST, count)
+        : addRows((UnitType) type, UnitTrace.ofSome(past, top, ids), count);
+  }
+
+  private void addUnmerged(WholeTrace trace, Cause cause) {
+    if (form != Form.PREVIEW && cause != Cause.NONE) {
+      addWhole(cause == Cause.MOVE ? "move" : "key", trace.key, null, cause);
+    }
+  }
+
   private void addKey(WholeTrace trace) {
+    if (past.scope.hasParts()) {
+      addUnmerged(trace, trace.causeOfUnmergedParts());
+      return;
+    }
     WriteRun run = trace.key;
     boolean goesByValues = !past.rules.needsProof();
     if (!run.exists() || (goesByValues && form != Form.PREVIEW && !run.isWrittenLater())) {
@@ -334,7 +394,7 @@ public final class ConflictPage {
   private byte[] addUnits(KeyType type, byte[] from, long count) {
     return type instanceof TreeType trees
         ? addMembers(trees, from.length == 0 ? 0 : ByteBuffer.wrap(from).getInt(), count)
-        : addRows((UnitType) type, from, count);
+        : addRows((UnitType) type, UnitTrace.ofAll(past, top, WINDOW_UNITS, from), count);
   }
 
   private byte[] addMembers(TreeType type, int skipped, long count) {
@@ -371,8 +431,8 @@ public final class ConflictPage {
         : cursorAt(type, ByteBuffer.allocate(Integer.BYTES).putInt((int) end).array());
   }
 
-  private byte[] addRows(UnitType type, byte[] from, long count) {
-    UnitTrace next = UnitTrace.ofAll(past, top, WINDOW_UNITS, from);
+  private byte[] addRows(UnitType type, UnitTrace first, long count) {
+    UnitTrace next = first;
     for (int i = 0; next != null && i < MAX_WINDOWS; i++) {
       UnitTrace window = next;
       complete(slice -> window.advance(past, type, slice));

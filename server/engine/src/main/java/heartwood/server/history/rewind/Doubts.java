@@ -90,7 +90,7 @@ final class Doubts {
       }
       WriteMark mark = past.recorded.markOf(newer.revision());
       isReplaced |= counts && mark.replacesKey();
-      isRead |= mark.readsKey() && !past.recorded.setsValue(newer.revision());
+      isRead |= readsDamage(past, newer.revision()) && !past.recorded.setsValue(newer.revision());
     }
     hasExpiry |= newer.expiry() != KeyEntry.NO_EXPIRY || older.expiry() != KeyEntry.NO_EXPIRY;
     isEmptied |= newer.type() == null;
@@ -120,13 +120,21 @@ final class Doubts {
   }
 
   /** Takes a write that is newer than all that it has seen. */
-  void onLaterWrite(WriteMark mark) {
-    isFound |= mark.readsKey();
+  void onLaterWrite(UndoneKey past, long revision) {
+    isFound |= readsDamage(past, revision);
+  }
+
+  private static boolean readsDamage(UndoneKey past, long revision) {
+    return past.recorded.markOf(revision).readsKey()
+        && (!past.scope.hasParts() || past.recorded.maySeeParts(revision));
   }
 
   /** Takes the damage between two revisions. */
   void onDamage(UndoneKey past, long before, long after) {
     if (isReplaced || isFound) {
+      return;
+    } else if (past.scope.hasParts()) {
+      isFound = isRead; // Such an undo claims nothing about the key's expiry or its other parts.
       return;
     }
     KeyEntry was = past.at(before).entry();

@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.server.history.HistoryEvent;
 import heartwood.server.history.KeyHistory;
+import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.WriteMark;
+import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.storage.Past;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,10 +85,19 @@ public final class EarlierUndos {
     boolean hasSubtracted = past.recorded.markOf(revision).reach() == WriteMark.Reach.AMENDS_UNITS;
     if (!hasSubtracted
         && other.toRevision() <= past.scope.toRevision()
-        && other.hasAuthorsOf(past.scope)) {
+        && other.hasAuthorsOf(past.scope)
+        && hasAllPartsOfThis(other)) {
       return Relation.COMPLETE;
     }
     return isPartOf(past.scope, other) ? Relation.PARTIAL : Relation.OTHER;
+  }
+
+  /** Whether an undo has judged the part that is being judged now, or else all selected parts. */
+  private boolean hasAllPartsOfThis(UndoScope other) {
+    Part part = past.part;
+    return part != null
+        ? part.isIn(other.parts(), past.keyspace.budget())
+        : other.parts().contain(past.scope.parts(), past.keyspace.budget());
   }
 
   /** What a revision that wrote the key has undone; null if it is no recorded undo. */
@@ -103,9 +114,16 @@ public final class EarlierUndos {
     return start == null ? last.scope() : last.scope().after(start);
   }
 
-  /** Whether the recorded undo that wrote the key in a revision left no conflict in it. */
+  /**
+   * Whether the recorded undo that wrote the key in a revision left no conflict in it, and left out
+   * no part.
+   */
   boolean isFinished(long revision) {
     UndoRecord undo = requireNonNull(UndoRecord.lastAt(past.keyspace, revision));
+    if (!hasAllPartsOfThis(undo.scope())) {
+      return false;
+    }
+
     // An older record does not say. Only RESTORE replaces a whole key despite a conflict.
     return undo.openKeys() == null
         ? past.recorded.markOf(revision).replacesKey()
@@ -216,7 +234,13 @@ public final class EarlierUndos {
 
   /** Whether such an undo took a revision. */
   boolean haveTaken(long revision) {
-    return haveOthers() && others.stream().anyMatch(undo -> past.isIn(undo.scope(), revision));
+    return haveOthers()
+        && others.stream()
+            .anyMatch(undo -> mayHavePart(undo.scope()) && past.isIn(undo.scope(), revision));
+  }
+
+  private boolean mayHavePart(UndoScope other) {
+    return past.part == null || hasAllPartsOfThis(other);
   }
 
   /** Whether such an undo took writes that no trace can read, so that the whole key is in doubt. */
@@ -240,11 +264,15 @@ public final class EarlierUndos {
     if (covering != null) {
       return covering;
     }
-    covering = past.records.stream().filter(undo -> undo.covers(past.key, past.keyspace)).toList();
+    covering =
+        past.records.stream()
+            .filter(undo -> undo.covers(past.key, past.keyspace) && mayHaveJudgedType(undo.scope()))
+            .toList();
     List<UndoScope> inForce = new ArrayList<>(List.of(past.scope));
     for (UndoRecord undo : covering) {
       past.keyspace.budget().onSteps(inForce.size());
-      if (inForce.stream().noneMatch(undo::isIn)) {
+      if (inForce.stream()
+          .noneMatch(newer -> undo.isIn(newer) && takesBackAllParts(newer, undo.scope()))) {
         inForce.add(undo.scope());
         if (!isPartOf(past.scope, undo.scope())) {
           others.add(undo);
@@ -253,6 +281,22 @@ public final class EarlierUndos {
     }
     isCut = others.stream().anyMatch(this::isCut);
     return covering;
+  }
+
+  /** An undo of parts leaves a string or a list alone, whatever its pattern. */
+  private boolean mayHaveJudgedType(UndoScope other) {
+    if (!other.hasParts()) {
+      return true;
+    }
+    KeyType type = past.keyspace.find(past.key).type();
+    return type == null || other.parts().areOf(type);
+  }
+
+  /** Only the parts of this undo matter. */
+  private boolean takesBackAllParts(UndoScope newer, UndoScope older) {
+    ReadBudget budget = past.keyspace.budget();
+    return newer.parts().contain(older.parts(), budget)
+        || newer.parts().contain(past.scope.parts(), budget);
   }
 
   /** Without an author, the writes are not read one by one, so both ends of the interval cut. */

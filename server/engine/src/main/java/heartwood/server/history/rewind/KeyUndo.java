@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.server.history.KeyHistory;
 import heartwood.server.history.LaterWrites;
+import heartwood.server.history.QueueType;
 import heartwood.server.history.ScalarType;
 import heartwood.server.history.TreeType;
 import heartwood.server.keyspace.BelowFloorException;
@@ -12,12 +13,14 @@ import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.author.WriteKind;
+import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +47,9 @@ final class KeyUndo {
      */
     COMPARING,
     WHOLE,
-    UNDAMAGED
+    UNDAMAGED,
+    /** Only a merge may change the key, and none can. */
+    UNMERGED
   }
 
   private final UndoneKey past;
@@ -56,6 +61,9 @@ final class KeyUndo {
   private Phase phase = Phase.TRACING;
   private WholeTrace trace;
   private long failedMerges;
+
+  /** The conflict of a key that stays {@link Phase#UNMERGED}. */
+  private Cause unmerged = Cause.NONE;
 
   /** How many of the settling revisions were compared. */
   private int comparedCount;
@@ -94,12 +102,17 @@ final class KeyUndo {
     phase = Phase.values()[(int) in.getLong()];
     trace = new WholeTrace(past, moves, in);
     comparedCount = past.rules.storesFindings() ? in.getInt() : 0;
+    unmerged = phase == Phase.UNMERGED ? Cause.values()[in.get()] : Cause.NONE;
     failedMerges = in.getLong();
     position = StateWriter.bytesIn(in);
     if (StateWriter.flagIn(in)) {
       long code = in.getLong();
-      KeyType type = past.mergedType(code);
-      if (type instanceof TreeType trees) {
+      KeyType type = past.mergedType(Math.abs(code));
+      if (past.typeOf(code) instanceof QueueType queues) {
+        merge = new QueueMerge(past, place, queues, in);
+      } else if (code < 0 && type instanceof MemberType members) {
+        merge = new SparseMerge(past, members, place.isDryRun(), in);
+      } else if (type instanceof TreeType trees) {
         merge = new TreeMerge(past, trees, in);
       } else if (type instanceof UnitType units) {
         merge = new UnitMerge(past, place, units, in);
@@ -114,6 +127,9 @@ final class KeyUndo {
     trace.encode(out.number(phase.ordinal()));
     if (past.rules.storesFindings()) {
       out.count(comparedCount);
+    }
+    if (phase == Phase.UNMERGED) {
+      out.flags(unmerged.ordinal());
     }
     out.number(failedMerges).bytes(position).flag(merge != null);
     if (merge != null) {
@@ -157,7 +173,10 @@ final class KeyUndo {
         if (!trace.advance(slice)) {
           return false;
         }
-        phase = trace.mergedType() != null ? Phase.MERGING : phaseOfWholeKey();
+        phase =
+            trace.mergedType() != null || trace.queueType() != null
+                ? Phase.MERGING
+                : phaseOfWholeKey();
       }
       case MERGING -> {
         return merge(slice);
@@ -166,7 +185,7 @@ final class KeyUndo {
         return compare(slice);
       }
       case WHOLE -> maybeTraceAgain();
-      case UNDAMAGED -> {}
+      case UNDAMAGED, UNMERGED -> {}
     }
     return true;
   }
@@ -209,7 +228,10 @@ final class KeyUndo {
   }
 
   private Phase phaseOfWholeKey() {
-    if (!trace.key.exists() || trace.key.isUndone()) {
+    if (past.scope.hasParts()) {
+      unmerged = trace.causeOfUnmergedParts();
+      return unmerged == Cause.NONE ? Phase.UNDAMAGED : Phase.UNMERGED;
+    } else if (!trace.key.exists() || trace.key.isUndone()) {
       return Phase.UNDAMAGED;
     }
     return trace.key.isWrittenLater() ? Phase.COMPARING : Phase.WHOLE;
@@ -219,24 +241,45 @@ final class KeyUndo {
     for (; failedMerges < MAX_MERGES; failedMerges++) {
       try {
         if (merge == null) {
-          KeyType type = trace.mergedType();
+          KeyType type = trace.queueType() != null ? trace.queueType() : trace.mergedType();
           if (type == null) {
             break; // The old value has expired meanwhile.
           }
-          merge = beginMerge(type);
+          merge = beginMerge(type, slice);
         }
-        return merge.advance(slice) && (!mustFollow() || trace.follow(slice));
+        if (!merge.advance(slice)) {
+          return false;
+        }
+        if (past.scope.hasParts() && merge.deletesKey()) {
+          throw new NotMergeableException(Cause.EXISTENCE);
+        }
+        return !mustFollow() || trace.follow(slice);
       } catch (NotMergeableException e) {
+        boolean isOfQueue = merge instanceof QueueMerge;
         close();
+        if (e.conflict != Cause.NONE) {
+          unmerged = e.conflict;
+          phase = Phase.UNMERGED;
+          return true;
+        } else if (isOfQueue) {
+          break;
+        }
       }
     }
     phase = phaseOfWholeKey();
     return true;
   }
 
-  private Merge beginMerge(KeyType type) {
-    if (type instanceof TreeType trees) {
+  private Merge beginMerge(KeyType type, Slice slice) {
+    if (type instanceof QueueType queues) {
+      return new QueueMerge(past, place, queues);
+    } else if (type instanceof TreeType trees) {
       return new TreeMerge(past, trees);
+    } else if (type instanceof MemberType members && failedMerges == 0) {
+      Set<byte[]> ids = SparseMerge.idsOf(past, trace.key, members, slice);
+      if (ids != null) {
+        return new SparseMerge(past, members, place.isDryRun(), ids);
+      }
     }
     return type instanceof UnitType units
         ? new UnitMerge(past, place, units)
@@ -244,7 +287,9 @@ final class KeyUndo {
   }
 
   private boolean mustFollow() {
-    if (past.rules.findsDoubts()) {
+    if (merge instanceof QueueMerge) {
+      return false;
+    } else if (past.rules.findsDoubts()) {
       return !place.isDryRun();
     }
     return Verdict.ofExpiry(past, trace.expiry, past.keyspace.find(past.key)) == Verdict.RESTORED;
@@ -258,6 +303,10 @@ final class KeyUndo {
 
   /** Makes the key a conflict as a whole, because its writers are faster than the merge. */
   void giveUp() {
+    if (merge instanceof QueueMerge) {
+      unmerged = Cause.AMENDED;
+      phase = Phase.UNMERGED;
+    }
     close();
     failedMerges = MAX_MERGES;
     RenewalTrace renewal = trace.renewal();
@@ -278,6 +327,10 @@ final class KeyUndo {
     return merge == null ? KeyEntry.NO_OBJECT : merge.draftObjectId();
   }
 
+  boolean isInPlace() {
+    return merge != null && merge.isInPlace();
+  }
+
   boolean isMerging() {
     return phase == Phase.MERGING;
   }
@@ -290,8 +343,8 @@ final class KeyUndo {
             && before.entry().exists()
             && now.exists()
             && !past.at(trace.key.after()).entry().exists();
-    Verdict ofExpiry = merge == null ? Verdict.STAYS : trace.verdictOfExpiry(now);
-    long expiry = merge == null ? now.expiry() : trace.mergedExpiry(now);
+    Verdict ofExpiry = judgesExpiry() ? trace.verdictOfExpiry(now) : Verdict.STAYS;
+    long expiry = judgesExpiry() ? trace.mergedExpiry(now) : now.expiry();
     Substitute substitute = phase == Phase.WHOLE ? trace.substitute() : null;
     return new Facts(
         before,
@@ -304,6 +357,10 @@ final class KeyUndo {
         substitute,
         substitute != null && trace.renewsWithoutConflict(),
         trace.hasEnded(substitute, now));
+  }
+
+  private boolean judgesExpiry() {
+    return merge != null && !(merge instanceof QueueMerge);
   }
 
   // After advance has returned true.
@@ -342,6 +399,8 @@ final class KeyUndo {
       return true;
     } else if (facts.isRenewed()) {
       return true;
+    } else if (phase == Phase.UNMERGED || merge instanceof QueueMerge) {
+      return false; // What was popped from a requeued list does not come back.
     }
     return merge == null
         ? !staysInConflict() && !past.keyspace.clock().isDue(facts.before().entry().goneAt())
@@ -393,14 +452,25 @@ final class KeyUndo {
   ValueRestorer.@Nullable Result finish() {
     Facts known = facts;
     Merge merged = merge;
-    if (known == null || merged == null) {
-      return known == null ? null : result(ValueRestorer.Outcome.UNCHANGED, 0, 0, Cause.NONE);
+    if (known == null) {
+      return null;
+    } else if (phase == Phase.UNMERGED) {
+      return result(
+          ValueRestorer.Outcome.SKIPPED,
+          1,
+          past.scope.hasParts() ? 1 : Math.max(1, known.before().entry().size()),
+          unmerged);
+    } else if (past.scope.hasParts() && (merged == null || !merged.hasDamage())) {
+      close();
+      return null;
+    } else if (merged == null) {
+      return result(ValueRestorer.Outcome.UNCHANGED, 0, 0, Cause.NONE);
     }
     long conflicts = merged.conflicts() + (known.ofExpiry() == Verdict.CONFLICT ? 1 : 0);
     if (merged instanceof StringMerge) {
       conflicts = Math.min(1, conflicts); // The conflict of its value shows the expiry too.
     }
-    boolean isInDoubt = trace.isInDoubt();
+    boolean isInDoubt = judgesExpiry() && trace.isInDoubt();
     conflicts = Math.max(conflicts, isInDoubt ? 1 : 0); // A doubt is not a further unit.
     ValueRestorer.Outcome outcome = ValueRestorer.Outcome.MERGED;
     boolean restoresExpiry =
@@ -452,7 +522,7 @@ final class KeyUndo {
       merged.switchKey(known.before().entry());
     }
     KeyEntry now = keyspace.find(past.key);
-    if (now.exists() && now.expiry() != known.expiry()) {
+    if (judgesExpiry() && now.exists() && now.expiry() != known.expiry()) {
       now.setExpiry(known.expiry());
       keyspace.writer().save(now);
     }

@@ -22,6 +22,21 @@ interface Merge {
 
   long conflicts();
 
+  /** In an undo of {@link Parts}: whether the author has written one of them. */
+  default boolean hasDamage() {
+    return true;
+  }
+
+  /** Whether it would remove the key's last unit. Only an undo of {@link Parts} asks. */
+  default boolean deletesKey() {
+    return false;
+  }
+
+  /** Whether it edits the key's value, so that it needs no space for a copy. */
+  default boolean isInPlace() {
+    return false;
+  }
+
   /** That of its conflicts. */
   Cause cause();
 

@@ -128,11 +128,12 @@ final class OpenDamage {
       start = written - 1;
       exists |= isDamage;
     }
-    if (!isDamage || mark.isSource() || mark.isTarget()) {
+    if (!isDamage || mark.isSource() || mark.isTarget() || past.isPartlySelected(written)) {
       lastOther = Math.max(lastOther, written);
     }
     if (isDamage) {
       onDamage(written);
+      lastKept = past.isPartlySelected(written) ? Math.max(lastKept, written) : lastKept;
     } else if (removedAt == NEVER) {
       onGoodWrite(written, mark, undo);
     }

@@ -34,10 +34,9 @@ record Part(List<byte[]> names, boolean isPath) {
     return isPath ? parts.hasPath(names, budget) : parts.hasField(names.get(0), budget);
   }
 
-  boolean isOnlyAddedTo(CommandRecord write) {
+  /** What a {@link CommandRecord} calls it. */
+  int hash() {
     byte[] name = names.get(names.size() - 1);
-    return write
-        .addedParts()
-        .contains(isPath ? PartNames.hashOfPathTo(name) : PartNames.hashOfField(name));
+    return isPath ? PartNames.hashOfPathTo(name) : PartNames.hashOfField(name);
   }
 }

@@ -1,6 +1,6 @@
 package heartwood.server.history.rewind;
 
-/** What a command does to a list that serves as a queue. */
+/** What a command does to a list that serves as a queue. The ordinals are stored. */
 public enum QueueStep {
   /** It leaves the elements alone. */
   NONE,

@@ -57,10 +57,19 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
         part == null || mark.replacesUnits() || mark.isIncrement() ? null : recordOf(revision);
     if (part == null || commands == null) {
       return mark;
-    } else if (part.isOnlyAddedTo(commands)) {
-      return WriteMark.ofIncrement(mark.setsExpiry());
+    } else if (commands.addedParts().contains(part.hash())) {
+      return commands.computedParts().contains(part.hash())
+          ? mark
+          : WriteMark.ofIncrement(mark.setsExpiry());
     }
     return commands.setsOthers() ? WriteMark.of(WriteMark.Reach.SETS_UNITS) : mark;
+  }
+
+  /** Whether a revision has only added to a part. */
+  boolean isIncrement(long revision, @Nullable Part part) {
+    boolean[] isIncrement = {false};
+    past.judge(part, () -> isIncrement[0] = markOf(revision).isIncrement());
+    return isIncrement[0];
   }
 
   private @Nullable CommandRecord recordOf(long revision) {
@@ -85,11 +94,19 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
     if (part == null || all == null) {
       return commands(revision);
     }
-    boolean isAdded = part.isOnlyAddedTo(all);
+    boolean isAdded = all.addedParts().contains(part.hash());
     return all.commands().stream()
         .filter(each -> !past.operations.isOfExpiry(each))
-        .filter(each -> past.operations.isIncrement(each) ? isAdded || !all.setsOthers() : !isAdded)
+        .filter(each -> past.operations.isIncrement(each) ? isAdded || !all.tellsParts() : !isAdded)
         .toList();
+  }
+
+  /**
+   * Whether a revision may have both added to the {@link UndoneKey#part}, and written it otherwise.
+   */
+  boolean mixesCommandsOnPart(long revision) {
+    CommandRecord all = recordOf(revision);
+    return past.part != null && all != null && !all.tellsParts();
   }
 
   /** Whether a revision from before cluster version 12 has done more than its last command can. */

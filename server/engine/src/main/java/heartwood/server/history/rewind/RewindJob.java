@@ -45,6 +45,9 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
 
   private static final int HEAD_BYTES = 42;
 
+  /** The rows that one revision may read to find {@link MemberEdits}. Further keys are copied. */
+  private static final int EDIT_SEARCH_ROWS = 20_000;
+
   private static final int IS_DRY_RUN = 1;
 
   /** The job began in cluster version 5 or later. Otherwise it keeps its old rules to its end. */
@@ -105,8 +108,16 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     }
   }
 
-  /** The result for a key. */
-  public record KeyResult(byte[] key, ValueRestorer.Result result) {}
+  /**
+   * The result for a key.
+   *
+   * @param isInPlace whether only a few of its members are written
+   */
+  public record KeyResult(byte[] key, ValueRestorer.Result result, boolean isInPlace) {
+    public KeyResult(byte[] key, ValueRestorer.Result result) {
+      this(key, result, false);
+    }
+  }
 
   /**
    * What a job begins with.
@@ -127,6 +138,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   final Mode mode;
   final UndoScope.Operations operations;
   private final ValueRestorer rewinding;
+  private final Slice editSearch = Slice.ofRows(EDIT_SEARCH_ROWS);
 
   /** Null where a key was not read in this revision. */
   private final @Nullable RewindTarget[] targets;
@@ -323,6 +335,15 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
       return true;
     }
     KeyEntry is = keyspace.find(target.key);
+    if (head.rules().editsInPlace()
+        && target.phase() == Phase.NEW
+        && substitute == null
+        && target.source == null) {
+      target.edits = MemberEdits.back(keyspace, is, then, was, editSearch);
+      if (target.edits != null) {
+        return true;
+      }
+    }
     if (!target.compare(keyspace, is, then, was, slice)) {
       return false;
     }
@@ -347,9 +368,10 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     List<KeyResult> results = new ArrayList<>(droppedIndexes());
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = target(i);
+      boolean isInPlace = target.edits != null || (target.undo != null && target.undo.isInPlace());
       ValueRestorer.Result result = switches.get(i).get();
       if (result != null) {
-        results.add(new KeyResult(target.key, result));
+        results.add(new KeyResult(target.key, result, isInPlace));
       } else if (mode.cursor() == NONE) {
         results.add(
             new KeyResult(
@@ -415,6 +437,20 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     Substitute substitute = substituteOf(target);
     if (target.source != null) {
       return rewinding.copy(target, then, substitute);
+    }
+    MemberEdits edits = target.edits;
+    if (edits != null) {
+      return rewinding.rewind(
+          target.key,
+          then,
+          null,
+          isKept,
+          (is, was) -> edits.isEmpty() && is.expiry() == was.expiry(),
+          (is, was) -> {
+            is.setExpiry(was.expiry());
+            keyspace.writer().touch(is);
+            edits.applyTo(is);
+          });
     }
     if (target.phase() == Phase.NEW) {
       // There are no elements to compare or copy.

@@ -78,6 +78,9 @@ final class RewindTarget {
    */
   @Nullable KeyUndo undo;
 
+  /** What restores the key in place in this revision, if anything does. It is not stored. */
+  @Nullable MemberEdits edits;
+
   private Phase phase;
 
   /** Identify the current value when the comparison began. */

@@ -36,6 +36,7 @@ final class TreeMerge implements Merge {
   private long conflicts;
   private Cause cause = Cause.NONE;
   private boolean hasSubtracted;
+  private boolean hasDamage;
 
   TreeMerge(UndoneKey past, TreeType type) {
     this(past, type, new TreeTrace(past, type));
@@ -96,8 +97,19 @@ final class TreeMerge implements Merge {
    * @param hasParent whether the path leads into a branch that exists now
    */
   private void merge(Member member, Tree now, boolean hasParent) {
+    Parts parts = past.scope.parts();
+    if (!parts.hasPath(path, past.keyspace.budget())) {
+      if (parts.reach(path, past.keyspace.budget())) {
+        mergeBelow(member, now);
+      }
+      return;
+    }
     WriteRun run = member.run;
-    Verdict verdict = run.exists() && !run.isUndoneAsPart(past) ? verdict(run, now) : Verdict.STAYS;
+    hasDamage |= run.exists();
+    Verdict verdict =
+        run.exists() && !run.isUndoneAsPart(past)
+            ? Verdict.forKey(past, run, verdict(run, now))
+            : Verdict.STAYS;
     if (verdict == Verdict.CONFLICT && trySubtract(run, now)) {
       mergeBelow(member, now);
     } else if (verdict == Verdict.CONFLICT || (verdict == Verdict.RESTORED && !hasParent)) {
@@ -211,6 +223,11 @@ final class TreeMerge implements Merge {
   @Override
   public boolean hasRestored() {
     return hasRestored;
+  }
+
+  @Override
+  public boolean hasDamage() {
+    return hasDamage;
   }
 
   @Override

@@ -149,11 +149,14 @@ final class TreeTrace {
     TreeType.Changes changes =
         (path, was, mayAmend) -> {
           Member member = admit(path);
-          onWrite(
-              member.run,
-              written,
-              each -> (mayAmend && !setsLeaves(each)) || past.amendsWrittenUnit(each),
-              numbersOf(path));
+          past.judge(
+              Part.ofPath(path),
+              () ->
+                  onWrite(
+                      member.run,
+                      written,
+                      each -> (mayAmend && !setsLeaves(each)) || past.amendsWrittenUnit(each),
+                      numbersOf(path)));
           if (was == Shape.BRANCH) {
             onRemoval(member, written, slice);
           }

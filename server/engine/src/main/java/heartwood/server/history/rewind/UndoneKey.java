@@ -145,12 +145,14 @@ final class UndoneKey {
   /** Whether COMMAND selects a revision of the damage, but maybe not all that it did to the key. */
   boolean isPartlySelected(long revision) {
     WriteSelector selector = scope.selector();
-    return rules.readsCommands()
-        && !selector.commands().isEmpty()
-        && !scope.hasParts()
-        && isIn(scope, revision)
-        && (recorded.hidesCommands(revision)
-            || !recorded.commands(revision).stream().allMatch(selector::takesCommand));
+    if (!rules.readsCommands() || selector.commands().isEmpty() || !isIn(scope, revision)) {
+      return false;
+    } else if (scope.hasParts()) {
+      return recorded.mixesCommandsOnPart(revision)
+          && !recorded.commandsOnPart(revision).stream().allMatch(selector::takesCommand);
+    }
+    return recorded.hidesCommands(revision)
+        || !recorded.commands(revision).stream().allMatch(selector::takesCommand);
   }
 
   /** Whether a value had not expired at a revision. Most values need no search for its time. */
@@ -258,9 +260,17 @@ final class UndoneKey {
 
   /** The type that has a code, if its values are merged, or renewed, unit by unit. */
   @Nullable KeyType mergedType(long code) {
+    KeyType type = typeOf(code);
+    return (type instanceof UnitType || type instanceof TreeType)
+            && (scope.policy().merges() || scope.renews())
+        ? type
+        : null;
+  }
+
+  @Nullable KeyType typeOf(long code) {
     for (KeyType each : keyspace.types()) {
-      if (each.code() == code && (each instanceof UnitType || each instanceof TreeType)) {
-        return scope.policy().merges() || scope.renews() ? each : null;
+      if (each.code() == code) {
+        return each;
       }
     }
     return null;

@@ -43,6 +43,11 @@ final class UnitMerge implements Merge {
 
   private static final int HAS_UNLINKED = 2;
 
+  /** These two are stored only in an undo of {@link Parts}. */
+  private static final int HAS_DAMAGE = 4;
+
+  private static final int HAS_UNITS = 8;
+
   /**
    * Where a key's merge is stored.
    *
@@ -76,6 +81,10 @@ final class UnitMerge implements Merge {
   private long conflicts;
   private Cause cause = Cause.NONE;
   private boolean hasSubtracted;
+  private boolean hasDamage;
+
+  /** Whether the result has a unit so far. */
+  private boolean hasUnits;
 
   /** The draft has caught up with the units below this id that clients have unlinked. */
   private byte[] nextUnlinked = Units.FIRST;
@@ -114,6 +123,8 @@ final class UnitMerge implements Merge {
     isBuilt = StateWriter.flagIn(in);
     int flags = in.get();
     isWatching = (flags & IS_WATCHING) != 0;
+    hasDamage = (flags & HAS_DAMAGE) != 0;
+    hasUnits = (flags & HAS_UNITS) != 0;
     if ((flags & HAS_UNLINKED) != 0) {
       nextUnlinked = StateWriter.bytesIn(in);
     }
@@ -142,7 +153,12 @@ final class UnitMerge implements Merge {
     out.number(type.code()).number(top).number(objectId);
     window.encode(out.bytes(draft.exists() ? draft.encode() : new byte[0]));
     boolean hasUnlinked = nextUnlinked.length > 0;
-    out.flag(isBuilt).flags((isWatching ? IS_WATCHING : 0) | (hasUnlinked ? HAS_UNLINKED : 0));
+    int ofParts = (hasDamage ? HAS_DAMAGE : 0) | (hasUnits ? HAS_UNITS : 0);
+    out.flag(isBuilt)
+        .flags(
+            (isWatching ? IS_WATCHING : 0)
+                | (hasUnlinked ? HAS_UNLINKED : 0)
+                | (past.scope.hasParts() ? ofParts : 0));
     if (hasUnlinked) {
       out.bytes(nextUnlinked);
     }
@@ -180,6 +196,16 @@ final class UnitMerge implements Merge {
   @Override
   public boolean hasRestored() {
     return hasRestored;
+  }
+
+  @Override
+  public boolean hasDamage() {
+    return hasDamage;
+  }
+
+  @Override
+  public boolean deletesKey() {
+    return hasRestored && !(place.isDryRun() ? hasUnits : draft.exists());
   }
 
   @Override
@@ -261,51 +287,26 @@ final class UnitMerge implements Merge {
 
   private void merge(byte[] id, WriteRun run, Units now, Slice slice) {
     Unit is = now.get(id, slice);
-    if (run.exists()) {
-      Units before = past.unitsAt(run.before(), type);
-      Unit was = before.get(id, slice);
-      Verdict verdict = Verdict.ofUnit(past, type, id, run, was, is, slice);
-      Unit renewed =
-          verdict == Verdict.STAYS
-              ? null
-              : FieldRenewal.of(past, type, id, run, is, window.top, slice);
-      if (renewed != null) {
-        hasRestored |= !Unit.isSame(renewed, is);
-        set(renewed, null, before, slice);
-        return;
-      } else if (verdict == Verdict.CONFLICT) {
-        Unit repaired = Verdict.subtracted(past, type, id, run, was, is, slice);
-        if (repaired == null) {
-          onConflict(run.cause(past));
-          if (past.fallback != 0 && tryFallBack(id, is, slice)) {
-            return;
-          }
-        } else if (!Unit.isSame(repaired, is)) {
-          hasRestored = true;
-          hasSubtracted = true;
-          set(repaired, null, now, slice);
-          return;
-        }
-      } else if (verdict == Verdict.RESTORED) {
-        hasRestored = true;
-        set(was, needsJournal() ? null : is, before, slice);
-        return;
+    UnitRepair repair =
+        run.exists() ? UnitRepair.of(past, type, id, run, now, is, window.top, slice) : null;
+    Units source = repair == null ? null : repair.source();
+    if (repair != null) {
+      hasDamage |= repair.isSelected();
+      hasRestored |= repair.isChange();
+      hasSubtracted |= repair.isSubtracted();
+      if (repair.conflict() != Cause.NONE) {
+        onConflict(repair.conflict());
       }
     }
+    if (repair != null && source != null) {
+      hasUnits |= repair.unit() != null;
+      set(repair.unit(), needsJournal() ? null : is, source, slice);
+      return;
+    }
+    hasUnits |= is != null;
     if (needsJournal()) {
       set(is, null, now, slice); // A packed value was copied at the beginning.
     }
-  }
-
-  private boolean tryFallBack(byte[] id, @Nullable Unit is, Slice slice) {
-    Units then = past.unitsAt(past.fallback, type);
-    Unit was = then.get(id, slice);
-    if (Unit.isSame(was, is)) {
-      return false;
-    }
-    hasRestored = true;
-    set(was, needsJournal() ? null : is, then, slice);
-    return true;
   }
 
   /** No journal names the units that clients have unlinked, but their rows are still stored. */
@@ -366,7 +367,7 @@ final class UnitMerge implements Merge {
         slice.takeRows(1, 0);
         if (versions.died() != youngerBorn
             || (versions.born() >= unit.revision()
-                && !past.recorded.markOf(versions.born()).isIncrement())) {
+                && !past.recorded.isIncrement(versions.born(), Part.ofUnit(type, unit.id())))) {
           return false;
         }
         youngerBorn = versions.born();

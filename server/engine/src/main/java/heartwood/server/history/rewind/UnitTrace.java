@@ -13,6 +13,7 @@ import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.Past;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,11 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class UnitTrace {
+  /** Flags in one stored byte. */
+  private static final int IS_LISTED = 1;
+
+  private static final int IS_CLOSED = 2;
+
   /** It reads the writes in {@code floor < r <= top}. */
   final long floor;
 
@@ -58,6 +65,9 @@ final class UnitTrace {
 
   private byte[] end = Units.END;
   private boolean isListed;
+
+  /** Whether it takes no other units than those that it began with. */
+  private boolean isClosed;
 
   /** The events after this revision are done, and the next one is done below the position. */
   private long revision;
@@ -84,10 +94,25 @@ final class UnitTrace {
     return new UnitTrace(past.floor(), top, capacity, true, from, WriteRun.of(past.scope));
   }
 
+  /** Traces only some units, in one window. */
+  static UnitTrace ofSome(UndoneKey past, long top, Collection<byte[]> ids) {
+    return new UnitTrace(past.floor(), top, ids.size(), true, Units.FIRST, WriteRun.of(past.scope))
+        .closedWith(ids);
+  }
+
+  private UnitTrace closedWith(Collection<byte[]> ids) {
+    ids.forEach(this::admit);
+    isListed = true;
+    isClosed = true;
+    return this;
+  }
+
   /** Traces the units that were written since this trace's top. */
   UnitTrace since(UndoneKey past) {
     long last = past.keyspace.lastRevision();
-    return new UnitTrace(top, last, capacity, false, Units.FIRST, WriteRun.of(past.scope));
+    UnitTrace next =
+        new UnitTrace(top, last, capacity, false, Units.FIRST, WriteRun.of(past.scope));
+    return isClosed ? next.closedWith(runs.keySet()) : next;
   }
 
   /** The next window; null after the last one. */
@@ -153,7 +178,9 @@ final class UnitTrace {
 
   /** Adds a unit to the window if it belongs there, and returns its run. Otherwise null. */
   private @Nullable WriteRun admit(byte[] id) {
-    if (Arrays.compareUnsigned(id, from) < 0 || Arrays.compareUnsigned(id, end) >= 0) {
+    if (isClosed) {
+      return runs.get(id);
+    } else if (Arrays.compareUnsigned(id, from) < 0 || Arrays.compareUnsigned(id, end) >= 0) {
       return null;
     }
     runs.computeIfAbsent(id, each -> others.copy());
@@ -184,7 +211,7 @@ final class UnitTrace {
     boolean isRestore =
         past.rules.checksSequences()
             && listsAll
-            && !isSameObject
+            && (!isSameObject || past.rules.editsInPlace())
             && past.undos.scopeOf(written) != null;
     if (past.writes.writesAll(newer, older) && !isRestore) {
       if (!listsAll) {
@@ -192,8 +219,7 @@ final class UnitTrace {
       }
       others.onWrite(written, past, past::amendsDeletedUnit, Increments.Numbers.NONE);
       runs.forEach(
-          (id, run) ->
-              run.onWrite(written, past, past::amendsDeletedUnit, past.numbersOf(type, id, slice)));
+          (id, run) -> onWrite(past, type, id, run, written, past::amendsDeletedUnit, slice));
     }
     boolean isPlain =
         !hasRows(newer)
@@ -222,6 +248,19 @@ final class UnitTrace {
         && newer.type() instanceof MemberType
         && past.recorded.markOf(newer.revision()).readsKey()
         && !BulkRemoval.hasFewerElements(newer.size(), older.size() - newer.size());
+  }
+
+  private static void onWrite(
+      UndoneKey past,
+      UnitType type,
+      byte[] id,
+      WriteRun run,
+      long written,
+      LongPredicate amends,
+      Slice slice) {
+    past.judge(
+        Part.ofUnit(type, id),
+        () -> run.onWrite(written, past, amends, past.numbersOf(type, id, slice)));
   }
 
   private void moveTo(long olderRevision) {
@@ -262,15 +301,20 @@ final class UnitTrace {
       return true;
     }
     byte[] begin = Units.rawKey(type, objectId, Units.max(position, unlinks.firstId()));
-    for (byte[] rawKey :
-        history.keys(begin, Units.rawKey(type, objectId, end), first, last, capacity + 1)) {
+    List<byte[]> rawKeys =
+        isClosed
+            ? runs.tailMap(position).keySet().stream()
+                .map(id -> Units.rawKey(type, objectId, id))
+                .toList()
+            : history.keys(begin, Units.rawKey(type, objectId, end), first, last, capacity + 1);
+    for (byte[] rawKey : rawKeys) {
       WriteRun run = admit(Units.idIn(rawKey));
       if (run == null) {
         break;
       }
       position = Units.idIn(rawKey);
       long to = Math.min(last, run.oldestWrite() - 1);
-      Increments.Numbers numbers = past.numbersOf(type, position, slice);
+
       long unlinked = unlinks.revisionOf(position);
       long youngerBorn = Past.Versions.ALIVE;
       try (Past.Versions versions = history.versions(rawKey, first, to)) {
@@ -284,11 +328,11 @@ final class UnitTrace {
             continue; // One revision has added and unlinked it, so no moment has it.
           }
           if (died <= to && died != youngerBorn && !past.isSweep(died)) {
-            run.onWrite(died, past, past::amendsDeletedUnit, numbers);
+            onWrite(past, type, position, run, died, past::amendsDeletedUnit, slice);
           }
           youngerBorn = versions.born();
           if (youngerBorn > first) {
-            run.onWrite(youngerBorn, past, past::amendsWrittenUnit, numbers);
+            onWrite(past, type, position, run, youngerBorn, past::amendsWrittenUnit, slice);
           }
         }
       }
@@ -307,8 +351,12 @@ final class UnitTrace {
     long goneAt = older.entry.goneAt();
     boolean hasExpired = past.revives(goneAt) && goneAt <= past.keyspace.stampOf(written);
     Set<byte[]> ids = new TreeSet<>(Arrays::compareUnsigned);
-    ids.addAll(newer.ids(position, end, capacity + 1));
-    ids.addAll(older.ids(position, end, capacity + 1));
+    if (isClosed) {
+      ids.addAll(runs.tailMap(position).keySet());
+    } else {
+      ids.addAll(newer.ids(position, end, capacity + 1));
+      ids.addAll(older.ids(position, end, capacity + 1));
+    }
     for (byte[] id : ids) {
       WriteRun run = admit(id);
       if (run == null) {
@@ -325,12 +373,15 @@ final class UnitTrace {
               : past.keyspace.clock().expiredUntilMillis();
       Unit is = newer.get(id, stampMillis, slice);
       Unit was = older.get(id, stampMillis, slice);
+      if (isClosed && is == null && was == null) {
+        continue;
+      }
       if (hasExpired
           ? is != null
           : !Unit.isSame(is, was)
               || isRefilled
               || (isUnpacking && newer.isWrittenAtUnpacking(id))) {
-        run.onWrite(written, past, past::amendsWrittenUnit, past.numbersOf(type, id, slice));
+        onWrite(past, type, id, run, written, past::amendsWrittenUnit, slice);
       }
       if (hasExpired && was != null) {
         run.onDamage(written);
@@ -352,8 +403,7 @@ final class UnitTrace {
           byte[] id = Units.idOf(past.keyspace, type, member);
           WriteRun run = admit(id);
           if (run != null) {
-            run.onWrite(
-                newer.revision(), past, past::amendsWrittenUnit, past.numbersOf(type, id, slice));
+            onWrite(past, type, id, run, newer.revision(), past::amendsWrittenUnit, slice);
           }
         };
     boolean isSameObject = newer.objectId() == older.objectId();
@@ -384,7 +434,11 @@ final class UnitTrace {
   void encode(StateWriter out) {
     out.number(floor).number(top).number(capacity).flag(listsAll).bytes(from);
     others.encode(out);
-    out.bytes(end).flag(isListed).number(revision).bytes(position).number(runs.size());
+    out.bytes(end)
+        .flags((isListed ? IS_LISTED : 0) | (isClosed ? IS_CLOSED : 0))
+        .number(revision)
+        .bytes(position)
+        .number(runs.size());
     runs.forEach((id, run) -> run.encode(out.bytes(id)));
   }
 
@@ -398,7 +452,9 @@ final class UnitTrace {
             StateWriter.bytesIn(in),
             WriteRun.decode(in));
     trace.end = StateWriter.bytesIn(in);
-    trace.isListed = StateWriter.flagIn(in);
+    int flags = in.get();
+    trace.isListed = (flags & IS_LISTED) != 0;
+    trace.isClosed = (flags & IS_CLOSED) != 0;
     trace.revision = in.getLong();
     trace.position = StateWriter.bytesIn(in);
     for (long count = in.getLong(); count > 0; count--) {

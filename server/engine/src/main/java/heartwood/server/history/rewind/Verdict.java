@@ -47,6 +47,45 @@ enum Verdict {
       @Nullable Unit before,
       @Nullable Unit now,
       Slice slice) {
+    return isSelected(past, before, now)
+        ? forKey(past, run, byRun(past, type, id, run, before, now, slice))
+        : STAYS;
+  }
+
+  /** A unit that is absent before and now needs no change, so its name does not matter. */
+  static boolean isSelected(UndoneKey past, @Nullable Unit before, @Nullable Unit now) {
+    Unit any = before != null ? before : now;
+    return !past.scope.hasParts()
+        || (any != null && past.scope.parts().hasField(any.name(), past.keyspace.budget()));
+  }
+
+  /**
+   * An undo of {@link Parts} neither creates a key, nor takes apart one that its writes created.
+   */
+  static Verdict forKey(UndoneKey past, WriteRun run, Verdict ofPart) {
+    if (ofPart == STAYS || !past.scope.hasParts()) {
+      return ofPart;
+    }
+    boolean exists = past.keyspace.find(past.key).exists();
+    if (!exists
+        && past.scope.selector().isAll()
+        && past.recorded.removal(run.after()) == Removal.DELETED) {
+      return STAYS; // Nothing says that the deletion was wrong.
+    } else if (exists && past.at(run.before()).entry().exists()) {
+      return ofPart;
+    }
+    run.hinder(Cause.EXISTENCE);
+    return CONFLICT;
+  }
+
+  private static Verdict byRun(
+      UndoneKey past,
+      UnitType type,
+      byte[] id,
+      WriteRun run,
+      @Nullable Unit before,
+      @Nullable Unit now,
+      Slice slice) {
     if (run.isUndoneAsPart(past)) {
       return STAYS;
     }

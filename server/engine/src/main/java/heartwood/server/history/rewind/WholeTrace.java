@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.server.history.HistoryEvent;
 import heartwood.server.history.LaterWrites;
+import heartwood.server.history.QueueType;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.author.WriteMark;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,7 +170,7 @@ final class WholeTrace {
   }
 
   private boolean splitsStrings() {
-    return rules.splitsStrings() && past.scope.policy().merges();
+    return rules.splitsStrings() && past.scope.policy().merges() && !past.scope.hasParts();
   }
 
   /** Under RESTORE every source comes back. */
@@ -316,6 +318,9 @@ final class WholeTrace {
     open = null;
     past.start = damage.start();
     past.undos.closedUntil = damage.start();
+    if (past.scope.hasParts()) {
+      return true; // What follows judges the key as a whole.
+    }
     // A fallback would keep old damage that the chosen treatment can remove.
     boolean isTreated =
         past.scope.onExpired() != OnExpired.KEEP
@@ -388,7 +393,10 @@ final class WholeTrace {
         expirations.onExpiryWrite(past.isByAuthor(written));
       }
     }
-    if (isWrite && key.before() == revision && past.mergesAcrossDamage()) {
+    if (isWrite
+        && key.before() == revision
+        && past.mergesAcrossDamage()
+        && !past.scope.hasParts()) {
       // What came before the damage does not matter.
       past.revivedUntilMillis = expirations.revivedUntilMillis();
     }
@@ -488,7 +496,7 @@ final class WholeTrace {
       expiry.onLaterWrite(() -> false);
     }
     if (rules.findsDoubts()) {
-      doubts.onLaterWrite(past.recorded.markOf(newer.revision()));
+      doubts.onLaterWrite(past, newer.revision());
     }
   }
 
@@ -497,7 +505,9 @@ final class WholeTrace {
    * whole has the same result.
    */
   @Nullable KeyType mergedType() {
-    if (renewsWithoutConflict()) {
+    if (past.scope.hasParts()) {
+      return hasDamagedParts() && !past.undos.areCut() ? past.mergedType(typeCode) : null;
+    } else if (renewsWithoutConflict()) {
       KeyEntry old = past.before(key).entry();
       return old.expiringElements() > 0 ? old.type() : null;
     } else if (past.scope.renews() && !past.scope.policy().merges()) {
@@ -517,6 +527,46 @@ final class WholeTrace {
             && !past.at(key.after()).entry().exists();
     KeyType type = past.mergedType(typeCode);
     return isOver ? null : type != null || string == null ? type : string.type(key);
+  }
+
+  /** Whether the key may have a selected part that the author has written. */
+  boolean hasDamagedParts() {
+    return key.exists() && !key.isUndone() && past.scope.parts().areOf(past.mergedType(typeCode));
+  }
+
+  /**
+   * The conflict of a key whose selected parts cannot be judged. An absent key has no wrong part.
+   */
+  Cause causeOfUnmergedParts() {
+    if (!hasDamagedParts() || !past.keyspace.find(past.key).exists()) {
+      return Cause.NONE;
+    }
+    return past.undos.areCut() ? Cause.DOUBT : Cause.AMENDED;
+  }
+
+  /** The type of a list that a {@link QueueMerge} must look at; otherwise null. */
+  @Nullable QueueType queueType() {
+    UndoScope scope = past.scope;
+    boolean mayRequeue =
+        scope.requeues()
+            || (scope.isOnlyRewound()
+                && rules.selectsParts()
+                && !scope.hasParts()
+                && scope.policy() != UndoScope.Policy.RESTORE);
+    if (!mayRequeue || !key.exists() || key.isUndone()) {
+      return null;
+    }
+    // Without an author, the trace has not read the interval. A key that is absent at both ends may
+    // have been a list.
+    KeyType last = past.typeOf(typeCode);
+    last = last != null ? last : past.at(scope.untilRevision(), 0).entry().type();
+    last = last != null ? last : past.at(scope.toRevision(), 0).entry().type();
+    for (KeyType each : last != null ? List.of(last) : past.keyspace.types()) {
+      if (each instanceof QueueType queues) {
+        return queues;
+      }
+    }
+    return null;
   }
 
   /**
@@ -552,12 +602,11 @@ final class WholeTrace {
 
   /** Why its expiry is a conflict, if it is one. */
   Cause causeOfExpiry() {
-    if (rules.skipsFinishedUndos() && expiry.cause(past) == Cause.DOUBT) {
-      return Cause.DOUBT;
+    Cause cause = expiry.cause(past);
+    if (cause == Cause.COMMANDS || (rules.skipsFinishedUndos() && cause == Cause.DOUBT)) {
+      return cause;
     }
-    return expiry.isReplaced() && expiry.cause(past) == Cause.OVERWRITTEN
-        ? Cause.OVERWRITTEN
-        : Cause.AMENDED;
+    return expiry.isReplaced() && cause == Cause.OVERWRITTEN ? Cause.OVERWRITTEN : Cause.AMENDED;
   }
 
   /** Whether the old damage is beyond a sure repair, which must not stop that of the new damage. */
@@ -572,7 +621,9 @@ final class WholeTrace {
 
   /** Judges the expiry of a merged key. */
   Verdict verdictOfExpiry(KeyEntry now) {
-    if (renews()) {
+    if (past.scope.hasParts()) {
+      return Verdict.STAYS;
+    } else if (renews()) {
       return mergedExpiry(now) == now.expiry() ? Verdict.STAYS : Verdict.RESTORED;
     }
     return Verdict.ofExpiry(past, expiry, now);
@@ -580,7 +631,9 @@ final class WholeTrace {
 
   /** The expiry that a merge gives the key. */
   long mergedExpiry(KeyEntry now) {
-    if (renews()) {
+    if (past.scope.hasParts()) {
+      return now.expiry();
+    } else if (renews()) {
       return requireNonNull(renewal).expiry(past.before(key));
     } else if (fallsBackInExpiry(now)) {
       return past.at(past.fallback).entry().expiry();

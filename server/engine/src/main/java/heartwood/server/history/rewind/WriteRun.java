@@ -38,6 +38,12 @@ final class WriteRun {
   private static final int IS_IN_DOUBT = 64;
   private static final int HAS_KEPT_WRITE = 128;
 
+  /**
+   * The byte that says whether the unit was written later has its {@link #hindrance} above that
+   * bit.
+   */
+  private static final int HINDRANCE_SHIFT = 1;
+
   /** The revisions at which the unit has its values before and after the damage. */
   private long before = NONE;
 
@@ -69,6 +75,9 @@ final class WriteRun {
 
   /** Whether an earlier undo makes the values before and after the run unreliable. */
   private boolean isInDoubt;
+
+  /** What keeps the unit from its old value, apart from other writes and undos. */
+  private Cause hindrance = Cause.NONE;
 
   /** Null under rules that find no causes. */
   private @Nullable Increments increments;
@@ -140,6 +149,15 @@ final class WriteRun {
       after = Math.max(after, revision);
     }
     isWrittenLater |= past.keepsMoves && past.recorded.markOf(revision).isTarget();
+    if (past.isPartlySelected(revision)) {
+      hinder(Cause.COMMANDS);
+    }
+  }
+
+  /** Makes the unit a conflict, unless a good write has replaced it. */
+  void hinder(Cause cause) {
+    hindrance = cause;
+    onDoubt();
   }
 
   private void onWriteAfterRun(
@@ -228,6 +246,8 @@ final class WriteRun {
   Cause cause(UndoneKey past) {
     if (isOverwritten) {
       return Cause.OVERWRITTEN;
+    } else if (hindrance != Cause.NONE) {
+      return hindrance;
     } else if (isInDoubt && !isWrittenLater) {
       return Cause.DOUBT;
     }
@@ -290,8 +310,10 @@ final class WriteRun {
     return decode(out.toBuffer());
   }
 
+  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
   void encode(StateWriter out) {
-    out.number(before).number(after).number(oldestWrite).flag(isWrittenLater).flag(isComplete);
+    out.number(before).number(after).number(oldestWrite);
+    out.flags((isWrittenLater ? 1 : 0) | hindrance.ordinal() << HINDRANCE_SHIFT).flag(isComplete);
     boolean hasMore = amendedAt != NONE || replacedAt != NONE;
     out.flags(
         (isAmended ? IS_AMENDED : 0)
@@ -318,7 +340,9 @@ final class WriteRun {
     run.before = in.getLong();
     run.after = in.getLong();
     run.oldestWrite = in.getLong();
-    run.isWrittenLater = StateWriter.flagIn(in);
+    int later = in.get();
+    run.isWrittenLater = (later & 1) != 0;
+    run.hindrance = Cause.values()[later >> HINDRANCE_SHIFT];
     run.isComplete = StateWriter.flagIn(in);
     int flags = in.get();
     run.keptAt = (flags & HAS_KEPT_WRITE) == 0 ? NONE : in.getLong();

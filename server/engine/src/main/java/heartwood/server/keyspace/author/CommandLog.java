@@ -5,10 +5,12 @@ final class CommandLog {
   private final IntList commands = new IntList();
   private final IntList namedParts = new IntList();
   private final IntList addedParts = new IntList();
+  private final IntList computedParts = new IntList();
 
   /** Whether a command may have written any part. */
   private boolean isOpaque;
 
+  private boolean tellsParts = true;
   private boolean setsOthers = true;
 
   /** Whether a command's parts are known to be new to the revision. */
@@ -36,17 +38,22 @@ final class CommandLog {
     isOpaque |= !names.areKnown || namedParts.size() > PartNames.MAX_NAMES;
     setsOthers &= !isOpaque && !isRead;
     if (isOpaque) {
+      tellsParts &= addedParts.size() == 0 && !mark.isIncrement();
       addedParts.clear();
       return;
     }
     for (int i = 0; i < names.hashes.size(); i++) {
       int part = names.hashes.get(i);
-      boolean isUntouched = namedParts.add(part) || (!isInScript && addedParts.contains(part));
-      if (mark.isIncrement() && isUntouched && !isRead) {
+      boolean isNew = namedParts.add(part);
+      if (mark.isIncrement() && (isNew || addedParts.contains(part))) {
         addedParts.add(part);
+        if (isRead || (isInScript && !isNew)) {
+          computedParts.add(part);
+        }
       } else {
+        tellsParts &= !mark.isIncrement() && !addedParts.contains(part);
         addedParts.remove(part);
-        setsOthers &= mark.reach() == WriteMark.Reach.SETS_UNITS;
+        setsOthers &= mark.reach() == WriteMark.Reach.SETS_UNITS && (isNew || !isInScript);
       }
     }
   }
@@ -56,6 +63,6 @@ final class CommandLog {
   }
 
   byte[] encode() {
-    return CommandRecord.encode(commands, addedParts, setsOthers);
+    return CommandRecord.encode(commands, addedParts, computedParts, tellsParts, setsOthers);
   }
 }

@@ -13,20 +13,30 @@ import java.util.List;
  * hashes of names, so a purge need not find it. It is big endian:
  *
  * <pre>
- *   record      sets others, 1 bit │ count, 7 bits │ command 2 … │ hash of an added part 4 …
- *   separate    41 │ revision 8 │ 09 │ hash of the key's row 8   →   record
+ *   record     sets others, 1 bit │ tells parts, 1 bit │ count, 6 bits │ command 2 … │ part 4 …
+ *   part       is computed, 1 bit │ hash, 31 bits
+ *   separate   41 │ revision 8 │ 09 │ hash of the key's row 8   →   record
  * </pre>
  *
  * @param commands the ids of the commands that wrote the key, each once
- * @param addedParts the {@link PartNames hashes} of the parts that were only added to
+ * @param addedParts the {@link PartNames hashes} of the parts that only increments wrote
+ * @param computedParts those of them whose increment a script may have computed from the key
+ * @param tellsParts whether the increments wrote no other parts than those
  * @param setsOthers whether each other command set or removed the parts that it named, and no
- *     command read the key
+ *     script read the key first
  */
-public record CommandRecord(List<Integer> commands, List<Integer> addedParts, boolean setsOthers) {
-  /** A record keeps the first of more commands. An undo then finds too few, and not too many. */
-  static final int MAX_COMMANDS = 127;
+public record CommandRecord(
+    List<Integer> commands,
+    List<Integer> addedParts,
+    List<Integer> computedParts,
+    boolean tellsParts,
+    boolean setsOthers) {
+  /** No type has more commands that write. */
+  static final int MAX_COMMANDS = 63;
 
   private static final int SETS_OTHERS = 0x80;
+  private static final int TELLS_PARTS = 0x40;
+  private static final int IS_COMPUTED = Integer.MIN_VALUE;
 
   public static CommandRecord decode(ByteBuffer in) {
     int head = in.get();
@@ -34,22 +44,35 @@ public record CommandRecord(List<Integer> commands, List<Integer> addedParts, bo
     while (commands.size() < (head & MAX_COMMANDS)) {
       commands.add((int) in.getShort());
     }
-    List<Integer> addedParts = new ArrayList<>();
+    List<Integer> added = new ArrayList<>();
+    List<Integer> computed = new ArrayList<>();
     while (in.hasRemaining()) {
-      addedParts.add(in.getInt());
+      int part = in.getInt();
+      added.add(part & ~IS_COMPUTED);
+      if ((part & IS_COMPUTED) != 0) {
+        computed.add(part & ~IS_COMPUTED);
+      }
     }
-    return new CommandRecord(commands, addedParts, (head & SETS_OTHERS) != 0);
+    return new CommandRecord(
+        commands, added, computed, (head & TELLS_PARTS) != 0, (head & SETS_OTHERS) != 0);
   }
 
-  static byte[] encode(IntList commands, IntList addedParts, boolean setsOthers) {
+  static byte[] encode(
+      IntList commands,
+      IntList addedParts,
+      IntList computedParts,
+      boolean tellsParts,
+      boolean setsOthers) {
     ByteBuffer out =
         ByteBuffer.allocate(1 + Short.BYTES * commands.size() + Integer.BYTES * addedParts.size());
-    out.put((byte) (commands.size() | (setsOthers ? SETS_OTHERS : 0)));
+    out.put(
+        (byte) (commands.size() | (tellsParts ? TELLS_PARTS : 0) | (setsOthers ? SETS_OTHERS : 0)));
     for (int i = 0; i < commands.size(); i++) {
       out.putShort((short) commands.get(i));
     }
     for (int i = 0; i < addedParts.size(); i++) {
-      out.putInt(addedParts.get(i));
+      int part = addedParts.get(i);
+      out.putInt(part | (computedParts.contains(part) ? IS_COMPUTED : 0));
     }
     return out.array();
   }

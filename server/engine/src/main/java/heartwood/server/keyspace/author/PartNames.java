@@ -24,7 +24,7 @@ public final class PartNames {
 
   /** Takes a name. Returns false if there are too many. */
   public boolean add(byte[] bytes, int offset, int length) {
-    hashes.add((int) Hash64.hash(0, bytes, offset, length));
+    hashes.add(hashOf(bytes, offset, length));
     areKnown = hashes.size() <= MAX_NAMES;
     return areKnown;
   }
@@ -35,7 +35,12 @@ public final class PartNames {
   }
 
   public static int hashOfField(byte[] name) {
-    return (int) Hash64.hash(0, name);
+    return hashOf(name, 0, name.length);
+  }
+
+  /** A record needs the highest bit for itself. */
+  private static int hashOf(byte[] bytes, int offset, int length) {
+    return (int) Hash64.hash(0, bytes, offset, length) & Integer.MAX_VALUE;
   }
 
   /** The hash that each path to a member of this name has. */
@@ -52,7 +57,7 @@ public final class PartNames {
     while (start > offset && isInWord(bytes[start - 1])) {
       start--;
     }
-    return (int) Hash64.hash(0, bytes, start, end - start);
+    return hashOf(bytes, start, end - start);
   }
 
   private static boolean isInWord(byte each) {

@@ -5,6 +5,7 @@ import heartwood.rdb.ValueVisitor;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataType;
 import heartwood.server.command.data.PayloadCheck;
+import heartwood.server.history.QueueType;
 import heartwood.server.history.diff.DiffPage;
 import heartwood.server.history.diff.ValuePair;
 import heartwood.server.keyspace.KeyEntry;
@@ -15,9 +16,10 @@ import heartwood.server.keyspace.ValueComparison;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The type of lists. */
-public enum ListType implements DataType {
+public enum ListType implements DataType, QueueType {
   LIST;
 
   @Override
@@ -62,6 +64,28 @@ public enum ListType implements DataType {
                 parts.add(
                     KeyLayout.bytes(each.slice().limit(Math.min(each.remaining(), maxBytes)))));
     return parts;
+  }
+
+  @Override
+  public void forEachFrom(
+      Keyspace keyspace, KeyEntry entry, long index, Predicate<ByteBuffer> visitor) {
+    ListWalk walk = ListValue.open(keyspace, entry).walk();
+    for (long i = index; i < entry.size(); i++) {
+      walk.moveTo(i);
+      if (!visitor.test(walk.get(i))) {
+        return;
+      }
+    }
+  }
+
+  @Override
+  public void push(Keyspace keyspace, KeyEntry entry, boolean isLeft, List<ByteBuffer> elements) {
+    ListValue.open(keyspace, entry).push(isLeft ? ListEnd.LEFT : ListEnd.RIGHT, elements);
+  }
+
+  @Override
+  public void drop(Keyspace keyspace, KeyEntry entry, boolean isLeft, long count) {
+    ListValue.open(keyspace, entry).drop(isLeft ? ListEnd.LEFT : ListEnd.RIGHT, count);
   }
 
   @Override

@@ -399,7 +399,9 @@ public final class RewindCommand {
       // An author's key may exist at neither moment. The job finds out who wrote each key.
       boolean hasAuthor = scope != null && scope.hasAuthor();
       boolean hasTransientKeys =
-          hasAuthor || (scope != null && EarlierUndos.mayHaveRevivedKeys(keyspace, scope));
+          hasAuthor
+              || (scope != null
+                  && (scope.requeues() || EarlierUndos.mayHaveRevivedKeys(keyspace, scope)));
       if (hasTransientKeys) {
         diff.visitTransient(
             key -> options.page.matches(key, keyspace) ? add(key, then) : hasRoom());

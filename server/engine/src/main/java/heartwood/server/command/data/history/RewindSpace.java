@@ -58,7 +58,10 @@ final class RewindSpace {
     long bytes = earlierBytes;
     for (RewindJob.KeyResult each : results) {
       Outcome outcome = each.result().outcome();
-      if (outcome == Outcome.RESTORED || outcome == Outcome.MERGED) {
+      if (each.isInPlace() && outcome.isWrite()) {
+        bytes +=
+            pageBytes(each.key().length, KEY_BYTES + keyspace.find(each.key()).payloadLength());
+      } else if (outcome == Outcome.RESTORED || outcome == Outcome.MERGED) {
         // The undo of one writer can restore a value that others wrote after the moment.
         bytes += bytesOf(each.key(), then.find(each.key()).exists() ? then : keyspace);
       }

@@ -12,6 +12,7 @@ import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.types.DataTypes;
+import heartwood.server.version.Feature;
 import heartwood.storage.Sender;
 import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.Incident;
@@ -58,7 +59,7 @@ final class IncidentServer {
 
   /** Chooses the connection of the next commands. An old leader logs none. */
   void connect(Origin origin) {
-    data.sender = isOld ? Sender.UNKNOWN : origin.sender();
+    data.sender = Feature.SENDERS.isIn(store.rules()) ? origin.sender() : Sender.UNKNOWN;
   }
 
   Object call(String line) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Replies;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -20,12 +21,12 @@ class SelectorUndoTest {
   private long to;
 
   @Test
-  void commandIsTheLastOneOnEachKey() {
+  void keyThatOtherCommandsWroteTooIsAConflict() {
     begin("MSET a 1 b 1 c 1");
     write(Origin.A1, "SET a 2; INCR b; SET c 2; INCR c");
 
     assertThat(summary("COMMAND set")).startsWith("1 0 1 ");
-    undo("COMMAND set");
+    assertThat(server.undo(interval() + " COMMAND set", 300)).isEqualTo(Map.of("c", "commands"));
 
     assertThat(text("MGET a b c")).isEqualTo("[1, 2, 3]");
   }

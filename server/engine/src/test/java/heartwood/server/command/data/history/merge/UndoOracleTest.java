@@ -109,6 +109,25 @@ class UndoOracleTest {
     assertThat(outcomes).containsKey("restored");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"hash", "zset", "json"})
+  void undosOfPartsChangeOnlyThosePartsAndLeaveEachRightOrNamed(String type) {
+    Map<String, Integer> outcomes =
+        OracleSeeds.run(PartOracle::draw, (steps, seed) -> new PartOracle(type, seed).check(steps));
+
+    System.out.println(type + " keys by part: " + outcomes);
+    assertThat(outcomes).containsKeys("right", "named");
+  }
+
+  @Test
+  void requeuedJobsAreNeitherLostNorDoubled() {
+    Map<String, Integer> outcomes =
+        OracleSeeds.run(QueueOracle::draw, (steps, seed) -> new QueueOracle(seed).check(steps));
+
+    System.out.println("queues: " + outcomes);
+    assertThat(outcomes).containsKeys("returned", "taken back");
+  }
+
   @Test
   void expiredSessionsAreRenewedDeletedOrNamed() {
     Map<String, Integer> outcomes =
