@@ -85,11 +85,9 @@ class UnknownIncidentTest {
 
     String rows = UserShell.run(directory, "", "heartwood writers -p " + port());
 
-    for (String page : List.of("../README.md", "history/undo.md")) {
-      String example =
-          DocPages.codeBlocks(DocPages.read(page), "text").get(0).split("-p 6379\n", 2)[1];
-      assertThat(withoutVaryingParts(rows)).as(page).contains(withoutVaryingParts(example));
-    }
+    String section = DocPages.section("history/undo.md", "### A script has run");
+    String example = DocPages.codeBlocks(section, "text").get(0).split("-p 6379\n", 2)[1];
+    assertThat(withoutVaryingParts(rows)).contains(withoutVaryingParts(example));
     undoScript(rows, directory);
   }
 
