@@ -33,7 +33,7 @@ record Conflict(
   /** Stands for the conflicts of a key that could not be read. */
   static final Conflict UNKNOWN = new Conflict("unknown", null, null, null, null, null, Cause.NONE);
 
-  private static final String JSON_TYPE = "ReJSON-RL";
+  static final String JSON_TYPE = "ReJSON-RL";
   private static final int SHOWN_PARTS = 4;
 
   /** TIMELINE CONFLICTS truncates a name, and the content of a value, to this length. */

@@ -69,7 +69,7 @@ record Remedies(String connect, String address, boolean hasDiff) {
         .formatted(connect, plan.toRevision(), plan.untilRevision());
   }
 
-  String diff(Rewind plan, int database) {
+  private String diff(Rewind plan, int database) {
     return "heartwood diff %s%s --db %s --from @%s --to @%s"
         .formatted(
             connect,

@@ -213,7 +213,7 @@ final class RewindRun {
     } else if (tally.changesNothing() && options.lists && !options.isDryRun) {
       pass(true, true, tally.count(Outcome.values())); // No run follows that could list the keys.
     }
-    say("%n%s", tally.table());
+    say("%n%s%s", tally.changesNothing() ? "" : summary(), tally.table());
     writers.countNote(tally.count(Outcome.values())).forEach(this::sayLine);
     if (tally.changesNothing()) {
       say(preview.verdict.wrongCount() == 0 ? "Nothing to undo." : "No key can be changed.");
@@ -223,9 +223,25 @@ final class RewindRun {
       }
       writes.notes(remedies.writers(rewind)).forEach(this::sayLine);
     }
+    if (writes.isBlind() && tally.hasFields() && remedies.hasDiff()) {
+      say("This takes back every field. If only one is wrong, add --field, or --path for JSON.");
+    }
     rewind.space().warnings().forEach(this::sayLine);
     report(preview, !tally.changesNothing());
     return preview;
+  }
+
+  /** What the undo would change, by field, and a blank line. Empty if the cluster cannot say. */
+  private String summary() {
+    if (!remedies.hasDiff() || rewind.selection().blockedIn != null) {
+      return ""; // A summary would also have the keys that --blocked-in leaves alone.
+    }
+    try {
+      String table = SummaryTable.preview(rewind, rewind.requeues());
+      return table.isEmpty() ? "" : table + "\n";
+    } catch (Failure e) { // The undo needs no right to it, and may succeed where it takes too long.
+      return "WARNING: the preview cannot show the changed fields. " + e.getMessage() + "\n\n";
+    }
   }
 
   private Pass undo(Tally preview) throws IOException {

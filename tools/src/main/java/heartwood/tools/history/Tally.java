@@ -31,6 +31,7 @@ final class Tally {
 
   private final List<String> droppedIndexes = new ArrayList<>();
   private long revivedCount;
+  private boolean hasFields;
 
   /** The first cache key that was met, or null. A node lists only some, so none is counted. */
   private Rewind.@Nullable Key cacheKey;
@@ -66,6 +67,7 @@ final class Tally {
       cacheKey = cacheKey == null ? key : cacheKey;
       return false;
     }
+    hasFields |= key.type().equals("hash") || key.type().equals(Conflict.JSON_TYPE);
     revivedCount += key.isRevived() ? 1 : 0;
     if (key.lacksHistory() && !missing.add(Hash64.hash(key.database(), key.name()))) {
       return false;
@@ -80,6 +82,11 @@ final class Tally {
       row.examples.add(KeyText.quote(key.name()));
     }
     return true;
+  }
+
+  /** Whether a key is a hash or a document. */
+  boolean hasFields() {
+    return hasFields;
   }
 
   /** Whether the undo has met no key and no index at all. */

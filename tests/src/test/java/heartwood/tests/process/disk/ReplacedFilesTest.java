@@ -298,7 +298,9 @@ class ReplacedFilesTest {
 
     assertThat(Files.isDirectory(log, NOFOLLOW_LINKS)).isTrue();
     try (LoneNode node = new LoneNode(directory)) {
-      Object[] erase = {"erase", "--delete", "k", "--yes", "--allow-missing", "-p", node.node.port(), "-a", "secret"};
+      Object[] erase = {
+        "erase", "--delete", "k", "--yes", "--allow-missing", "-p", node.node.port(), "-a", "secret"
+      };
       assertThatThrownBy(() -> heartwood(erase)).hasMessageContaining("other-disk");
       Directories.delete(target);
       heartwood(erase);
