@@ -34,7 +34,7 @@ class WrongPriceGuideTest extends UndoRig {
 
     String diff = "heartwood diff -p " + heartwood.port + " --from -10m";
     String rows = "$ " + diff + "\n" + run(diff).expect(0);
-    String output = run(commandAfter(" price ", rows) + " --yes").expect(0);
+    String output = run(commandAfter("450 -> 45000", rows) + " --yes").expect(0);
 
     requireShown(rows, "../README.md", "## Undo an incident");
     requireShown(rows, GUIDE, "### A field is wrong");
@@ -73,6 +73,9 @@ class WrongPriceGuideTest extends UndoRig {
 
   /** Drops the port, the revisions, and which product is an example. */
   private static String withoutVaryingParts(String text) {
-    return text.replaceAll("(-p |@|product:)\\d+", "$1").replace('×', 'x').replaceAll(" +", " ");
+    return text.replaceAll("(-p |@|product:)\\d+", "$1")
+        .replace('×', 'x')
+        .replace('÷', '/')
+        .replaceAll(" +", " ");
   }
 }

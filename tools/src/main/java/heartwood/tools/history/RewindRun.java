@@ -213,7 +213,7 @@ final class RewindRun {
     } else if (tally.changesNothing() && options.lists && !options.isDryRun) {
       pass(true, true, tally.count(Outcome.values())); // No run follows that could list the keys.
     }
-    say("%n%s%s", tally.changesNothing() ? "" : summary(), tally.table());
+    say("%n%s%s", tally.changesNothing() ? "" : summary(), tally.table().stripTrailing());
     writers.countNote(tally.count(Outcome.values())).forEach(this::sayLine);
     if (tally.changesNothing()) {
       say(preview.verdict.wrongCount() == 0 ? "Nothing to undo." : "No key can be changed.");

@@ -38,6 +38,9 @@ final class Writers {
   /** Reads the authors. */
   Writers(Rewind rewind) {
     selection = rewind.selection();
+    if (!selection.hasAuthor() && (selection.hasParts() || selection.hasKeyFile())) {
+      return; // The server would count the writers of other fields and keys too.
+    }
     try (Progress progress = Progress.beginKeys("finding the writers", Progress.UNKNOWN)) {
       for (int database : selection.databases()) {
         for (List<Reply> row : rewind.authors(database)) {
@@ -61,10 +64,7 @@ final class Writers {
    */
   String table(Rewind rewind, String program) {
     boolean isPlain =
-        !selection.isSelective()
-            && !selection.hasKeyFile()
-            && !selection.isOnlyRewound
-            && selection.excluded.isEmpty();
+        !selection.hasAuthor() && !selection.isOnlyRewound && selection.excluded.isEmpty();
     if (keyCounts.size() == 1 && isPlain) {
       Reply reply =
           WriterList.ask(

@@ -1,6 +1,10 @@
 /**
- * The subcommands that work on history: {@code heartwood rewind}, {@code changes} and {@code
- * erase}.
+ * The subcommands that work on history: {@code heartwood rewind}, {@code diff}, {@code writers},
+ * {@code changes} and {@code erase}.
+ *
+ * <p>For an undo, begin at {@link heartwood.tools.history.RewindRun}. {@code Rewind} sends its
+ * requests, {@code Diagnosis} judges each key, {@code Verdict} sums the keys up, and {@code
+ * Remedies} words the printed commands.
  */
 @NullMarked
 package heartwood.tools.history;
