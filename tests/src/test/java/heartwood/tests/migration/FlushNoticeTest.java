@@ -61,10 +61,10 @@ class FlushNoticeTest {
       flush(cluster, 1);
       cluster.call(1, "RPUSH", "jobs", "third");
 
-      assertThat(undo(cluster, " --yes")).contains("The undo is incomplete.");
+      assertThat(undo(cluster, " --yes")).contains("possibly wrong  1 key");
       assertThat(status(cluster)).contains("A flush deleted 3 keys");
 
-      assertThat(undo(cluster, " --yes --on-conflict restore")).doesNotContain("incomplete");
+      assertThat(undo(cluster, " --yes --on-conflict restore")).contains("possibly wrong  0 keys");
       assertThat(status(cluster)).doesNotContain("flush");
     }
   }
@@ -148,7 +148,7 @@ class FlushNoticeTest {
   private static String undo(LocalCluster cluster, String flags) {
     String status = status(cluster);
     String command = status.substring(status.indexOf("rewind -p")).lines().toList().get(0);
-    return new ToolRun((Object[]) (command + flags).split(" ", -1)).expect(0);
+    return new ToolRun((Object[]) (command + flags).split(" ", -1)).expectVerdict();
   }
 
   private static boolean hasFlush(LocalCluster cluster, int node) {
