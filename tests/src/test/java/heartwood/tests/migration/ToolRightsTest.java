@@ -68,6 +68,7 @@ class ToolRightsTest extends MigrationRig {
     "rewind, --all --to #before --yes, Changed 2 keys",
     "rewind, --db 6 --to #before --yes, Changed 1 key",
     "rewind, --by default --to #before --yes --conflicts FILE, Changed 2 keys",
+    "diff, --from #before --json, damaged",
     "writers, --json, patterns",
     "changes, --db 6 --from #before, damaged",
     "export, --at #before --to FILE, Exported 2 keys",
@@ -90,7 +91,7 @@ class ToolRightsTest extends MigrationRig {
     assertThat(directory).isEmptyDirectory();
 
     List<String> rules = new ArrayList<>(rulesOf(name));
-    if (List.of("writers", "changes", "usage").contains(name)) {
+    if (List.of("diff", "writers", "changes", "usage").contains(name)) {
       rules.add("%R~k"); // The user's keys are a filter for it.
     }
     assertThat(runWith(heartwood, rules, name, line).expect(0))

@@ -7,6 +7,7 @@ import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.help.Page;
 import java.io.IOException;
@@ -63,7 +64,7 @@ public final class DiffCommand implements Callable<Integer> {
           "--deleted",
           "--only-rewound");
 
-  /** Removes the one option of a {@link Selection} that only a rewind has. */
+  /** Keeps the one option of a {@link Selection} that only a rewind has out of the help. */
   static final class WithoutBlockedIn implements IModelTransformer {
     @Override
     public CommandSpec transform(CommandSpec command) {
@@ -96,6 +97,9 @@ public final class DiffCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (selection.blockedIn != null) {
+      throw Failure.usage("only heartwood rewind takes --blocked-in");
+    }
     // Unlike a rewind, it needs no selection.
     if (selection.isSelective() || !selection.databases().equals(Selection.ALL_DATABASES)) {
       selection.requireValid();

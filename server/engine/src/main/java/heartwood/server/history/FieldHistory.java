@@ -30,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * field. The conversion to rows writes all fields, and marks those that have no event there.
  */
 public final class FieldHistory {
+  /**
+   * A read ends a stretch after so many events of the key, so that it can stop at the field's last
+   * events. A write does not, because old entries must keep their results.
+   */
+  private static final int STRETCH_EVENTS = 256;
+
   private final Keyspace keyspace;
   private final Past past;
   private final KeyHistory keyHistory;
@@ -44,6 +50,7 @@ public final class FieldHistory {
   /** The last revision of the current stretch. */
   private long stretchLast;
 
+  private long keyEventCount;
   private boolean goesOn = true;
 
   /**
@@ -60,7 +67,7 @@ public final class FieldHistory {
       Predicate<HistoryEvent> visitor) {
     this.keyspace = keyspace;
     this.past = keyspace.past();
-    this.keyHistory = new KeyHistory(keyspace, key);
+    this.keyHistory = KeyHistory.forPart(keyspace, key);
     this.field = field;
     this.hasValues = hasValues;
     this.visitor = visitor;
@@ -90,7 +97,8 @@ public final class FieldHistory {
 
   private boolean onKeyEvent(HistoryEvent event) {
     HistoryEvent younger = stretch;
-    if (younger != null && (!younger.isSameObject(event) || event.packed() != null)) {
+    boolean isLong = ++keyEventCount % STRETCH_EVENTS == 0 && !keyspace.budget().isWrite();
+    if (younger != null && (!younger.isSameObject(event) || event.packed() != null || isLong)) {
       endStretch(event);
       stretchLast = younger.revision() - 1;
     }

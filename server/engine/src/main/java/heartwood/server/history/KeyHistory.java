@@ -38,7 +38,8 @@ public final class KeyHistory {
   /** The key's row in any namespace. A long name is too costly to hash again for each flush. */
   private byte @Nullable [] anyRawKey;
 
-  private int versionCount;
+  private long maxVersions = MAX_VERSIONS;
+  private long versionCount;
   private @Nullable HistoryEvent base;
   private long horizon = UNKNOWN;
 
@@ -50,6 +51,16 @@ public final class KeyHistory {
     this.keyspace = keyspace;
     this.past = keyspace.past();
     this.key = key;
+  }
+
+  /**
+   * The same for the history of a part, whose events may lie behind any number of the key's. Only a
+   * write keeps {@link #MAX_VERSIONS}, because all nodes run it, and nothing else would end it.
+   */
+  static KeyHistory forPart(Keyspace keyspace, byte[] key) {
+    KeyHistory history = new KeyHistory(keyspace, key);
+    history.maxVersions = keyspace.budget().isWrite() ? MAX_VERSIONS : Long.MAX_VALUE;
+    return history;
   }
 
   /**
@@ -70,7 +81,7 @@ public final class KeyHistory {
       Namespaces.Span span = spans.get(i);
       versionCount++;
       if (!walkSpan(span, visitor)) {
-        return versionCount <= MAX_VERSIONS;
+        return versionCount <= maxVersions;
       }
       if (i + 1 < spans.size()) {
         HistoryEvent event = atBorder(spans.get(i + 1), span);
@@ -154,8 +165,10 @@ public final class KeyHistory {
     long youngerBorn = Past.Versions.ALIVE;
     try (Past.Versions versions = past.versions(rawKey, span.first(), span.last())) {
       while (versions.next()) {
-        if (++versionCount > MAX_VERSIONS) {
+        if (++versionCount > maxVersions) {
           return false;
+        } else if (versionCount > MAX_VERSIONS) {
+          keyspace.budget().onRow(); // The read ends when it has taken too long.
         }
         long died = versions.died();
         requireObjectAskable(

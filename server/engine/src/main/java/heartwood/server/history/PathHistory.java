@@ -37,7 +37,7 @@ public final class PathHistory {
       boolean hasValues,
       Predicate<HistoryEvent> visitor) {
     this.keyspace = keyspace;
-    this.keyHistory = new KeyHistory(keyspace, key);
+    this.keyHistory = KeyHistory.forPart(keyspace, key);
     this.key = key;
     this.type = type;
     this.selector = type.selector(keyspace, path);

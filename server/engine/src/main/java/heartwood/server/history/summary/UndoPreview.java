@@ -3,8 +3,8 @@ package heartwood.server.history.summary;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.server.history.ScalarType;
-import heartwood.server.history.TreeType;
 import heartwood.server.history.rewind.ConflictPage;
+import heartwood.server.history.rewind.MergedText;
 import heartwood.server.history.rewind.ShownValue;
 import heartwood.server.history.rewind.UndoScope;
 import heartwood.server.keyspace.KeyEntry;
@@ -24,10 +24,26 @@ public final class UndoPreview implements ChangeSource {
   /** A page of the summary cannot end within a key. */
   private static final int MAX_PAGES = 500;
 
+  /** What the changes of one key have shown so far. */
+  private static final class Tally {
+    @Nullable KeyType type;
+    boolean hasKey;
+
+    /** The added members, less the removed ones. */
+    long growth;
+
+    void add(KeyType keyType, Part part, PartChange.Kind kind) {
+      type = keyType;
+      hasKey |= part.kind() == Part.Kind.KEY;
+      if (part.kind() == Part.Kind.FIELD || part.kind() == Part.Kind.MEMBER) {
+        growth += kind == PartChange.Kind.ADDED ? 1 : kind == PartChange.Kind.REMOVED ? -1 : 0;
+      }
+    }
+  }
+
   private final Keyspace present;
   private final UndoScope scope;
   private final UndoScope.Operations operations;
-  private boolean isComplete;
 
   public UndoPreview(Keyspace present, UndoScope scope, UndoScope.Operations operations) {
     this.present = present;
@@ -37,13 +53,14 @@ public final class UndoPreview implements ChangeSource {
 
   @Override
   public boolean visit(byte[] key, Consumer<PartChange> visitor) {
+    Tally tally = new Tally();
     ValueDiff.Visitor parts =
         (type, part, before, after) -> {
           PartChange.Kind kind = PartChange.Kind.of(part, before, after);
+          tally.add(type, part, kind);
           visitor.accept(new PartChange(type.redisName(), part, kind, before, after, null, 0, 0));
         };
     ValueDiff diff = new ValueDiff(present, part -> true, parts);
-    isComplete = true;
     byte[] cursor = {};
     int pageCount = 0;
     do {
@@ -54,7 +71,26 @@ public final class UndoPreview implements ChangeSource {
       page.found().forEach(each -> expand(key, each, diff, parts));
       present.meter().dropCollectedSince(mark);
     } while (cursor.length > 0 && ++pageCount < MAX_PAGES);
-    return isComplete && cursor.length == 0 && diff.isComplete();
+    visitExistence(key, tally, parts);
+    return cursor.length == 0 && diff.isComplete();
+  }
+
+  /** A merge lists only members, also if it thereby creates the key or removes its last one. */
+  private void visitExistence(byte[] key, Tally tally, ValueDiff.Visitor parts) {
+    KeyType type = tally.type;
+    if (type == null || tally.hasKey || tally.growth == 0) {
+      return;
+    }
+    KeyVersion now = now(key);
+    if (now.type() == null) {
+      parts.onPart(type, Part.KEY, null, KeyVersion.sizeText(type, tally.growth));
+    } else if (now.event.size() + tally.growth == 0) {
+      parts.onPart(type, Part.KEY, now.shown(), null);
+    }
+  }
+
+  private KeyVersion now(byte[] key) {
+    return KeyVersions.at(present, key, present.lastRevision()).at(present.context().stampMillis());
   }
 
   private void expand(
@@ -82,21 +118,20 @@ public final class UndoPreview implements ChangeSource {
 
   private void expandKey(
       byte[] key, @Nullable ShownValue result, ValueDiff diff, ValueDiff.Visitor parts) {
-    KeyVersion now =
-        KeyVersions.at(present, key, present.lastRevision()).at(present.context().stampMillis());
+    KeyVersion now = now(key);
     if (result == null) {
       diff.compareAllParts(now, now.absent());
     } else if (result.revision() > 0) {
       KeyVersion old = KeyVersions.at(present, key, result.revision());
       diff.compareAllParts(now, old.withExpiry(result.expiry()));
-    } else if (result.type() instanceof ScalarType
-        && requireNonNull(contentOf(result)).length == result.size()) {
-      diff.compareTexts(result.type(), now.text(), contentOf(result));
+    } else if (result.type() instanceof ScalarType) {
+      byte[] text = requireNonNull(contentOf(result));
+      boolean isCut = text.length < result.size();
+      diff.compareTexts(
+          result.type(), now.text(), isCut ? MergedText.of(present, scope, operations, key) : text);
     } else {
-      // The result of a merge is stored nowhere, and only its beginning is known.
-      isComplete &= !(result.type() instanceof TreeType);
-      byte[] size = KeyVersion.sizeText(result.type(), result.size());
-      parts.onPart(result.type(), Part.KEY, now.shown(), size);
+      parts.onPart(
+          result.type(), Part.KEY, now.shown(), KeyVersion.sizeText(result.type(), result.size()));
     }
   }
 

@@ -300,6 +300,29 @@ class SummaryCommandTest {
   }
 
   @Test
+  void previewShowsTheMembersOfLargeMergedValues() {
+    String padding = "\"pad\":\"" + "x".repeat(300_000) + '"';
+    rig.write("JSON.SET d $ '{" + padding + ",\"a\":1}'", "SET s '{" + padding + ",\"a\":1}'");
+    String from = rig.now();
+    rig.write("JSON.SET d $.a 2", "SET s '{" + padding + ",\"a\":2}'");
+    String until = rig.now();
+    rig.write("JSON.SET d $.b 2", "EXPIRE s 1000");
+
+    assertThat(rig.summary(from, until, "PREVIEW ONCONFLICT MERGE").lines())
+        .containsExactly("d $.a changed 1", "s $.a changed 1");
+  }
+
+  @Test
+  void fewChangesInALargeHashAreFoundByTheirFootprints() {
+    rig.writeEach(3000, GOOD, "HSET large f# 1");
+    String from = rig.now();
+    rig.write("HSET large f7 2", "HDEL large f8", "HSET large f9 2", "HSET large f9 1");
+
+    assertThat(rig.since(from, "").lines())
+        .containsExactly("large f7 changed 1", "large f8 removed 1");
+  }
+
+  @Test
   void previewShowsEveryFieldOfARestoredOrDeletedKey() {
     rig.write("HSET p:1 price 1 stock 9", "JSON.SET d:1 $ '{\"a\":1,\"b\":1}'");
     String from = rig.now();
