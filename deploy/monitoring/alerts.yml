@@ -301,7 +301,7 @@ groups:
             * on (instance) group_left (cluster) heartwood_build_info) < 3600
         labels: { severity: warning }
         annotations:
-          summary: "One connection has deleted at least a tenth of a database in cluster {{ $labels.cluster }}."
+          summary: "Clients have deleted at least a tenth of a database in cluster {{ $labels.cluster }}."
           action: "If that was a mistake, stop the program, and run the undo that heartwood status prints."
       - alert: HeartwoodHistoryHeld
         expr: heartwood_history_held == 1

@@ -478,6 +478,7 @@ public final class CommandEngine {
       store.refresh();
     }
     state.listeners().maybeReportPastFlushes();
+    state.listeners().updateMassDeletions();
     state.reads().dropExpiredCursors();
     state.feeds().hidden().sample();
     evictor.maybeStart();

@@ -6,12 +6,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection's deletion of a large part of a database. It has no address and no key, because
- * not everyone who sees it may see those. Immutable.
+ * The deletion of a large part of a database. It has no address and no key, because not everyone
+ * who sees it may see those. TIMELINE WRITERS has them, with the undo. Immutable.
  *
  * @param atMillis the time of its first deletion
- * @param commands those that deleted keys, if the connection also wrote other keys meanwhile. An
- *     undo must then select them. Otherwise empty
+ * @param connection the first of its connections
+ * @param commands those that deleted keys. A node of release 0.11 may report none
+ * @param hasOtherWrites whether its connections have also made other writes
  */
 public record MassDeletion(
     long firstRevision,
@@ -20,7 +21,8 @@ public record MassDeletion(
     long keys,
     int database,
     String connection,
-    List<String> commands) {
+    List<String> commands,
+    boolean hasOtherWrites) {
   /** The fields of {@code INFO history} have this name, and a number from 0. */
   public static final String FIELD = "history_deletion";
 
@@ -30,17 +32,21 @@ public record MassDeletion(
   private static final String FORMAT =
       "first_revision=%s,revision=%s,time_ms=%s,keys=%s,database=%s,connection=%s,commands=%s";
 
-  private static final Pattern INFO = Pattern.compile(FORMAT.replace("%s", "([^,]*)"));
+  private static final String OTHER_WRITES = ",other_writes=1";
 
-  /** Whether both are reports of one deletion, perhaps at different stages. */
-  public boolean isSameAs(MassDeletion other) {
-    return firstRevision == other.firstRevision && database == other.database;
-  }
+  private static final Pattern INFO = Pattern.compile(FORMAT.replace("%s", "([^,]*)"));
 
   /** The value of its field in INFO. */
   public String encode() {
     return FORMAT.formatted(
-        firstRevision, revision, atMillis, keys, database, connection, String.join(" ", commands));
+            firstRevision,
+            revision,
+            atMillis,
+            keys,
+            database,
+            connection,
+            String.join(" ", commands))
+        + (hasOtherWrites ? OTHER_WRITES : "");
   }
 
   /** Returns null for any other text. */
@@ -54,7 +60,8 @@ public record MassDeletion(
             Long.parseLong(parts.group(4)),
             Integer.parseInt(parts.group(5)),
             parts.group(6),
-            parts.group(7).isEmpty() ? List.of() : List.of(parts.group(7).split(" ", -1)))
+            parts.group(7).isEmpty() ? List.of() : List.of(parts.group(7).split(" ", -1)),
+            text.contains(OTHER_WRITES))
         : null;
   }
 }

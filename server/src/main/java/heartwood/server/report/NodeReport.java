@@ -387,9 +387,9 @@ public record NodeReport(
    * @param keys the number of keys that were deleted, rewound or purged
    * @param revision the last revision of the series
    * @param isUndone whether this is a flush or a mass deletion, and its keys were rewound past it
-   * @param hasOtherWrites whether a flush's transaction or script, or a mass deletion's connection,
-   *     also wrote keys
-   * @param connection that of a mass deletion; otherwise null
+   * @param hasOtherWrites whether a flush's transaction or script, or a mass deletion's
+   *     connections, also wrote keys
+   * @param connection the first one of a mass deletion; otherwise null
    * @param commands see {@link MassDeletion#commands}; null for the other kinds
    */
   public record Change(

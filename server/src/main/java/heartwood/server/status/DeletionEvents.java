@@ -18,8 +18,9 @@ final class DeletionEvents {
   /** The newest last. */
   private final ArrayDeque<Notice> notices = new ArrayDeque<>();
 
-  void put(long id, MassDeletion deletion, String user, boolean isUndone) {
-    notices.removeIf(each -> each.deletion.isSameAs(deletion));
+  void put(
+      long id, MassDeletion deletion, List<MassDeletion> replaced, String user, boolean isUndone) {
+    notices.removeIf(each -> replaced.contains(each.deletion));
     if (notices.size() == MassDeletions.MAX_NOTICES) {
       notices.removeFirst();
     }
@@ -35,11 +36,10 @@ final class DeletionEvents {
     String text =
         String.format(
             Locale.ROOT,
-            "User %s deleted %,d keys in database %d on connection %s (%s)",
+            "User %s deleted %,d keys in database %d (%s)",
             notice.user,
             deletion.keys(),
             deletion.database(),
-            deletion.connection(),
             DataEvents.revisions(deletion.firstRevision(), deletion.revision()));
     return new Event(
         notice.id,
@@ -53,7 +53,7 @@ final class DeletionEvents {
             deletion.firstRevision(),
             deletion.revision(),
             notice.isUndone,
-            !deletion.commands().isEmpty(),
+            deletion.hasOtherWrites(),
             deletion.connection(),
             deletion.commands()));
   }

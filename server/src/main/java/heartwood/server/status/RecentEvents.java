@@ -111,8 +111,9 @@ final class RecentEvents {
     dataEvents.add(++lastId, total, user, revision, stampMillis);
   }
 
-  synchronized void onMassDeletion(MassDeletion deletion, String user, boolean isUndone) {
-    deletions.put(++lastId, deletion, user, isUndone);
+  synchronized void onMassDeletion(
+      MassDeletion deletion, List<MassDeletion> replaced, String user, boolean isUndone) {
+    deletions.put(++lastId, deletion, replaced, user, isUndone);
   }
 
   synchronized void onPastFlushes(List<PastFlushes.Flush> flushes) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node notices when one connection deletes much of a database, and nothing else. */
+/** A node notices when clients delete much of a database, and nothing else. */
 @Tag("slow")
 @NullMarked
 class MassDeletionTest {
@@ -34,13 +34,16 @@ class MassDeletionTest {
 
       assertThat(status(cluster, 1))
           .containsOnlyOnce("One connection from 127.0.0.1 deleted 2,000 keys in database 0")
-          .doesNotContain("flush", "--command");
+          .contains("--match 'k:*'", "--command unlink --deleted")
+          .doesNotContain("flush", "--requeue");
       awaitText(cluster, "/v1/status", text -> text.contains("deleted 2,000 keys in database 0"));
-      assertThat(status(cluster, 1, "--json")).contains("\"deletions\"").doesNotContain("flushes");
+      assertThat(status(cluster, 1, "--json"))
+          .contains("\"deletions\"", "\"--deleted\"")
+          .doesNotContain("flushes");
       assertThat(get(cluster, "/metrics")).contains(GAUGE).doesNotContain(GAUGE + "0.0\n");
       assertThat(cluster.info(1, "history").get("history_deletion0")).doesNotContain("127.0.0.1");
 
-      undo(cluster, 1, "--match", "k:1*");
+      undo(cluster, 1, "--exclude", "k:1234");
       assertThat(hasNotice(cluster, 1)).isTrue();
       undo(cluster, 1);
 
@@ -87,8 +90,8 @@ class MassDeletionTest {
 
       undo(cluster, 1);
 
-      assertThat(cluster.integer(1, "EXISTS", "jobs")).isZero();
-      assertThat(cluster.integer(1, "DBSIZE")).isEqualTo(1501);
+      assertThat(cluster.integer(1, "EXISTS", "jobs", "k:1500")).isZero();
+      assertThat(cluster.integer(1, "DBSIZE")).isEqualTo(1500);
       assertThat(hasNotice(cluster, 1)).isFalse();
     }
   }
@@ -163,19 +166,52 @@ class MassDeletionTest {
 
   @Test
   @Tag("long")
-  void manyShortConnectionsDoNotHideIt() throws IOException {
+  void shortConnectionsAreOneDeletionWithoutTheLogoutsOfTheirHost() throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(1);
+        RawConnection app = connect(cluster, 1)) {
+      fill(app, 0, 1500);
+      for (int first = 0; first < 1200; first += 10) {
+        try (RawConnection shell = cluster.connect(1)) {
+          shell.call(onKeys("DEL", first, first + 10));
+        }
+        app.call("DEL", "k:" + (1200 + first / 10));
+      }
+      assertThat(status(cluster, 1)).contains("120 connections from 127.0.0.1 deleted 1,200 keys");
+
+      undo(cluster, 1);
+
+      assertThat(cluster.integer(1, "DBSIZE")).isEqualTo(1500 - 120);
+      assertThat(hasNotice(cluster, 1)).isFalse();
+    }
+  }
+
+  @Test
+  void undoOfAFlushRequeuesItsLists() throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(1);
+        RawConnection app = connect(cluster, 1)) {
+      app.call("LPUSH", "jobs", "first", "second");
+      app.call("FLUSHALL");
+      app.call("LPUSH", "jobs", "third");
+
+      undo(cluster, 1);
+
+      assertThat(cluster.integer(1, "LLEN", "jobs")).isEqualTo(3);
+      assertThat(status(cluster, 1)).doesNotContain("flush");
+    }
+  }
+
+  @Test
+  void userWhoMayNotReadTheKeysSeesNoPattern() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(1);
         RawConnection cleanup = connect(cluster, 1)) {
-      fill(cleanup, 0, 1800);
-      cleanup.call(onKeys("DEL", 0, 600));
-      for (int i = 1200; i < 1800; i++) {
-        try (RawConnection request = cluster.connect(1)) {
-          request.call("DEL", "k:" + i);
-        }
-      }
-      cleanup.call(onKeys("DEL", 600, 1200));
+      fill(cleanup, 0, 1000);
+      cleanup.call(onKeys("DEL", 0, 1000));
+      cleanup.call("ACL", "SETUSER", "default", "resetkeys", "~other:*");
 
-      assertThat(status(cluster, 1)).contains("deleted 1,200 keys");
+      assertThat(status(cluster, 1))
+          .contains("Clients deleted 1,000 keys", "heartwood writers")
+          .doesNotContain("k:*");
+      assertThat(status(cluster, 1, "--json")).contains("\"deletions\"").doesNotContain("k:*");
     }
   }
 
@@ -247,7 +283,7 @@ class MassDeletionTest {
     String status = status(cluster, node);
     assertThat(status).contains("rewind -p");
     String command = status.substring(status.indexOf("rewind -p")).lines().toList().get(0);
-    Stream<String> words = Stream.of((command + " --yes").split(" ", -1));
+    Stream<String> words = Stream.of((command.replace("'", "") + " --yes").split(" ", -1));
     new ToolRun(Stream.concat(words, Stream.of(flags)).toArray()).expect(0);
   }
 

@@ -53,7 +53,7 @@ class WritersToolTest extends MigrationRig {
     heartwood.run("SET other 1");
     String since = "@" + now();
     try (Client job = new Client(heartwood.port)) {
-      job.run("CLIENT SETNAME -job*", "SELECT 2");
+      job.run("CLIENT SETNAME -prod*", "SELECT 2");
       job.call("EVAL", "redis.call('MSET', '\\255[\\39:1', 1, 'kept', 1)", "0");
     }
 
@@ -81,6 +81,21 @@ class WritersToolTest extends MigrationRig {
     heartwood.run("ACL SETUSER viewer +client|list");
     assertThat(rows(options).toString()).contains("\"--address\",\"127.0.0.1\"");
     assertThat(rows("--since " + since).toString()).contains("secret:*");
+  }
+
+  @Test
+  void steadyWritesLeadToTheDiff() {
+    heartwood.run("SET steady:1 1", "SET steady:1 2", "SET steady:1 3");
+    long since = now();
+    heartwood.run("SET steady:1 4");
+
+    assertThat(writers("--match steady:* --since @" + since).expect(0))
+        .contains(
+            "heartwood diff -p "
+                + heartwood.port
+                + " --match 'steady:*' --from @"
+                + since
+                + " --to @");
   }
 
   @Test

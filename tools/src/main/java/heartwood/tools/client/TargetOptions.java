@@ -315,12 +315,10 @@ public sealed class TargetOptions {
     return words;
   }
 
-  /** Like {@link #arguments}, for nodes that the tool has found by itself. */
-  public String argumentsFor(List<ClientOptions> nodes) {
+  /** Like {@link #words}, for nodes that the tool has found by itself. */
+  public List<String> wordsFor(List<ClientOptions> nodes) {
     String addresses = nodes.stream().map(ClientOptions::address).collect(joining(","));
-    return Stream.concat(Stream.of("-p", addresses), connect.arguments().stream())
-        .map(ShellWord::of)
-        .collect(joining(" "));
+    return Stream.concat(Stream.of("-p", addresses), connect.arguments().stream()).toList();
   }
 
   private String portList() {

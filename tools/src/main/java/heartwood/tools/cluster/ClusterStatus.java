@@ -3,7 +3,6 @@ package heartwood.tools.cluster;
 import static java.util.Comparator.comparing;
 
 import heartwood.server.admin.JsonText;
-import heartwood.server.report.MassDeletion;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Health.State;
@@ -370,7 +369,7 @@ record ClusterStatus(
   String json(
       PlainAddresses plain,
       List<OpenFlush> flushes,
-      List<MassDeletion> deletions,
+      List<Map<String, Object>> deletions,
       NodeReport.@Nullable Cache cache) {
     List<Object> rows = new ArrayList<>();
     for (MemberStatus member : members) {

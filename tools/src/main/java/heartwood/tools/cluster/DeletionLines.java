@@ -1,19 +1,21 @@
 package heartwood.tools.cluster;
 
-import heartwood.resp.Reply;
 import heartwood.server.report.MassDeletion;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.RedisClient;
-import heartwood.tools.client.Words;
 import heartwood.tools.console.ShellWord;
-import java.io.IOException;
+import heartwood.tools.history.LossUndo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Names the mass deletions that can still be undone, each with its command. Stateless. */
@@ -57,7 +59,8 @@ final class DeletionLines {
 
   /** A node that lags or has restarted knows only a part of a deletion. */
   private static boolean isPartOf(MassDeletion part, MassDeletion whole) {
-    return part.connection().equals(whole.connection())
+    return (part.connection().equals(whole.connection()) || part.revision() == whole.revision())
+        && part.commands().stream().allMatch(whole.commands()::contains)
         && part.database() == whole.database()
         && part.firstRevision() >= whole.firstRevision()
         && part.revision() <= whole.revision();
@@ -68,50 +71,80 @@ final class DeletionLines {
    */
   static List<String> of(
       List<MassDeletion> deletions, List<ClientOptions> nodes, String arguments) {
-    List<String> lines = new ArrayList<>();
+    Set<List<String>> notices = new LinkedHashSet<>();
     for (MassDeletion each : deletions.stream().limit(SHOWN_DELETIONS).toList()) {
-      String address = addressOf(each, nodes);
-      lines.add(
-          String.format(
-              Locale.ROOT,
-              "One connection%s deleted %,d keys in database %d at %s. If that was a mistake, undo it:",
-              address == null ? "" : " from " + address,
-              each.keys(),
-              each.database(),
-              Instant.ofEpochSecond(each.atMillis() / 1000)));
-      StringBuilder command = new StringBuilder("  heartwood rewind " + arguments);
-      command.append(" --db ").append(each.database());
-      command.append(address == null ? "" : " --address " + ShellWord.of(address));
-      command.append(" --connection ").append(each.connection());
-      each.commands().forEach(name -> command.append(" --command ").append(ShellWord.of(name)));
-      lines.add(command + " --to @" + (each.firstRevision() - 1) + " --until @" + each.revision());
+      notices.add(linesOf(each, LossUndo.of(each, nodes), arguments));
     }
+    List<String> lines = new ArrayList<>();
+    notices.forEach(lines::addAll);
     if (deletions.size() > SHOWN_DELETIONS) {
       lines.add("Earlier mass deletions can be undone too. --json lists them.");
     }
     return lines;
   }
 
-  /**
-   * Only history has the address. It is null if it was not recorded, or the user may not see it.
-   */
-  private static @Nullable String addressOf(MassDeletion deletion, List<ClientOptions> nodes) {
-    for (ClientOptions node : nodes) {
-      Reply reply = show(deletion.firstRevision(), node);
-      if (reply != null && Words.error(reply) == null) {
-        return Words.field(reply, "address") instanceof Reply.BulkString address
-            ? Words.text(address)
-            : null;
-      }
+  private static List<String> linesOf(
+      MassDeletion deletion, @Nullable LossUndo undo, String arguments) {
+    String where =
+        " in database "
+            + deletion.database()
+            + " at "
+            + Instant.ofEpochSecond(deletion.atMillis() / 1000);
+    if (undo == null) {
+      return List.of(
+          String.format(
+              Locale.ROOT,
+              "Clients deleted %,d keys%s. If that was a mistake, a user who may read them gets the undo from:",
+              deletion.keys(),
+              where),
+          "  heartwood writers " + arguments + " --since @" + (deletion.firstRevision() - 1));
+    } else if (undo.isUndone()) {
+      return List.of();
     }
-    return null;
+    List<String> lines = new ArrayList<>();
+    lines.add(undo.subject() + where + ": " + undo.shownPatterns());
+    lines.add("If that was a mistake, undo it:");
+    lines.add(
+        "  heartwood rewind "
+            + arguments
+            + " "
+            + undo.options().stream().map(ShellWord::of).collect(Collectors.joining(" ")));
+    lines.addAll(undo.warnings());
+    return lines;
   }
 
-  private static @Nullable Reply show(long revision, ClientOptions node) {
-    try (RedisClient client = new RedisClient(node)) {
-      return client.call("TIMELINE", "SHOW", "@" + revision, "WITHCONNECTION");
-    } catch (IOException e) {
-      return null; // The table of members shows why.
+  /**
+   * The members of {@code deletions} in {@code status --json}.
+   *
+   * @param connection the unquoted options with which a tool reaches the cluster
+   */
+  static List<Map<String, Object>> json(
+      List<MassDeletion> deletions, List<ClientOptions> nodes, List<String> connection) {
+    List<Map<String, Object>> all = new ArrayList<>();
+    for (MassDeletion each : deletions) {
+      LossUndo undo = LossUndo.of(each, nodes);
+      if (undo != null && undo.isUndone()) {
+        continue;
+      }
+      Map<String, Object> members = new LinkedHashMap<>();
+      members.put("firstRevision", each.firstRevision());
+      members.put("revision", each.revision());
+      members.put("atMillis", each.atMillis());
+      members.put("keys", each.keys());
+      members.put("database", each.database());
+      members.put("connection", each.connection());
+      members.put("commands", each.commands());
+      members.put("patterns", undo == null ? List.of() : undo.patterns());
+      members.put(
+          "undo",
+          undo == null
+              ? List.of()
+              : Stream.of(List.of("rewind"), connection, undo.options())
+                  .flatMap(List::stream)
+                  .toList());
+      members.put("warnings", undo == null ? List.of() : undo.warnings());
+      all.add(members);
     }
+    return all;
   }
 }

@@ -2,6 +2,8 @@ package heartwood.tools.cluster;
 
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.OpenFlush;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.history.LossUndo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,7 +41,7 @@ final class FlushLines {
   /**
    * @param arguments the options with which a tool reaches the cluster
    */
-  static List<String> of(List<OpenFlush> flushes, String arguments) {
+  static List<String> of(List<OpenFlush> flushes, List<ClientOptions> nodes, String arguments) {
     List<String> lines = new ArrayList<>();
     List<OpenFlush> shown = shownOf(flushes);
     for (OpenFlush flush : shown) {
@@ -56,7 +58,8 @@ final class FlushLines {
           "  heartwood rewind "
               + arguments
               + (" --all --to @" + (flush.revision() - 1))
-              + (" --until @" + flush.revision()));
+              + (" --until @" + flush.revision())
+              + (LossUndo.requeuesFlush(flush.revision(), nodes) ? " --requeue" : ""));
       if (flush.hasOtherWrites()) {
         lines.add("The undo also takes back the other writes of its transaction or script.");
       }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -73,14 +74,14 @@ public final class StatusCommand implements Callable<Integer> {
       // A folder may still have a node that has left the cluster.
       List<ClientOptions> seeds =
           connect.hasAddress() ? connect.allSeeds() : survey.present(connect.allSeeds());
-      return show(survey, survey.status(seeds, Map.of()), seeds, connect.arguments(), options);
+      return show(survey, survey.status(seeds, Map.of()), seeds, connect.words(), options);
     }
     ClusterStatus status = found(survey);
     List<ClientOptions> members =
         status.members().stream()
             .map(each -> connect.withoutAddress().to(each.host(), each.port()))
             .toList();
-    return show(survey, status, members, connect.argumentsFor(members), options);
+    return show(survey, status, members, connect.wordsFor(members), options);
   }
 
   /** The status from the first usual port at which a node replies. */
@@ -139,15 +140,15 @@ public final class StatusCommand implements Callable<Integer> {
   static int show(ClusterFiles files, StatusOptions options) {
     Survey survey = AdminPorts.survey(files, options.timeout());
     ClusterStatus status = survey.status(files.clients(), files.numbers());
-    String arguments = "--dir " + ShellWord.of(files.directory());
-    return show(survey, status, files.clients(), arguments, options);
+    List<String> connection = List.of("--dir", files.directory().toString());
+    return show(survey, status, files.clients(), connection, options);
   }
 
   private static int show(
       Survey survey,
       ClusterStatus status,
       List<ClientOptions> nodes,
-      String arguments,
+      List<String> connection,
       StatusOptions options) {
     PlainAddresses plain = survey.plainAddresses(status.reachable(nodes));
     boolean needsHistory =
@@ -160,8 +161,17 @@ public final class StatusCommand implements Callable<Integer> {
             || status.reports().reports().stream().anyMatch(report -> report.cache() != null);
     CacheSummary cache =
         new CacheSummary(hasCache ? survey.histories(status.reachable(nodes)) : List.of());
+    List<ClientOptions> asked =
+        status.reachable(nodes).stream().map(node -> node.withTimeout(options.timeout())).toList();
+    String arguments = connection.stream().map(ShellWord::of).collect(Collectors.joining(" "));
     if (options.isJson()) {
-      Stdio.out().println(status.json(plain, flushes, deletions, cache.figures()));
+      Stdio.out()
+          .println(
+              status.json(
+                  plain,
+                  flushes,
+                  DeletionLines.json(deletions, asked, connection),
+                  cache.figures()));
     } else {
       plain.lines().forEach(Stdio.out()::println);
       Stdio.out().print(status.table());
@@ -196,11 +206,7 @@ public final class StatusCommand implements Callable<Integer> {
         Stdio.out().println(AdminPorts.HINT);
       }
       status.reports().crashLines().forEach(Stdio.out()::println);
-      FlushLines.of(flushes, arguments).forEach(Stdio.out()::println);
-      List<ClientOptions> asked =
-          status.reachable(nodes).stream()
-              .map(node -> node.withTimeout(options.timeout()))
-              .toList();
+      FlushLines.of(flushes, asked, arguments).forEach(Stdio.out()::println);
       DeletionLines.of(deletions, asked, arguments).forEach(Stdio.out()::println);
     }
     if (status.isLocked()) {

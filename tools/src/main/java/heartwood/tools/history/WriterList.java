@@ -12,15 +12,24 @@ import java.util.Locale;
 record WriterList(Reply reply) {
   /** Returns the reply, which may be an error. */
   static Reply ask(RetryingClient cluster, String since, String until, byte[] match, int count) {
-    return cluster.call("TIMELINE", "WRITERS", since, until, "MATCH", match, "COUNT", count);
+    Reply reply =
+        cluster.call(
+            "TIMELINE", "WRITERS", since, until, "MATCH", match, "COUNT", count, "WITHOPTIONS");
+    return "ERR syntax error".equals(Words.error(reply)) // The node has release 0.11.
+        ? cluster.call("TIMELINE", "WRITERS", since, until, "MATCH", match, "COUNT", count)
+        : reply;
   }
 
   List<WriterRow> rows() {
     return Words.list(Words.field(reply, "rows")).stream().map(WriterRow::new).toList();
   }
 
-  /** What a reader must know to trust the rows. */
-  List<String> notes() {
+  /**
+   * What a reader must know to trust the rows.
+   *
+   * @param diff the command line of {@code heartwood diff} for the same keys, without its moments
+   */
+  List<String> notes(String diff) {
     List<WriterRow> rows = rows();
     List<String> notes = new ArrayList<>();
     String from = number("from") == 0 ? "the first write" : Timeline.iso(number("from-ms"));
@@ -37,7 +46,13 @@ record WriterList(Reply reply) {
                   + number("from"));
       default -> {}
     }
-    if (number("baseline-changes") == 0 && !rows.isEmpty()) {
+    long middle = Words.field(reply, "middle") instanceof Reply.IntegerReply ? number("middle") : 0;
+    if (middle > 0) {
+      notes.add(
+          "There are no writes before this interval, so those after @"
+              + middle
+              + " were compared with its first half.");
+    } else if (number("baseline-changes") == 0 && !rows.isEmpty()) {
       notes.add(
           "There are no writes just before this interval to compare with. A later --since shows better what is new.");
     }
@@ -53,8 +68,26 @@ record WriterList(Reply reply) {
     } else if (!rows.isEmpty()) {
       notes.add(
           "Nothing stands out. If the incident began before this interval, use an earlier --since.");
+      notes.add(
+          "The application's own mistake looks steady. See what has changed, with an undo for each field:");
+      // Against an empty cluster, every key would only be new.
+      notes.add(
+          "  "
+              + diff
+              + " --from @"
+              + (number("from") == 0 ? middle : number("from"))
+              + " --to @"
+              + number("until"));
     }
     return notes;
+  }
+
+  /** Selects the databases of the rows. */
+  String databaseOption() {
+    List<Integer> databases = rows().stream().map(WriterRow::database).distinct().toList();
+    return databases.size() > 1
+        ? " --all"
+        : databases.contains(0) || databases.isEmpty() ? "" : " --db " + databases.get(0);
   }
 
   private long number(String name) {

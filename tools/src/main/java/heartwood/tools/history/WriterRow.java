@@ -46,7 +46,11 @@ record WriterRow(Reply reply) {
     Reply undo = Words.field(reply, "undo");
     byte[] match = Words.bytes(Words.field(undo, "match"));
     List<byte[]> excluded = bytesOf(undo, "exclude");
-    boolean isEscaped = !isPrintable(match) || !excluded.stream().allMatch(WriterRow::isPrintable);
+    List<byte[]> fields = hasOptions(undo) ? bytesOf(undo, "fields") : List.of();
+    boolean isEscaped =
+        !isPrintable(match)
+            || !excluded.stream().allMatch(WriterRow::isPrintable)
+            || !fields.stream().allMatch(WriterRow::isPrintable);
     List<String> words = new ArrayList<>(List.of("--db", Integer.toString(database())));
     if (isEscaped) {
       words.add("--escaped");
@@ -63,9 +67,47 @@ record WriterRow(Reply reply) {
     textsOf(undo, "addresses").forEach(each -> add(words, "--address", each));
     textsOf(undo, "connections").forEach(each -> add(words, "--connection", each));
     textsOf(undo, "commands").forEach(each -> add(words, "--command", each));
+    fields.forEach(each -> add(words, "--field", textOf(each, isEscaped)));
+    for (String flag : List.of("deleted", "requeue")) {
+      if (undoNumber(flag) != 0) {
+        words.add("--" + flag);
+      }
+    }
+    if (undoNumber("subtract") != 0) {
+      add(words, "--on-conflict", "subtract");
+    }
     add(words, "--to", "@" + Words.number(Words.field(undo, "to")));
     add(words, "--until", "@" + Words.number(Words.field(undo, "until")));
     return words;
+  }
+
+  /** A node of release 0.11 has no WITHOPTIONS. */
+  private static boolean hasOptions(Reply undo) {
+    return Words.field(undo, "deleted") instanceof Reply.IntegerReply;
+  }
+
+  /** A number of WITHOPTIONS; 0 if the row lacks it. */
+  long undoNumber(String name) {
+    Reply undo = Words.field(reply, "undo");
+    return hasUndo() && hasOptions(undo) ? Words.number(Words.field(undo, name)) : 0;
+  }
+
+  /** What a reader must know before running the undo. */
+  List<String> warnings() {
+    List<String> lines = new ArrayList<>();
+    if (number("earlier") != 0) {
+      lines.add("These writes may have begun earlier than the search looked.");
+    }
+    if (undoNumber("others") > 0) {
+      lines.add(
+          "WARNING: this undo also selects writes that look like the usual traffic, because no option tells them apart: "
+              + WriterTable.count(undoNumber("others"))
+              + ".");
+    } else if (undoNumber("lookalikes") != 0) {
+      lines.add(
+          "WARNING: other connections of this address make the same writes, and cannot be told apart. This undo also takes back those in its time.");
+    }
+    return lines;
   }
 
   /** A value that begins with a dash could be taken for an option. */
@@ -122,7 +164,7 @@ record WriterRow(Reply reply) {
     for (String name : List.of("users", "clients", "addresses", "connections", "commands")) {
       members.put(name, texts(name));
     }
-    members.put("patterns", patterns().stream().map(WriterRow::asUnicode).toList());
+    members.put("patterns", unicodePatterns());
     List<String> undo = new ArrayList<>();
     if (hasUndo()) {
       undo.add("rewind");
@@ -130,7 +172,12 @@ record WriterRow(Reply reply) {
       undo.addAll(undoOptions());
     }
     members.put("undo", undo);
+    members.put("warnings", warnings());
     return members;
+  }
+
+  List<String> unicodePatterns() {
+    return patterns().stream().map(WriterRow::asUnicode).toList();
   }
 
   /** A star replaces the bytes that are not UTF-8, so the glob still matches its keys. */

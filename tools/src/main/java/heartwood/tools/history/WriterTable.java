@@ -52,7 +52,7 @@ final class WriterTable {
           " ".repeat(keysWidth - keys(row).length()) + keys(row),
           list(
               row.texts("commands").stream().map(WriterTable::command).toList(), Integer.MAX_VALUE),
-          list(row.patterns().stream().map(WriterRow::shown).toList(), MAX_PATTERNS),
+          patterns(row),
           reason(row),
           writer(row));
     }
@@ -64,11 +64,17 @@ final class WriterTable {
         String options = row.undoOptions().stream().map(ShellWord::of).collect(joining(" "));
         text.append("    ").append(program).append(' ').append(options).append('\n');
       }
-      if (row.number("earlier") != 0) {
-        text.append("    These writes may have begun earlier than the search looked.\n");
-      }
+      row.warnings().forEach(each -> text.append("    ").append(each).append('\n'));
     }
     return text.toString();
+  }
+
+  static String patterns(WriterRow row) {
+    return list(row.patterns().stream().map(WriterRow::shown).toList(), MAX_PATTERNS);
+  }
+
+  static String addresses(WriterRow row) {
+    return list(row.texts("addresses"), MAX_ADDRESSES);
   }
 
   private static String time(long millis, boolean showsDate) {
@@ -79,7 +85,7 @@ final class WriterTable {
     return (row.number("estimated") == 0 ? "" : "~") + count(row.number("keys"));
   }
 
-  private static String count(long number) {
+  static String count(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
 
@@ -109,7 +115,7 @@ final class WriterTable {
     }
     long connectionCount = row.number("connection-count");
     List<String> addresses = row.texts("addresses");
-    String where = addresses.isEmpty() ? "" : " at " + list(addresses, MAX_ADDRESSES);
+    String where = addresses.isEmpty() ? "" : " at " + addresses(row);
     if (connectionCount > 0) {
       parts.add(
           (connectionCount == 1 ? "1 connection" : count(connectionCount) + " connections")

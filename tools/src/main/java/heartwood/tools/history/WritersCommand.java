@@ -84,7 +84,10 @@ public final class WritersCommand implements Callable<Integer> {
       out.print(WriterTable.of(list.rows(), "heartwood rewind " + connect.arguments()));
     }
     out.flush();
-    list.notes().forEach(Stdio.err()::println);
+    String keys =
+        pattern.equals("*") ? "" : escapes.option() + Selection.option("--match", pattern);
+    list.notes("heartwood diff " + connect.arguments() + list.databaseOption() + keys)
+        .forEach(Stdio.err()::println);
     return ExitCode.OK;
   }
 

@@ -475,8 +475,7 @@ public final class KeyWriter {
     if (row != null) {
       deletedKeys.onOtherWrite(database);
     } else if (entry.isStored && exclusion == null && !clock.isDue(formerGoneAt)) {
-      deletedKeys.onDeleted(
-          database, entry.key, formerGoneAt, recorder.command(), entry.counts.keys());
+      deletedKeys.onDeleted(database, entry.key, recorder.command(), entry.counts.keys());
     }
     creations.onSave(entry);
     entry.isStored = row != null;

@@ -32,11 +32,6 @@ public final class CommitListeners {
   private final SlowLog slowLog;
   private final MassDeletions deletions;
 
-  /**
-   * Whether a rewind, a purge or a snapshot has come since the mass deletions were last checked.
-   */
-  private boolean mayHaveUndone;
-
   private @Nullable WriteListener writes;
   private KeyspaceEvent.@Nullable Listener events;
   private KeyspaceChanges.@Nullable Listener changes;
@@ -60,14 +55,14 @@ public final class CommitListeners {
   }
 
   CommitListeners(CurrentState state, SlowLog slowLog, CommandTable table) {
-    this.deletions = new MassDeletions(table);
+    this.deletions = new MassDeletions(table, state::reading);
     this.slowLog = slowLog;
     this.state = state;
   }
 
   void onLoaded() {
     reportedRevision = 0;
-    mayHaveUndone = true;
+    deletions.onMayHaveUndone();
     purgeSlowLog(); // A snapshot may include a purge.
     state.keyspace().events().listener(events);
     state.keyspace().changes().listener(changes);
@@ -96,20 +91,25 @@ public final class CommitListeners {
     if (writes != null) {
       writes.onApplied();
     }
-    if (mayHaveUndone) {
-      mayHaveUndone = false;
-      checkDeletions();
+    try {
+      deletions.onApplied();
+    } catch (RuntimeException e) {
+      onNoticeFailure(e);
     }
   }
 
-  private void checkDeletions() {
+  /** Called regularly. */
+  public void updateMassDeletions() {
     try {
-      if (deletions.exist()) {
-        deletions.checkUndone(state.reading());
-      }
-    } catch (RuntimeException e) { // A notice must not stop the node.
-      logger.warn("cannot read the keys of a mass deletion", e);
+      deletions.onTick();
+    } catch (RuntimeException e) {
+      onNoticeFailure(e);
     }
+  }
+
+  /** A notice must not stop the node. */
+  private static void onNoticeFailure(RuntimeException e) {
+    logger.warn("cannot follow the mass deletions", e);
   }
 
   /** Any thread. */
@@ -192,7 +192,7 @@ public final class CommitListeners {
       isRewind |= totals.get(i).kind() == DestructiveWrites.Kind.REWIND;
       if (totals.get(i).kind() == DestructiveWrites.Kind.PURGE) {
         purgeSlowLog();
-        mayHaveUndone = true;
+        deletions.onMayHaveUndone();
       }
       String name = state.users().numbered(user).name();
       DestructiveWrites.Total total = totals.get(i).besideWrites(hasSavedKey);
@@ -203,17 +203,16 @@ public final class CommitListeners {
       undone.accept(undo);
       deletions.onUndo(undo);
     }
-    long connection = state.keyspace().sender().connection();
+    Sender sender = state.keyspace().sender();
     if (isRewind) {
-      mayHaveUndone = true;
-    } else if (connection != Sender.NO_CONNECTION
-        && !state.keyspace().history().settings().isOff()) {
-      deletions.onWrite(
-          state.keyspace().writer().deletedKeys(),
-          state.users().numbered(user).name(),
-          connection,
-          state.revision(),
-          state.stampMillis());
+      deletions.onMayHaveUndone();
+    } else if (sender.isKnown() && !state.keyspace().history().settings().isOff()) {
+      try {
+        deletions.onWrite(
+            state.keyspace().writer().deletedKeys(), sender, state.revision(), state.stampMillis());
+      } catch (RuntimeException e) {
+        onNoticeFailure(e);
+      }
     }
   }
 

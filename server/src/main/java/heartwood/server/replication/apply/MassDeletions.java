@@ -3,54 +3,73 @@ package heartwood.server.replication.apply;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.RevisionCauses;
+import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.spec.AclCategory;
+import heartwood.server.history.RevisionAuthors;
+import heartwood.server.history.writers.Deletion;
+import heartwood.server.history.writers.DeletionFinder;
+import heartwood.server.history.writers.MissingKeyCheck;
+import heartwood.server.history.writers.MissingKeyCheck.Progress;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.author.SenderText;
 import heartwood.server.keyspace.event.DeletedKeys;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.report.MassDeletion;
+import heartwood.storage.Sender;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * Notices when one connection deletes a large part of a database, and when that is undone. It
- * refuses nothing, because it cannot tell a cleanup from a mistake. Each node follows the writes
+ * Keeps a notice of each mass deletion that the {@link DeletionFinder} finds, until it is undone.
+ * It refuses nothing, because it cannot tell a cleanup from a mistake. Each node follows the writes
  * that it applies, and stores nothing. Confined to the apply thread, unless a method says
  * otherwise.
- *
- * <p>An undo that selects commands leaves out a command such as {@code LPOP} that has emptied only
- * a few keys.
  */
 public final class MassDeletions {
-  /** The connections that are followed. Beyond these, the half with fewer deletions is dropped. */
-  private static final int MAX_RUNS = 512;
-
   public static final int MAX_NOTICES = 10;
+
+  /** The check of a notice reads so many changes at a time. */
+  private static final int CHECKED_CHANGES = 10_000;
 
   /** Gets a mass deletion when it is noticed, when it grows, and when it is undone. */
   @FunctionalInterface
   public interface Listener {
-    void onChanged(MassDeletion deletion, String user, boolean isUndone);
+    /**
+     * @param replaced its earlier reports
+     */
+    void onChanged(
+        MassDeletion deletion, List<MassDeletion> replaced, String user, boolean isUndone);
   }
 
-  private record Writer(long connection, int database) {}
+  private record Notice(
+      Deletion deletion, MassDeletion report, String user, MissingKeyCheck check) {}
 
   private final CommandTable table;
-  private final Map<Writer, DeletionRun> runs = new HashMap<>();
+  private final Supplier<Keyspace> reading;
+  private final DeletionFinder finder = new DeletionFinder(this::isOfWholeKeys);
 
   /** The mass deletions that are not undone, the newest first. */
-  private final List<DeletionRun> noticed = new ArrayList<>();
+  private final List<Notice> notices = new ArrayList<>();
 
+  /** The notices whose keys may be back. */
+  private final List<Notice> unchecked = new ArrayList<>();
+
+  private final List<DestructiveWrites.Undo> undos = new ArrayList<>();
+  private boolean mayHaveUndone;
+  private boolean hasNewRemovals;
   private volatile List<MassDeletion> open = List.of();
-  private volatile Listener listener = (deletion, user, isUndone) -> {};
+  private volatile Listener listener = (deletion, replaced, user, isUndone) -> {};
 
-  MassDeletions(CommandTable table) {
+  /**
+   * @param reading opens the present state for reads
+   */
+  MassDeletions(CommandTable table, Supplier<Keyspace> reading) {
     this.table = table;
+    this.reading = reading;
   }
 
   /** Any thread. */
@@ -60,109 +79,138 @@ public final class MassDeletions {
 
   /** Those that are not undone, and that history still has, the newest first. Any thread. */
   public List<MassDeletion> open(long horizonRevision) {
-    return open.stream().filter(each -> each.firstRevision() > horizonRevision).toList();
+    return open.stream().filter(each -> each.revision() > horizonRevision).toList();
   }
 
   /** Takes a committed revision of a client, which is not a rewind. */
-  void onWrite(DeletedKeys keys, String user, long connection, long revision, long stampMillis) {
+  void onWrite(DeletedKeys keys, Sender sender, long revision, long stampMillis) {
     List<DeletedKeys.Counts> all = keys.counts();
     for (int i = 0; i < all.size(); i++) {
-      DeletedKeys.Counts counts = all.get(i);
-      if (counts.deleted == 0 && runs.isEmpty()) {
-        continue;
-      }
-      Writer writer = new Writer(connection, counts.database);
-      DeletionRun run = runs.get(writer);
-      if (run != null && !run.continuesWith(counts, stampMillis)) {
-        runs.remove(writer);
-        run = null;
-      }
-      if (run == null && DeletionRun.begins(counts)) {
-        makeSpace(stampMillis);
-        run = new DeletionRun(user, connection, counts.database, revision, stampMillis);
-        runs.put(writer, run);
-      }
-      if (run != null) {
-        run.add(counts, revision, stampMillis);
-        if (run.isMass && counts.deleted > 0) {
-          notice(run);
-        }
+      finder.add(all.get(i), sender, revision, stampMillis);
+      hasNewRemovals |= all.get(i).deletedCount() > 0;
+    }
+  }
+
+  /** Called after a rewind, a purge or a snapshot. */
+  void onMayHaveUndone() {
+    mayHaveUndone = true;
+  }
+
+  /** Called after each entry. */
+  void onApplied() {
+    if (hasNewRemovals || mayHaveUndone) {
+      update(!mayHaveUndone);
+    }
+  }
+
+  /** Called regularly. It does the work that {@link #onApplied} has put off. */
+  void onTick() {
+    update(false);
+  }
+
+  private void update(boolean isCheap) {
+    hasNewRemovals = false;
+    finder.poll(isCheap).forEach(this::notice);
+    if (mayHaveUndone) {
+      mayHaveUndone = false;
+      undos.forEach(this::endCovered);
+      undos.clear();
+      unchecked.clear();
+      unchecked.addAll(notices);
+    }
+    for (Notice each : isCheap ? List.<Notice>of() : List.copyOf(unchecked)) {
+      unchecked.remove(each); // A check that fails is not repeated.
+      Progress progress = each.check.step(reading.get(), CHECKED_CHANGES);
+      if (progress == Progress.UNFINISHED) {
+        unchecked.add(each);
+      } else if (progress == Progress.NONE_IS_MISSING) {
+        end(each);
       }
     }
   }
 
-  private void makeSpace(long stampMillis) {
-    if (runs.size() == MAX_RUNS) {
-      runs.entrySet().stream()
-          .sorted(
-              Map.Entry.comparingByValue(
-                  Comparator.comparingLong(run -> run.hasPaused(stampMillis) ? 0 : run.deleted)))
-          .limit(MAX_RUNS / 2)
-          .map(Map.Entry::getKey)
-          .toList()
-          .forEach(runs::remove);
+  private void notice(Deletion deletion) {
+    MassDeletion report = reportOf(deletion);
+    List<Notice> replaced =
+        notices.stream().filter(each -> each.deletion.isSameAs(deletion)).toList();
+    if (replaced.size() == 1 && replaced.get(0).report.equals(report)) {
+      return;
     }
-  }
-
-  private void notice(DeletionRun run) {
-    if (!noticed.contains(run)) {
-      if (noticed.size() == MAX_NOTICES) {
-        // Routine cleanups must not push out a larger mistake, and the latest always stay.
-        noticed.remove(
-            Collections.min(
-                noticed.subList(MAX_NOTICES / 2, MAX_NOTICES),
-                Comparator.comparingLong((DeletionRun each) -> each.deleted)
-                    .thenComparingLong(each -> each.firstRevision)));
-      }
-      noticed.add(0, run);
+    String user = replaced.isEmpty() ? userOf(deletion) : replaced.get(0).user;
+    Notice notice =
+        new Notice(deletion, report, user, new MissingKeyCheck(deletion, SlicedRewind::isRewind));
+    notices.removeAll(replaced);
+    if (unchecked.removeAll(replaced)) {
+      unchecked.add(notice);
     }
+    if (notices.size() == MAX_NOTICES) {
+      // Routine cleanups must not push out a larger mistake, and the latest always stay.
+      Notice smallest =
+          Collections.min(
+              notices.subList(MAX_NOTICES / 2, MAX_NOTICES),
+              Comparator.comparingLong((Notice each) -> each.report.keys())
+                  .thenComparingLong(each -> each.report.firstRevision()));
+      notices.remove(smallest);
+      unchecked.remove(smallest);
+    }
+    notices.add(0, notice);
     publish();
-    listener.onChanged(reportOf(run), run.user, false);
+    listener.onChanged(report, replaced.stream().map(Notice::report).toList(), user, false);
   }
 
-  /** Whether any mass deletion is not undone. */
-  boolean exist() {
-    return !noticed.isEmpty();
+  private String userOf(Deletion deletion) {
+    Keyspace keyspace = reading.get();
+    Author author =
+        deletion.lastRevision() > keyspace.past().horizon()
+            ? new RevisionAuthors(keyspace).of(deletion.lastRevision())
+            : null;
+    return author == null ? "unknown" : author.user();
   }
 
-  /** Called after a rewind or a snapshot, which may have brought the keys back. */
-  void checkUndone(Keyspace keyspace) {
-    endIf(run -> run.checkUndone(keyspace));
+  /** Takes a completed rewind of a whole database. */
+  void onUndo(DestructiveWrites.Undo undo) {
+    undos.add(undo);
+    mayHaveUndone = true;
   }
 
   /** Such an undo leaves out the deleted keys that are younger than its moment, and rightly so. */
-  void onUndo(DestructiveWrites.Undo undo) {
-    endIf(
-        run ->
-            run.database == undo.database()
-                && undo.toRevision() < run.firstRevision
-                && run.lastRevision <= undo.untilRevision());
-  }
-
-  private void endIf(Predicate<DeletionRun> isUndone) {
-    for (DeletionRun run : noticed.stream().filter(isUndone).toList()) {
-      noticed.remove(run);
-      runs.remove(new Writer(run.connection, run.database), run);
-      publish();
-      listener.onChanged(reportOf(run), run.user, true);
+  private void endCovered(DestructiveWrites.Undo undo) {
+    for (Notice each : List.copyOf(notices)) {
+      if (each.report.database() == undo.database()
+          && undo.toRevision() < each.report.firstRevision()
+          && each.report.revision() <= undo.untilRevision()) {
+        end(each);
+      }
     }
   }
 
-  private void publish() {
-    open = noticed.stream().map(this::reportOf).toList();
+  private void end(Notice notice) {
+    if (!notices.remove(notice)) {
+      return;
+    }
+    unchecked.remove(notice);
+    publish();
+    listener.onChanged(notice.report, List.of(notice.report), notice.user, true);
+    // The finder must forget it, or it would report it again.
+    finder.end(notice.report.database()).stream()
+        .filter(each -> !each.isSameAs(notice.deletion))
+        .forEach(this::notice);
   }
 
-  private MassDeletion reportOf(DeletionRun run) {
+  private void publish() {
+    open = notices.stream().map(Notice::report).toList();
+  }
+
+  private MassDeletion reportOf(Deletion deletion) {
     return new MassDeletion(
-        run.firstRevision,
-        run.lastRevision,
-        run.firstMillis,
-        run.deleted,
-        run.database,
-        SenderText.connection(run.connection),
-        run.commandsToSelect(this::isOfWholeKeys).stream()
-            .map(id -> RevisionCauses.name(id, table))
-            .toList());
+        deletion.firstRevision(),
+        deletion.lastRevision(),
+        deletion.firstMillis(),
+        deletion.keyCount(),
+        deletion.database(),
+        SenderText.connection(deletion.firstConnection()),
+        deletion.commands().stream().map(id -> RevisionCauses.name(id, table)).toList(),
+        deletion.hasOtherWrites());
   }
 
   private boolean isOfWholeKeys(int command) {

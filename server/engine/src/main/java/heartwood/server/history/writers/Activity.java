@@ -57,18 +57,21 @@ final class Activity {
     Activity first = writers.get(0);
     Sender sender = new Sender(first.connection, first.address);
     Activity sum = new Activity(first.database, first.author, sender, first.stampOf);
-    for (Activity each : writers) {
-      sum.run.addAll(each.run);
-      sum.keys.addAll(each.keys);
-      sum.onWriter(each.author, each.address);
-      for (Share share : each.shares) {
-        Run run = sum.findOrAdd(share.group);
-        if (run != null) {
-          run.addAll(share.run);
-        }
+    writers.forEach(sum::addAll);
+    return sum;
+  }
+
+  /** Adds another writer of the same database, without its bursts. */
+  void addAll(Activity other) {
+    run.addAll(other.run);
+    keys.addAll(other.keys);
+    onWriter(other.author, other.address);
+    for (Share each : other.shares) {
+      Run share = findOrAdd(each.group);
+      if (share != null) {
+        share.addAll(each.run);
       }
     }
-    return sum;
   }
 
   /**

@@ -3,10 +3,12 @@ package heartwood.server.history.writers;
 import heartwood.server.keyspace.author.Author;
 import heartwood.storage.Sender;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,16 @@ final class ActivityTable {
   private final Map<Key, Activity> activities = new LinkedHashMap<>();
   private boolean hasForgotten;
 
+  /** Gets the activities that are forgotten, and all of them. */
+  private final BiConsumer<List<Activity>, Collection<Activity>> onForgotten;
+
   ActivityTable(LongUnaryOperator stampOf) {
+    this(stampOf, (forgotten, all) -> {});
+  }
+
+  ActivityTable(
+      LongUnaryOperator stampOf, BiConsumer<List<Activity>, Collection<Activity>> onForgotten) {
+    this.onForgotten = onForgotten;
     this.stampOf = stampOf;
   }
 
@@ -53,6 +64,9 @@ final class ActivityTable {
     }
     Arrays.sort(counts);
     long median = counts[MAX_WRITERS / 2];
+    onForgotten.accept(
+        activities.values().stream().filter(each -> each.run.count <= median).toList(),
+        activities.values());
     activities.values().removeIf(each -> each.run.count <= median);
     hasForgotten = true;
   }

@@ -1,6 +1,10 @@
 package heartwood.server.history.writers;
 
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.history.KeyPatterns.Pattern;
 import heartwood.server.history.writers.Activity.Share;
+import heartwood.server.history.writers.ShortConnections.Chain;
 import heartwood.storage.Sender;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,12 +54,14 @@ final class BusyConnections {
   }
 
   private List<Proposal> find() {
+    List<Chain> chains = survey.chains.stream().filter(this::standsOut).toList();
+    List<Proposal> proposals = new ArrayList<>(chains.stream().map(this::propose).toList());
     List<Activity> busy =
         peers.stream()
             .filter(each -> each.guessKeyCount() >= MIN_KEYS)
             .filter(each -> each.run.lastRevision > survey.window.from())
+            .filter(each -> chains.stream().noneMatch(chain -> includes(chain, each)))
             .toList();
-    List<Proposal> proposals = new ArrayList<>();
     for (List<Activity> cluster :
         Clusters.of(
             busy, (one, other) -> one.run.isTogetherWith(other.run, 0) && areAlike(one, other))) {
@@ -73,6 +79,65 @@ final class BusyConnections {
       }
     }
     return proposals;
+  }
+
+  private static boolean includes(Chain chain, Activity connection) {
+    return chain.sum.database == connection.database
+        && chain.connections.includes(connection.connection);
+  }
+
+  /** An application that opens a connection for each request also has chains. */
+  private boolean standsOut(Chain chain) {
+    Activity sum = chain.sum;
+    long raisedCount =
+        sum.shares.stream()
+            .filter(
+                each -> 2 * each.run().count > each.run().countWithOthers() && isRaised(each, sum))
+            .mapToLong(each -> each.run().count)
+            .sum();
+    long sameCount =
+        survey.chains.stream()
+            .filter(each -> each != chain && each.work.equals(chain.work))
+            .filter(
+                each ->
+                    each.sum.run.firstRevision <= survey.window.from()
+                        && haveSimilarSize(each.sum.run, sum.run))
+            .count();
+    return sum.run.lastRevision > survey.window.from()
+        && sum.guessKeyCount() >= MIN_KEYS
+        && 2 * raisedCount >= sum.run.count
+        && sameCount < MIN_OF_A_KIND
+        && survey.log.operations.isSelectable(chain.work.source().command())
+        && newWriters.stream().noneMatch(each -> includes(each.selector(), sum))
+        && !isFirstLoad(sum, sum.run);
+  }
+
+  private Proposal propose(Chain chain) {
+    Activity sum = chain.sum;
+    int command = chain.work.source().command();
+    RowSelector selector =
+        new RowSelector(WriterRow.Kind.CONNECTION, sum.database, sum.guessKeyCount(), survey);
+    selector.lowestRevision = sum.run.firstRevision;
+    selector.highestRevision = sum.run.lastRevision;
+    selector.commands.add(command);
+    selector.addConnections(chain.connections, survey.log);
+    if (sum.address != null) {
+      selector.addresses.add(sum.address);
+    }
+    List<Pattern> own = sum.shares.stream().map(each -> each.group().pattern).toList();
+    Narrowing narrowing =
+        new Narrowing(
+            survey.log,
+            selector,
+            write ->
+                write.command() == command
+                    && chain.connections.includes(write.sender().connection()));
+    return new Proposal(
+        selector,
+        sum.run,
+        sum,
+        true,
+        () -> narrowing.toPatterns(own, survey.patterns).completeCommands());
   }
 
   /** A proposal of all writes of these connections, or null. */
@@ -97,7 +162,7 @@ final class BusyConnections {
             && 3 * raisedCount >= sum.run.count
             && (raisesKnownGroup || usualCount == 0);
     if ((!isRaising && (connections.size() > 1 || !isExtra(first)))
-        || (usualCount > 0 && burstOf(first) != null)
+        || hasBurstAmidItsWork(first, usualCount)
         || isPartOfNewWriter(sum, dominates)
         || isRoutine(connections, dominates)
         || isFirstLoad(sum, sum.run)) {
@@ -107,6 +172,17 @@ final class BusyConnections {
     selector.lowestRevision =
         survey.connections.hasForgotten() ? survey.window.baseline() + 1 : sum.run.firstRevision;
     return new Proposal(selector, sum, isRaising && usualCount == 0);
+  }
+
+  /** The usual work may have the burst's own command and pattern. It then began long before. */
+  private boolean hasBurstAmidItsWork(Activity connection, long usualCount) {
+    Burst burst = burstOf(connection);
+    return burst != null
+        && (usualCount > 0
+            || (burst.run.firstMillis() - connection.run.firstMillis() > burst.run.durationMillis()
+                && (mayHaveAlwaysRun(connection)
+                    || connection.run.firstRevision <= survey.window.from()
+                    || connection.run.count - burst.run.count < MIN_KEYS)));
   }
 
   /** Whether at least half of the share came on top of the group's usual rate. */
@@ -162,9 +238,8 @@ final class BusyConnections {
   /** Whether the row of a new name or address shows about the same writes. */
   private boolean isPartOfNewWriter(Activity connections, boolean dominates) {
     return newWriters.stream()
-        .filter(each -> each.activity().database == connections.database)
         .filter(each -> includes(each.selector(), connections))
-        .anyMatch(each -> !dominates || isTypicalOf(each.activity(), connections));
+        .anyMatch(each -> !dominates || isTypicalOf(requireNonNull(each.activity()), connections));
   }
 
   /** Whether a part lasts about as long as the whole, is nearly all of it, or is like the rest. */
@@ -175,8 +250,12 @@ final class BusyConnections {
   }
 
   private boolean includes(RowSelector newWriter, Activity connections) {
-    if (newWriter.author != null) {
+    if (newWriter.database != connections.database) {
+      return false;
+    } else if (newWriter.author != null) {
       return newWriter.author.equals(connections.author);
+    } else if (connections.address != null) {
+      return newWriter.addresses.contains(connections.address);
     }
     // A sum has the first of its connections, but may have no single address.
     return peers.stream()
@@ -251,7 +330,12 @@ final class BusyConnections {
     selector.commands.add(burst.command);
     selector.lowestRevision = burst.run.firstRevision;
     selector.highestRevision = burst.run.lastRevision;
-    return new Proposal(selector, connection, false);
+    return new Proposal(
+        selector,
+        burst.run,
+        connection,
+        false,
+        new PooledBurst(survey.log, selector, survey.patterns)::narrow);
   }
 
   /** The largest burst that has most writes of its command, in a fifth of the connection's life. */

@@ -1,10 +1,8 @@
 package heartwood.server.history.writers;
 
-import heartwood.server.history.KeyPatterns;
 import heartwood.server.history.KeyPatterns.Pattern;
 import heartwood.server.keyspace.name.GlobPattern;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -17,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * share a row if one undo can select them. Confined to one thread.
  */
 final class NewGroups {
-  /** An undo takes so many patterns to exclude. */
-  private static final int MAX_EXCLUDED = 100;
-
   /** Smaller new groups could not reach the list. */
   private static final int MAX_COMPARED = 256;
 
@@ -34,11 +29,11 @@ final class NewGroups {
   /**
    * @param writers the rows that were proposed so far
    */
-  static List<RowSelector> find(Survey survey, List<Proposal> writers) {
+  static List<Proposal> find(Survey survey, List<Proposal> writers) {
     return new NewGroups(survey).find(writers);
   }
 
-  private List<RowSelector> find(List<Proposal> writers) {
+  private List<Proposal> find(List<Proposal> writers) {
     List<Group> unclaimed =
         all.stream()
             .filter(each -> each.isNew && survey.log.operations.isSelectable(each.command))
@@ -55,18 +50,28 @@ final class NewGroups {
           .findFirst()
           .ifPresentOrElse(row -> row.add(group), () -> rows.add(new ArrayList<>(List.of(group))));
     }
-    List<RowSelector> selectors = new ArrayList<>();
+    List<Proposal> proposals = new ArrayList<>();
     for (List<Group> row : rows) {
       RowSelector selector = selectorOf(row);
       if (selector != null) {
-        selectors.add(selector);
+        proposals.add(propose(selector, row));
       }
     }
-    return selectors;
+    return proposals;
+  }
+
+  private Proposal propose(RowSelector selector, List<Group> row) {
+    Run run = new Run(survey.log::stampOf);
+    row.forEach(each -> run.addAll(each.run));
+    Set<Integer> commands = Set.copyOf(selector.commands);
+    Narrowing narrowing =
+        new Narrowing(survey.log, selector, write -> commands.contains(write.command()));
+    return new Proposal(selector, run, null, false, narrowing::completeCommands);
   }
 
   private static boolean standsFor(Proposal writer, Group group) {
     return writer.standsForItsGroups()
+        && writer.activity() != null
         && 10 * writer.activity().writesTo(group) >= 9 * group.run.count;
   }
 
@@ -112,7 +117,7 @@ final class NewGroups {
   }
 
   private static boolean covers(Pattern pattern, Group group) {
-    return new GlobPattern(pattern.glob()).matches(group.pattern.example());
+    return Narrowing.covers(pattern, group.pattern);
   }
 
   /** Returns null if no undo can take these groups without others. */
@@ -126,33 +131,17 @@ final class NewGroups {
     selector.highestRevision =
         row.stream().mapToLong(each -> each.run.lastRevision).max().orElse(0);
     // An undo has one pattern, and must not reach beyond the one that the user has given.
-    if (hasOnePattern(row) && isWithinMatch(first.pattern)) {
+    if (hasOnePattern(row) && Narrowing.isWithinMatch(first.pattern, survey.log)) {
       selector.match = new GlobPattern(first.pattern.glob());
     }
     // A star also matches separators, so user:* would take the writes to user:*:cart.
     List<Pattern> others = othersTakenBy(selector, row);
-    if (others.size() > MAX_EXCLUDED
+    if (others.size() > Narrowing.MAX_EXCLUDED
         || others.stream().anyMatch(other -> row.stream().anyMatch(own -> covers(other, own)))) {
       return null;
     }
     selector.excluded = others.stream().map(each -> new GlobPattern(each.glob())).toList();
     return selector;
-  }
-
-  /** A pattern of only literals and stars includes another one if it matches that one's text. */
-  private boolean isWithinMatch(Pattern pattern) {
-    GlobPattern match = survey.log.match;
-    byte[] text = match.bytes();
-    return Arrays.equals(KeyPatterns.globOf(withoutStars(text)), withoutStars(text))
-        && match.matches(pattern.glob());
-  }
-
-  private static byte[] withoutStars(byte[] glob) {
-    byte[] text = glob.clone();
-    for (int i = 0; i < text.length; i++) {
-      text[i] = text[i] == '*' ? (byte) ' ' : text[i];
-    }
-    return text;
   }
 
   private List<Pattern> othersTakenBy(RowSelector selector, List<Group> row) {

@@ -1,6 +1,8 @@
 package heartwood.server.history.writers;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartwood.server.history.KeyPatterns;
 import heartwood.server.history.rewind.ConnectionRange;
 import heartwood.server.history.rewind.Removal;
 import heartwood.server.history.rewind.WriteSelector;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writes of a row, in the terms of an undo. An empty set stands for any value. Confined to one
- * thread, and not changed after it was proposed.
+ * thread, and not changed once its row is counted.
  */
 public final class RowSelector {
   final WriterRow.Kind kind;
@@ -32,28 +34,61 @@ public final class RowSelector {
   List<GlobPattern> excluded = List.of();
   @Nullable Author author;
   final Set<String> addresses = new TreeSet<>();
-  final Set<Long> connections = new TreeSet<>();
+  List<ConnectionRange> connections = List.of();
   final Set<Integer> commands = new TreeSet<>();
+  boolean isOnlyDeleted;
 
-  /** The three sets; null until the first write is tested. */
+  /** Names of fields, in ISO 8859-1. */
+  final Set<String> fields = new TreeSet<>();
+
+  /** The selected writes that do not belong to the row, and that no option can leave out. */
+  long otherWriteCount;
+
+  /** Whether it may select writes of the application that look like the row's own. */
+  boolean hasLookalikes;
+
+  /** The lists; null until the next write is tested. */
   private @Nullable WriteSelector lists;
 
   RowSelector(WriterRow.Kind kind, int database, long guessedKeyCount, Survey survey) {
+    this(kind, database, guessedKeyCount, survey.log, survey.window.from() + 1);
+  }
+
+  RowSelector(
+      WriterRow.Kind kind, int database, long guessedKeyCount, WriteLog log, long lowestRevision) {
     this.kind = kind;
     this.database = database;
     this.guessedKeyCount = guessedKeyCount;
-    match = survey.log.match;
-    lowestRevision = survey.window.from() + 1;
+    this.lowestRevision = lowestRevision;
+    match = log.match;
   }
 
   /** Selects the connections, and their addresses if all of them are known. */
   void addConnections(List<Sender> senders) {
-    senders.stream()
-        .filter(each -> each.connection() != Sender.NO_CONNECTION)
-        .forEach(each -> connections.add(each.connection()));
+    connections =
+        ConnectionRange.disjoint(
+            senders.stream()
+                .filter(Sender::isKnown)
+                .map(each -> ConnectionRange.of(each.connection()))
+                .toList());
     if (senders.stream().allMatch(each -> each.address() != null)) {
       senders.forEach(each -> addresses.add(Objects.requireNonNull(each.address())));
     }
+  }
+
+  /** Selects the connections as far as the undo's options can. Without ranges, it may be all. */
+  void addConnections(ConnectionSet set, WriteLog log) {
+    if (log.hasNewOptions) {
+      connections = set.ranges();
+      hasLookalikes |= set.isTooWide();
+    } else if (set.isListed()) {
+      connections = set.singles();
+    }
+  }
+
+  /** Call it after a change of the commands. */
+  void onChanged() {
+    lists = null;
   }
 
   boolean takes(WriteLog.Scan write) {
@@ -62,19 +97,16 @@ public final class RowSelector {
         || write.revision() > highestRevision) {
       return false;
     } else if (lists == null) {
-      lists =
-          new WriteSelector(
-              null,
-              null,
-              addresses(),
-              connections.stream().map(ConnectionRange::of).toList(),
-              commands(),
-              Removal.NONE);
+      Removal removal = isOnlyDeleted ? Removal.EMPTIED : Removal.NONE;
+      lists = new WriteSelector(null, null, addresses(), connections, commands(), removal);
     }
-    return lists.matches(write)
+    // The commands of a transaction cost a lookup, so the pattern is tested first if they matter.
+    return (commands.isEmpty() || write.matches(match))
+        && lists.matches(write)
         && (author == null || author.equals(write.author())) // Quicker than its pattern.
-        && write.matches(match)
-        && (excluded.isEmpty() || excluded.stream().noneMatch(write::matches));
+        && (!commands.isEmpty() || write.matches(match))
+        && (excluded.isEmpty() || excluded.stream().noneMatch(write::matches))
+        && (fields.isEmpty() || write.changedFields().stream().anyMatch(fields::contains));
   }
 
   public GlobPattern match() {
@@ -93,11 +125,29 @@ public final class RowSelector {
     return List.copyOf(addresses);
   }
 
-  public List<Long> connections() {
-    return List.copyOf(connections);
+  public List<ConnectionRange> connections() {
+    return connections;
   }
 
   public List<Integer> commands() {
     return List.copyOf(commands);
+  }
+
+  /** As patterns. */
+  public List<byte[]> fields() {
+    return fields.stream().map(each -> KeyPatterns.globOf(each.getBytes(ISO_8859_1))).toList();
+  }
+
+  /** If so, it has commands. */
+  public boolean isOnlyDeleted() {
+    return isOnlyDeleted;
+  }
+
+  public long otherWriteCount() {
+    return otherWriteCount;
+  }
+
+  public boolean hasLookalikes() {
+    return hasLookalikes;
   }
 }

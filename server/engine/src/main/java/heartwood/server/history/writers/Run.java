@@ -42,13 +42,14 @@ final class Run {
 
   /** Adds another run of the same sequence. */
   void addAll(Run other) {
+    firstMillis =
+        count == 0 || other.firstRevision < firstRevision ? other.firstMillis : firstMillis;
+    lastMillis = count == 0 || other.lastRevision > lastRevision ? other.lastMillis : lastMillis;
     firstRevision = count == 0 ? other.firstRevision : Math.min(firstRevision, other.firstRevision);
     firstPosition = count == 0 ? other.firstPosition : Math.min(firstPosition, other.firstPosition);
     lastRevision = Math.max(lastRevision, other.lastRevision);
     lastPosition = Math.max(lastPosition, other.lastPosition);
     count += other.count;
-    firstMillis = UNKNOWN;
-    lastMillis = UNKNOWN;
   }
 
   void clear() {

@@ -69,6 +69,15 @@ final class Slices {
     return weightBefore(count);
   }
 
+  /** The revision that halves the busy time. There must be a write. */
+  long middleRevision() {
+    int slice = 0;
+    while (2 * weightBefore(slice + 1) < busyMillis()) {
+      slice++;
+    }
+    return lastRevisions[slice];
+  }
+
   /** The part of the busy time that lies before a run, from 0 to 1. */
   double partBefore(Run run) {
     return weightBefore(firstSliceOf(run)) / (double) Math.max(1, busyMillis());

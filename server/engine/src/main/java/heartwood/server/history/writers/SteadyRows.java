@@ -47,6 +47,10 @@ final class SteadyRows {
     return rowOf(new Fold(Kind.STEADY, database, ""));
   }
 
+  WriterRow undoneOf(int database) {
+    return rowOf(new Fold(Kind.UNDONE, database, ""));
+  }
+
   private WriterRow rowOf(Fold fold) {
     return folds.computeIfAbsent(fold, each -> new WriterRow(each.kind, each.database));
   }

@@ -7,6 +7,7 @@ import heartwood.storage.Sender;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class Survey {
 
   final WriteLog log;
   final Window window;
+  final KeyPatterns patterns;
   final Groups groups;
   final Slices slices;
 
@@ -34,6 +36,8 @@ final class Survey {
   final ActivityTable newAddresses;
 
   final ActivityTable connections;
+
+  final List<ShortConnections.Chain> chains;
 
   /** The last flushes and swaps of the interval. */
   final Deque<Flush> flushes = new ArrayDeque<>();
@@ -54,24 +58,38 @@ final class Survey {
 
   /**
    * @param writeCount about the writes of the window that the user has asked about
+   * @param deletions their writes have a row already, and are left out, as undone removals are
    */
-  Survey(WriteLog log, Window window, KeyPatterns patterns, long writeCount) {
+  Survey(
+      WriteLog log,
+      Window window,
+      KeyPatterns patterns,
+      long writeCount,
+      List<RowSelector> deletions) {
+    this.patterns = patterns;
     this.log = log;
     this.window = window;
     groups = new Groups(log, patterns);
     slices = new Slices(log, writeCount);
     newNames = new ActivityTable(log::stampOf);
     newAddresses = new ActivityTable(log::stampOf);
-    connections = new ActivityTable(log::stampOf);
+    ShortConnections shortConnections = new ShortConnections();
+    connections = new ActivityTable(log::stampOf, shortConnections::add);
     all = new Run(log::stampOf);
     withAddress = new Run(log::stampOf);
     withConnection = new Run(log::stampOf);
     try (WriteLog.Scan write = log.scan(window.baseline(), window.until())) {
       while (write.next()) {
-        add(write);
+        if (!write.isUndoneRemoval()
+            && (deletions.isEmpty() || deletions.stream().noneMatch(each -> each.takes(write)))) {
+          add(write);
+        }
       }
     }
     slices.finish();
+    List<Activity> remembered = connections.all();
+    shortConnections.add(remembered, remembered);
+    chains = shortConnections.finish();
     for (Group each : groups.undoable()) {
       each.isNew = each.run.firstRevision > window.from() && !mayBeOlder(each.run);
     }

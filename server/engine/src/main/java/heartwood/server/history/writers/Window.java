@@ -16,4 +16,18 @@ public record Window(
     long baselineChangeCount,
     long changeCount,
     boolean hasBaseline,
-    boolean isCut) {}
+    boolean isCut) {
+  /** The same window, if its interval began later. */
+  Window withBaselineUpTo(long revision, long millis) {
+    return new Window(
+        baseline,
+        baselineMillis,
+        revision,
+        millis,
+        until,
+        baselineChangeCount,
+        changeCount,
+        true,
+        isCut);
+  }
+}

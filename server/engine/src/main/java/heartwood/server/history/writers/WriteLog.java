@@ -2,15 +2,27 @@ package heartwood.server.history.writers;
 
 import heartwood.server.history.ChangeId;
 import heartwood.server.history.ChangeScan;
+import heartwood.server.history.diff.Change;
+import heartwood.server.history.diff.DiffPage;
+import heartwood.server.history.diff.KeyChange;
 import heartwood.server.history.rewind.Removal;
 import heartwood.server.history.rewind.WriteSelector;
 import heartwood.server.keyspace.FlushedDatabase;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.MetadataRow;
 import heartwood.server.keyspace.Namespaces;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.server.version.Feature;
+import heartwood.storage.Cursor;
+import heartwood.storage.Row;
 import heartwood.storage.Sender;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class WriteLog {
   private static final byte[] NO_KEY = {};
   private static final long CHANGES_A_STEP = 64;
+  private static final int REWOUND_BITS = 1 << 22;
+  private static final int MAX_FIELDS = 32;
+  private static final int MAX_FIELD_BYTES = 256;
 
   /** Says what the commands in the history are. */
   public interface Operations {
@@ -32,6 +47,18 @@ public final class WriteLog {
 
     /** Whether an undo can select writes by this command. */
     boolean isSelectable(int operation);
+
+    /** Whether it acts on keys as a whole, as DEL does and LPOP does not. */
+    boolean isOfWholeKeys(int operation);
+
+    /** Whether each of its changes removes a key. */
+    boolean alwaysRemoves(int operation);
+
+    /** Whether it commonly removes keys, apart from moving them. */
+    boolean mayRemove(int operation);
+
+    /** Whether an undo can subtract it. */
+    boolean isIncrement(int operation);
   }
 
   /** What the user may see. */
@@ -42,12 +69,27 @@ public final class WriteLog {
   /** The keys that the user asks about. */
   final GlobPattern match;
 
+  /** Whether an undo may have the options of {@link Feature#UNDO_PARTS}. */
+  final boolean hasNewOptions;
+
   private final Keyspace present;
   private final Access access;
   private final PurgedNames purged;
   private final boolean excludesKeys;
 
-  public WriteLog(Keyspace present, Operations operations, Access access, GlobPattern match) {
+  /** A Bloom filter of the keys that undos have written. It saves lookups. */
+  private final BitSet rewound = new BitSet();
+
+  /**
+   * @param knowsNewOptions whether the client understands all options of an undo
+   */
+  public WriteLog(
+      Keyspace present,
+      Operations operations,
+      Access access,
+      GlobPattern match,
+      boolean knowsNewOptions) {
+    hasNewOptions = knowsNewOptions && present.has(Feature.UNDO_PARTS);
     this.present = present;
     this.operations = operations;
     this.access = access;
@@ -58,6 +100,43 @@ public final class WriteLog {
 
   long horizon() {
     return present.past().horizon();
+  }
+
+  long lastRevision() {
+    return present.lastRevision();
+  }
+
+  /** Whether history knows all commands that a transaction ran on a key. */
+  boolean recordsCommands() {
+    return present.has(Feature.UNDO_PARTS);
+  }
+
+  long keyCountAt(long revision, int database) {
+    return before(revision + 1, database).keyCount();
+  }
+
+  /** Whether a flush or a swap may have removed a list. */
+  boolean hadListBefore(long revision, int database) {
+    byte[] from =
+        KeyLayout.namespacePosition(KeyLayout.DIRECTORY, before(revision, database).namespace());
+    try (Cursor rows = present.past().at(revision - 1).scan(from, KeyLayout.after(from))) {
+      for (int i = 0; rows.next(); i++) {
+        if (i == WriterRow.MAX_LOOKUPS || isList(KeyLayout.bytes(rows.key()), rows.value())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean isList(byte[] rawKey, ByteBuffer row) {
+    present.budget().onSteps(ReadBudget.STEPS_A_ROW);
+    byte[] name = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row);
+    return present
+        .decode(name, rawKey, new Row(0, row), 0)
+        .requireType()
+        .redisName()
+        .equals("list");
   }
 
   long stampOf(long revision) {
@@ -94,6 +173,17 @@ public final class WriteLog {
     Namespaces.Span span =
         Namespaces.spans(present.past(), database, revision - 1, revision - 1).get(0);
     return new FlushedDatabase(present, revision, database, span.namespace());
+  }
+
+  /** Notes the undos of the revisions {@code after < r <= until}. */
+  void readRewinds(long after, long until) {
+    try (Scan write = scan(after, until)) {
+      while (write.next()) {
+        if (write.isRewind()) {
+          rewound.set((int) write.keyHash() & (REWOUND_BITS - 1));
+        }
+      }
+    }
   }
 
   /** The writes of the revisions {@code after < r <= until}, oldest first. */
@@ -154,7 +244,55 @@ public final class WriteLog {
 
     @Override
     public Removal removal() {
-      return Removal.in(changes);
+      return operations.alwaysRemoves(command) ? Removal.DELETED : Removal.in(changes);
+    }
+
+    /** Whether it has removed one key. */
+    boolean isRemoval() {
+      return !isFlush && removal() != Removal.NONE;
+    }
+
+    /** Whether it has removed a list with all its elements. */
+    boolean isDeletionOfList() {
+      if (isFlush) {
+        return hadListBefore(revision, database);
+      }
+      Row old = isRemoval() ? present.past().at(revision - 1).get(changes.rawKey()) : null;
+      return old != null && isList(changes.rawKey(), old.value());
+    }
+
+    /** Whether it has removed a key that one of the noted undos has restored. */
+    boolean isUndoneRemoval() {
+      return !rewound.isEmpty()
+          && operations.mayRemove(command)
+          && rewound.get((int) keyHash() & (REWOUND_BITS - 1))
+          && isRemoval()
+          && outcome() == MissingKeyCheck.Outcome.REWOUND;
+    }
+
+    /** What has become of the key that it has removed. */
+    MissingKeyCheck.Outcome outcome() {
+      return MissingKeyCheck.outcomeOf(changes, present, operations::isRewind);
+    }
+
+    /** The fields that it has changed in a hash, sorted. Empty if it has changed anything else. */
+    List<String> changedFields() {
+      DiffPage page = new DiffPage(MAX_FIELDS, MAX_FIELD_BYTES);
+      boolean isWhole =
+          !isFlush && new KeyChange(present, revision, key, changes.rawKey()).diff(page);
+      List<String> names = new ArrayList<>();
+      for (Change each : page.take()) {
+        byte[] name = each.name();
+        if (!isWhole
+            || !each.kind().equals("field")
+            || name == null
+            || name.length >= MAX_FIELD_BYTES) {
+          return List.of();
+        }
+        names.add(new String(name, StandardCharsets.ISO_8859_1));
+      }
+      names.sort(null);
+      return names;
     }
 
     /** The changes that were read so far, also those that were skipped. */

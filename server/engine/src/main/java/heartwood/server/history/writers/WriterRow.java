@@ -1,6 +1,7 @@
 package heartwood.server.history.writers;
 
 import heartwood.server.history.rewind.WriteSelector;
+import heartwood.server.history.writers.MissingKeyCheck.Outcome;
 import heartwood.server.keyspace.FlushedDatabase;
 import heartwood.server.keyspace.author.Author;
 import heartwood.storage.Sender;
@@ -26,13 +27,20 @@ public final class WriterRow {
     GROUP,
     /** Their connection added many keys to the usual traffic. */
     CONNECTION,
+    /** They removed much of a database. */
+    DELETION,
     /** A flush or a swap. */
     FLUSH,
+    /** They removed keys that an undo has restored. */
+    UNDONE,
     /** The writes of undos. */
     REWIND,
     /** Everything else. */
     STEADY
   }
+
+  /** A row reads so many keys or transactions to choose the options of its undo. */
+  static final int MAX_LOOKUPS = 100_000;
 
   private static final int MAX_LISTED = 8;
   private static final int MAX_PATTERNS = 16;
@@ -60,6 +68,14 @@ public final class WriterRow {
   private long flushedKeyCount;
 
   private boolean isFlushEstimated;
+  private boolean hasList;
+  private boolean hasIncrement;
+  private int lookupCount;
+
+  /** Whether it has a write that is not the removal of a key, or a key that is still missing. */
+  private boolean isOpen;
+
+  private boolean hasRewoundKey;
 
   WriterRow(RowSelector selector) {
     this(selector.kind, selector.database, selector, KEY_SLOTS);
@@ -92,6 +108,44 @@ public final class WriterRow {
       list(connections, sender.connection(), MAX_LISTED);
       connectionCounter.add(KeyCounter.mix(sender.connection()));
     }
+  }
+
+  /** Learns what the undo of a write needs, and whether it has run. */
+  void inspect(WriteLog.Scan write, WriteLog log) {
+    if (!isOpen) {
+      Outcome outcome = write.isRemoval() ? write.outcome() : Outcome.MISSING;
+      isOpen = outcome == Outcome.MISSING;
+      hasRewoundKey |= outcome == Outcome.REWOUND;
+    }
+    int command = write.command();
+    if (write.isFlush()
+        || log.operations.alwaysRemoves(command)
+        || log.operations.isOfWholeKeys(command)) {
+      // The option does no harm without a list, so a large row gets it unread.
+      hasList =
+          hasList
+              || (log.hasNewOptions && (lookupCount++ >= MAX_LOOKUPS || write.isDeletionOfList()));
+    } else if (!hasIncrement) {
+      hasIncrement =
+          log.operations.isIncrement(command)
+              || (writeCount <= MAX_LOOKUPS
+                  && write.commands().stream().anyMatch(log.operations::isIncrement));
+    }
+  }
+
+  /** Whether it only removed keys, and an undo has left none of them missing. */
+  boolean isUndone() {
+    return !isOpen && hasRewoundKey;
+  }
+
+  /** Whether its undo needs REQUEUE. */
+  public boolean hasDeletedList() {
+    return hasList;
+  }
+
+  /** Whether its undo should subtract. */
+  public boolean hasIncrement() {
+    return hasIncrement;
   }
 
   void addFlushedKeys(FlushedDatabase.Count count) {

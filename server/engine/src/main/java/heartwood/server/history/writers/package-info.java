@@ -1,7 +1,8 @@
 /**
  * Turns the changes of an interval into a few rows that say who wrote what, for TIMELINE WRITERS.
- * It reads only the list of changes, and no values. Every table has a fixed limit, so its memory
- * does not depend on the number of changes. Confined to the thread of the keyspace.
+ * It reads the list of changes, and looks up only the keys of rows that stand out. Every table has
+ * a fixed limit, so its memory does not depend on the number of changes. Confined to the thread of
+ * the keyspace.
  *
  * <pre>
  *   baseline start             from                      until
@@ -19,9 +20,13 @@
  *       its undo selects, even if the survey was only an estimate.
  * </ol>
  *
- * <p>Without a baseline, addresses and commands count as steady if they were there from the first
- * writes on, or last through most of the interval. So does the connection that first filled a
- * database.
+ * <p>{@code DeletionFinder} is the only code that finds mass deletions. A node feeds it the writes
+ * that it applies, for its notices. {@code DeletionRows} feeds it the history before the survey.
+ * {@code Narrowing} fits the selectors of such rows to their writes.
+ *
+ * <p>Without a baseline, the window's first half is also surveyed as the baseline of its second. In
+ * the first half, addresses and commands count as steady if they were there from the first writes
+ * on, or last through most of the interval. So does the connection that first filled a database.
  */
 @NullMarked
 package heartwood.server.history.writers;

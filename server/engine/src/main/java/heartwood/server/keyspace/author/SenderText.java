@@ -42,6 +42,11 @@ public final class SenderText {
     return Math.floorMod(random, RUN_COUNT) << ID_BITS;
   }
 
+  /** The run of a node that has opened a connection. */
+  public static long runOf(long connection) {
+    return connection >>> ID_BITS;
+  }
+
   public static String connection(long connection) {
     String run = Long.toHexString(connection >>> ID_BITS);
     return "0".repeat(RUN_DIGITS - run.length()) + run + "-" + (connection & ID_MASK);

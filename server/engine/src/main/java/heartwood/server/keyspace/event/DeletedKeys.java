@@ -1,43 +1,51 @@
 package heartwood.server.keyspace.event;
 
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Arrays;
 import java.util.List;
 
 /**
- * Counts the keys with history that one revision deletes, and its other writes, so that a node can
- * notice a mass deletion. It only observes, so no result depends on it. Confined to the thread of
- * its keyspace.
+ * Collects the keys with history that one revision deletes, and counts its other writes, so that a
+ * node can notice a mass deletion. It only observes, so no result depends on it. Confined to the
+ * thread of its keyspace.
  */
 public final class DeletedKeys {
-  /** One of this many deleted keys is a sample. */
-  private static final int SAMPLE_STRIDE = 32;
+  private static final int FIRST_CAPACITY = 16;
 
-  private static final int MAX_SAMPLE_BYTES = 1024;
+  /** Larger arrays are not kept for the next revision. */
+  private static final int MAX_KEPT_CAPACITY = 1024;
 
-  /**
-   * A deleted key.
-   *
-   * @param goneAt when it would have expired, as its entry has it
-   */
-  public record Sample(byte[] key, long goneAt) {}
+  /** A pattern does not depend on the rest of a name. */
+  private static final int MAX_NAME_BYTES = 256;
 
   /** What the revision did in one database. Valid until the next revision begins. */
   public static final class Counts {
     public final int database;
-    public long deleted;
     public long otherWrites;
 
     /** The keys of the database after the last deletion. */
     public long keysLeft;
 
-    /** The ids of the commands that deleted keys. */
-    public final BitSet commands = new BitSet();
-
-    public final List<Sample> samples = new ArrayList<>();
+    private byte[][] keys = new byte[FIRST_CAPACITY][];
+    private int[] commands = new int[FIRST_CAPACITY];
+    private int deletedCount;
 
     private Counts(int database) {
       this.database = database;
+    }
+
+    public int deletedCount() {
+      return deletedCount;
+    }
+
+    /** The name of a deleted key. A long one is cut. */
+    public byte[] key(int position) {
+      return keys[position];
+    }
+
+    /** The id of the command that deleted it. */
+    public int command(int position) {
+      return commands[position];
     }
   }
 
@@ -45,21 +53,20 @@ public final class DeletedKeys {
   private final List<Counts> all = new ArrayList<>();
 
   private final List<Counts> written = new ArrayList<>();
-  private long deletedCount;
 
   public DeletedKeys() {}
 
   /** The key's bytes must not change afterwards. */
-  public void onDeleted(int database, byte[] key, long goneAt, int commandId, long keysLeft) {
+  public void onDeleted(int database, byte[] key, int commandId, long keysLeft) {
     Counts counts = countsOf(database);
-    counts.deleted++;
+    int position = counts.deletedCount++;
+    if (position == counts.keys.length) {
+      counts.keys = Arrays.copyOf(counts.keys, 2 * position);
+      counts.commands = Arrays.copyOf(counts.commands, 2 * position);
+    }
+    counts.keys[position] = key.length > MAX_NAME_BYTES ? Arrays.copyOf(key, MAX_NAME_BYTES) : key;
+    counts.commands[position] = commandId;
     counts.keysLeft = keysLeft;
-    if (commandId != 0) {
-      counts.commands.set(commandId);
-    }
-    if (deletedCount++ % SAMPLE_STRIDE == 0 && key.length <= MAX_SAMPLE_BYTES) {
-      counts.samples.add(new Sample(key, goneAt));
-    }
   }
 
   public void onOtherWrite(int database) {
@@ -71,7 +78,7 @@ public final class DeletedKeys {
       all.add(new Counts(all.size()));
     }
     Counts counts = all.get(database);
-    if (counts.deleted + counts.otherWrites == 0) {
+    if (counts.deletedCount + counts.otherWrites == 0) {
       written.add(counts);
     }
     return counts;
@@ -85,10 +92,12 @@ public final class DeletedKeys {
   public void clear() {
     for (int i = 0; i < written.size(); i++) {
       Counts counts = written.get(i);
-      counts.deleted = 0;
+      if (counts.keys.length > MAX_KEPT_CAPACITY) {
+        counts.keys = new byte[FIRST_CAPACITY][];
+        counts.commands = new int[FIRST_CAPACITY];
+      }
+      counts.deletedCount = 0;
       counts.otherWrites = 0;
-      counts.commands.clear();
-      counts.samples.clear();
     }
     written.clear();
   }

@@ -7,16 +7,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.RevisionCauses;
-import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
 import heartwood.server.history.KeyPatterns;
+import heartwood.server.history.rewind.ConnectionRange;
 import heartwood.server.history.writers.RowSelector;
 import heartwood.server.history.writers.Window;
 import heartwood.server.history.writers.WriteLog;
@@ -45,6 +44,9 @@ final class WritersCommand {
   private final CommandTable table;
   private final ReplySink reply;
 
+  /** Whether the reply has the further fields of WITHOPTIONS. */
+  private boolean hasOptions;
+
   private WritersCommand(Keyspace keyspace, CommandTable table, ReplySink reply) {
     this.keyspace = keyspace;
     this.table = table;
@@ -57,32 +59,20 @@ final class WritersCommand {
         (args, keyspace, reply) -> new WritersCommand(keyspace, table, reply).run(args));
   }
 
-  private record Operations(CommandTable table) implements WriteLog.Operations {
-    @Override
-    public boolean isHousekeeping(int operation) {
-      return operation == RevisionCauses.EXPIRED || operation == RevisionCauses.EVICTED;
-    }
-
-    @Override
-    public boolean isRewind(int operation) {
-      return SlicedRewind.isRewind(operation);
-    }
-
-    @Override
-    public boolean isSelectable(int operation) {
-      CommandSpec spec = table.byId(operation);
-      return spec != null && SelectorLists.isSelectable(spec);
-    }
-  }
-
-  /** TIMELINE WRITERS time time [MATCH pattern] [COUNT n] [LIMIT changes] */
+  /**
+   * TIMELINE WRITERS time time [MATCH pattern] [COUNT n] [LIMIT changes] [WITHOPTIONS | DELETIONS]
+   */
   private void run(Arguments args) {
     GlobPattern match = new GlobPattern(new byte[] {'*'});
     long rowCount = DEFAULT_COUNT;
     long maxChanges = DEFAULT_LIMIT;
+    boolean isOnlyDeletions = false;
     for (int i = 4; i < args.count(); i += 2) {
       boolean hasValue = i + 1 < args.count();
-      if (hasValue && args.is(i, "match")) {
+      if (!hasOptions && (args.is(i, "withoptions") || args.is(i, "deletions"))) {
+        hasOptions = true;
+        isOnlyDeletions = args.is(i--, "deletions");
+      } else if (hasValue && args.is(i, "match")) {
         match = new GlobPattern(args.bytes(i + 1));
       } else if (hasValue && args.is(i, "count")) {
         rowCount = HistoryCommand.requireCount(args, i + 1, WriterSearch.MAX_ROWS);
@@ -113,9 +103,15 @@ final class WritersCommand {
     WriteLog.Access access =
         new WriteLog.Access(
             key -> rights.mayRead(args, key), rights.maySeeAddresses(), rights.mayReadAnyKey(args));
+    WriterSearch search =
+        new WriterSearch(
+            new WriteLog(keyspace, new WriterOperations(table), access, match, hasOptions),
+            maxChanges);
     WriterSearch.Result result =
-        new WriterSearch(new WriteLog(keyspace, new Operations(table), access, match), maxChanges)
-            .find(
+        isOnlyDeletions
+            ? search.findDeletions(
+                from.revision(), from.stampMillis(), until.revision(), (int) rowCount)
+            : search.find(
                 from.revision(),
                 from.stampMillis(),
                 until.revision(),
@@ -137,7 +133,7 @@ final class WritersCommand {
 
   private void reply(WriterSearch.Result result, Timeline.Point until, boolean isBeforeHorizon) {
     Window window = result.window();
-    reply.map(10);
+    reply.map(hasOptions ? 11 : 10);
     field(reply, "from", outsideGaps(window.from()));
     field(reply, "from-ms", window.fromMillis());
     field(reply, "until", until.revision());
@@ -152,6 +148,9 @@ final class WritersCommand {
     field(reply, "baseline-changes", window.hasBaseline() ? window.baselineChangeCount() : 0);
     field(reply, "changes", window.changeCount());
     field(reply, "more", result.moreCount());
+    if (hasOptions) {
+      field(reply, "middle", outsideGaps(result.middle()));
+    }
     reply.bulk("rows");
     reply.array(result.rows().size());
     result.rows().forEach(row -> replyRow(row, window));
@@ -185,7 +184,8 @@ final class WritersCommand {
     // A run may have begun earlier if the time before it is no longer than its usual pauses.
     long pauseMillis = (lastMillis - firstMillis) / Math.min(20, row.writeCount());
     boolean mayBeEarlier = selector != null && firstMillis - window.baselineMillis() <= pauseMillis;
-    field(reply, "earlier", mayBeEarlier && row.kind() != WriterRow.Kind.FLUSH ? 1 : 0);
+    boolean isWhole = row.kind() == WriterRow.Kind.FLUSH || row.kind() == WriterRow.Kind.DELETION;
+    field(reply, "earlier", mayBeEarlier && !isWhole ? 1 : 0);
     reply.bulk("undo");
     if (selector == null) {
       reply.nullArray();
@@ -197,7 +197,7 @@ final class WritersCommand {
   private void replyUndo(WriterRow row, RowSelector selector) {
     Author author = selector.author();
     String client = author == null ? null : author.client();
-    reply.map(9);
+    reply.map(hasOptions ? 15 : 9);
     field(reply, "to", outsideGaps(row.firstRevision() - 1));
     field(reply, "until", row.lastRevision());
     field(reply, "match", selector.match().bytes());
@@ -207,8 +207,16 @@ final class WritersCommand {
     reply.bulk("client");
     bulkOrNull(reply, client == null ? null : KeyPatterns.globOf(RedisText.ascii(client)));
     texts("addresses", selector.addresses().stream());
-    texts("connections", selector.connections().stream().map(SenderText::connection));
+    texts("connections", selector.connections().stream().map(ConnectionRange::text));
     commands(selector.commands());
+    if (hasOptions) {
+      list("fields", selector.fields());
+      field(reply, "deleted", selector.isOnlyDeleted() ? 1 : 0);
+      field(reply, "requeue", row.hasDeletedList() ? 1 : 0);
+      field(reply, "subtract", row.hasIncrement() ? 1 : 0);
+      field(reply, "others", selector.otherWriteCount());
+      field(reply, "lookalikes", selector.hasLookalikes() ? 1 : 0);
+    }
   }
 
   /** A revision that a restore has skipped is no moment. */

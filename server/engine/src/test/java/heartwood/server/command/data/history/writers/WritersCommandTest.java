@@ -121,6 +121,128 @@ class WritersCommandTest {
   }
 
   @Test
+  void aBurstOnAPooledConnectionLeavesItsGoodWritesOfTheSameCommand() {
+    run(
+        new Sender(3, "10.0.0.1"),
+        1,
+        i -> "EVAL \"for i = 0, 999 do redis.call('HSET', 'product:' .. i, 'price', 1) end\" 0");
+    servePoolUntil(150_000);
+    for (int i = 0; i < 900; i++) {
+      rig.write(millis++, APP, "HSET product:" + i + " price 0");
+      if (i % 100 == 50) {
+        rig.write(millis, APP, "HSET product:" + i + " stock -" + i);
+        rig.write(millis, APP, "HSET cart:" + i + " price 7");
+      }
+    }
+    millis += 100;
+    run(APP, 1, i -> "HSET product:999 price 2");
+    servePoolUntil(UNTIL);
+
+    List<Fields> rows = rig.writers(FROM, UNTIL, "").rowsWithUndo();
+    rig.undo(rows.get(0));
+
+    assertThat(summaries(rows)).containsExactly("connection 900 [hset] [product:*]");
+    assertThat(rig.server.ask("HMGET product:850 price stock")).hasToString("[\"1\", \"-850\"]");
+    assertThat(rig.server.ask("HGET product:999 price")).hasToString("\"2\"");
+    assertThat(rig.server.ask("EXISTS cart:50 cart:850")).hasToString("2");
+  }
+
+  @Test
+  void aShellLoopIsOneWriterWithoutThePoolBetweenItsConnections() {
+    serveUntil(150_000);
+    Sender reopened = new Sender(1100, "10.0.0.1");
+    for (int i = 0; i < 3000; i++) {
+      long connection = 100 + i + (i >= 1000 ? 1 : 0);
+      rig.write(millis += 3, new Sender(connection, "10.0.0.1"), "HSET product:" + i + " price 0");
+      if (i >= 1000 && i % 100 == 0) {
+        rig.write(millis, reopened, "HSET product:" + i + " note x");
+        rig.write(millis, reopened, "HDEL product:" + i % 400 + " stock");
+      }
+    }
+    serveUntil(UNTIL);
+
+    Fields row = rig.writers(FROM, UNTIL, "").rows().get(0);
+    rig.undo(row);
+
+    assertThat(row.summary()).isEqualTo("connection 3000 [hset] [product:*]");
+    assertThat(row.undo().texts("connections"))
+        .containsExactly("000000000-100..1099", "000000000-1101..3100");
+    assertThat(rig.server.ask("HKEYS product:2000")).hasToString("[\"note\"]");
+  }
+
+  @Test
+  void aSmallFirstConnectionBelongsToItsJob() {
+    serveUntil(150_000);
+    run(new Sender(5, "10.0.0.1"), 60, i -> "HSET product:" + i + " price 0");
+    serveUntil(153_000);
+    run(new Sender(6, "10.0.0.1"), 400, i -> "HSET product:" + (60 + i) + " price 0");
+    serveUntil(UNTIL);
+
+    assertThat(undoable("")).containsExactly("connection 460 [hset] [product:*]");
+  }
+
+  @Test
+  void withoutABaselineAFailoverAndLateRoutineWorkDoNotStandOut() {
+    run(new Sender(3, "10.0.0.1"), 1, i -> "SET version 1");
+    for (; millis < UNTIL; millis += 50) {
+      Sender app = new Sender(millis < 130_000 ? 1 : 1L << 30, "10.0.0.1");
+      rig.write(millis, app, "HSET product:" + millis / 50 % 900 + " stock " + millis);
+      if (millis > 60_000 && millis % 1000 < 50) { // The queue is trimmed only once it is full.
+        rig.write(millis, app, "SET bull:mail:" + millis + ":trimmed 1");
+      }
+      if (millis > 170_000 && millis <= 170_050) {
+        run(new Sender((1L << 30) + 1, "10.0.0.1"), 300, i -> "HSET product:" + i + " price 0");
+      }
+    }
+
+    Fields list = rig.writers(-3_600_000, UNTIL, "");
+
+    assertThat(undoable(list)).containsExactly("connection 300 [hset] [product:*]");
+    assertThat(list.number("middle")).isPositive();
+  }
+
+  @Test
+  void newAddressesThatSubtractTooMuchGetAnUndoThatSubtracts() {
+    run(APP, 50, i -> "HSET item:" + i + " stock 1000");
+    for (int i = 0; millis < UNTIL; i++, millis += 100) {
+      String sale = "HINCRBY item:%d stock %d; HSET item:%d last_sold %d";
+      rig.write(millis, APP, sale.formatted(i % 50, -1, i % 50, millis));
+      if (millis > 150_000 && millis < 170_000) {
+        rig.write(
+            millis,
+            new Sender(10 + i % 2, "10.0.9." + i % 2),
+            "HINCRBY item:" + i % 50 + " stock -50");
+      }
+    }
+
+    Fields row = rig.writers(FROM, UNTIL, "").rows().get(0);
+    rig.undo(row);
+
+    assertThat(row.summary()).isEqualTo("addresses 50 [hincrby] [item:*]");
+    assertThat(rig.server.ask("HGET item:7 stock")).hasToString("\"960\"");
+  }
+
+  @Test
+  void aNewChangeNamesAllCommandsOfItsTransactions() {
+    serveUntil(150_000);
+    run(APP, 20, i -> "HSET token:%d a 1; EXPIRE token:%d 9000".formatted(i, i));
+    serveUntil(UNTIL);
+
+    Fields row = rig.writers(FROM, UNTIL, "").rows().get(0);
+    rig.undo(row);
+
+    assertThat(row.undo().texts("commands")).containsExactlyInAnyOrder("hset", "expire");
+    assertThat(rig.server.ask("EXISTS token:0 token:19")).hasToString("0");
+  }
+
+  @Test
+  void aNameWithAnEmptyPartHasItsOwnPattern() {
+    run(APP, 2, i -> i == 0 ? "SET t 1" : "SET :1:page:7 1");
+
+    assertThat(rig.writers(-FROM, FROM, "").toString()).contains(":*:page:*");
+  }
+
+  @Test
   void aBusyConnectionIsFoundAmongMoreThanTheTableHolds() {
     serveUntil(150_000);
     for (int i = 0; i < 12_000; i++) {
@@ -415,6 +537,15 @@ class WritersCommandTest {
   private void serveUntil(long endMillis) {
     for (; millis < endMillis; millis += 100) {
       rig.write(millis, UNNAMED, APP, "HSET product:" + millis / 100 % 500 + " stock " + millis);
+    }
+  }
+
+  /** Three connections take turns. */
+  private void servePoolUntil(long endMillis) {
+    for (; millis < endMillis; millis += 100) {
+      Sender sender = millis / 100 % 3 == 0 ? APP : new Sender(8 + millis / 100 % 3, "10.0.0.1");
+      String key = millis / 200 % 9 == 0 ? "cart:0" : "product:" + millis / 100 % 500;
+      rig.write(millis, sender, "HSET " + key + " stock " + millis);
     }
   }
 

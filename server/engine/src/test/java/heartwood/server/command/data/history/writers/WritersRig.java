@@ -1,8 +1,13 @@
 package heartwood.server.command.data.history.writers;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.server.command.CommandLine;
+import heartwood.server.command.CommandTable;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.Replies;
+import heartwood.server.command.spec.AclCategory;
+import heartwood.server.history.writers.DeletionFinder;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
@@ -17,9 +22,25 @@ import java.util.stream.Stream;
 final class WritersRig {
   static final Author UNNAMED = new Author("default", "");
 
-  final VersionedStore store = StrictStore.stepped(1 << 28);
-  final DataServer server = new DataServer(store);
-  private final long startMillis = server.stampMillis;
+  final VersionedStore store;
+  final DataServer server;
+
+  /** Gets the writes as a node's finder does. */
+  final DeletionFinder finder;
+
+  private final long startMillis;
+
+  WritersRig() {
+    this(VersionedStore.LAST_RULES);
+  }
+
+  WritersRig(int clusterVersion) {
+    store = StrictStore.stepped(1 << 28, clusterVersion);
+    server = new DataServer(store);
+    CommandTable table = server.table;
+    finder = new DeletionFinder(id -> requireNonNull(table.byId(id)).isIn(AclCategory.KEYSPACE));
+    startMillis = server.stampMillis;
+  }
 
   /** A map of the reply. */
   record Fields(List<?> pairs) {
@@ -84,6 +105,14 @@ final class WritersRig {
       throw new AssertionError(lines + ": " + reply);
     }
     long revision = server.revision;
+    if (sender.isKnown()) {
+      server
+          .keyspace
+          .writer()
+          .deletedKeys()
+          .counts()
+          .forEach(each -> finder.add(each, sender, revision, server.stampMillis));
+    }
     server.endEntry();
     return revision;
   }
@@ -92,7 +121,12 @@ final class WritersRig {
   Fields writers(long fromMillis, long untilMillis, String options) {
     server.stampMillis = Math.max(server.stampMillis, startMillis + untilMillis);
     write(untilMillis, Sender.UNKNOWN, "DEL nothing");
-    String line = "TIMELINE WRITERS " + (startMillis + fromMillis) + " now " + options;
+    String line =
+        "TIMELINE WRITERS "
+            + (startMillis + fromMillis)
+            + " now "
+            + (options.contains("DELETIONS") ? "" : "WITHOPTIONS ")
+            + options;
     return new Fields(Replies.list(server.ask(line.strip())));
   }
 
@@ -108,6 +142,10 @@ final class WritersRig {
     undo.texts("addresses").forEach(each -> line.append(" ADDRESS " + each));
     undo.texts("connections").forEach(each -> line.append(" CONNECTION " + each));
     undo.texts("commands").forEach(each -> line.append(" COMMAND " + each));
+    undo.texts("fields").forEach(each -> line.append(" FIELD " + each));
+    line.append(undo.number("deleted") == 0 ? "" : " ONLYDELETED");
+    line.append(undo.number("requeue") == 0 ? "" : " REQUEUE");
+    line.append(undo.number("subtract") == 0 ? "" : " ONCONFLICT SUBTRACT");
 
     server.database = (int) row.number("db");
     server.author = UNNAMED;
