@@ -106,8 +106,8 @@ class UnknownIncidentTest {
     String dialogue = UserShell.run(directory, "y\n", row.group(1));
 
     assertThat(dialogue)
-        .containsSubsequence("to restore", "[y/N]", "Changed ")
-        .doesNotContain("WARNING", "incomplete", "--on-conflict restore");
+        .containsSubsequence("to restore", "[y/N]", "Changed ", "possibly wrong  0 keys")
+        .doesNotContain("WARNING", "--on-conflict restore");
     assertThat(wrongProducts()).isEmpty();
   }
 

@@ -157,8 +157,12 @@ record Diagnosis(
     } else if (!trials.merged.damaged().isEmpty()) {
       return Problem.of(worstCause(trials.merged));
     }
-    // A merge knows its causes, so only keep can have taken a right key for a wrong one.
-    return keeps && trials.merged.isLast() ? null : Problem.of(key.cause());
+    // A merge takes a write that arrives while it runs for an amendment. History knows better.
+    boolean isOverwritten =
+        key.outcome().isWrite()
+            && key.cause() == Cause.AMENDED
+            && trials.merged.rows().size() >= key.conflictCount();
+    return (keeps || isOverwritten) && trials.merged.isLast() ? null : Problem.of(key.cause());
   }
 
   private static Cause worstCause(Rewind.Page page) {
