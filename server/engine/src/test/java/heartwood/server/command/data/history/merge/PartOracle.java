@@ -59,6 +59,9 @@ final class PartOracle {
   /** Once an undo has named the key, it may stay wrong. */
   private boolean wasNamed;
 
+  /** The number of further members. With many, the value has rows. */
+  private int padding;
+
   private boolean hasUndo;
   private boolean hasOldWrites;
   private boolean hasDeletion;
@@ -104,7 +107,7 @@ final class PartOracle {
 
   /** Returns what each undo has made of the key. */
   List<String> check(List<Step> steps) {
-    int padding = type.equals("json") || random.nextBoolean() ? 0 : 600;
+    padding = type.equals("json") || random.nextBoolean() ? 0 : 600;
     server.write(
         "",
         switch (type) {
@@ -262,7 +265,7 @@ final class PartOracle {
         Replies.list(
             server.rewind(
                 "REWIND MATCH * " + options,
-                300,
+                padding > 0 && options.contains("*") ? 30_000 : 300,
                 () -> {
                   if (hasTraffic && random.nextInt(4) == 0) {
                     write(drawWrite(random));
