@@ -90,7 +90,8 @@ final class Doubts {
       }
       WriteMark mark = past.recorded.markOf(newer.revision());
       isReplaced |= counts && mark.replacesKey();
-      isRead |= readsDamage(past, newer.revision()) && !past.recorded.setsValue(newer.revision());
+      isRead |=
+          readsDamage(past, newer.revision(), mark) && !past.recorded.setsValue(newer.revision());
     }
     hasExpiry |= newer.expiry() != KeyEntry.NO_EXPIRY || older.expiry() != KeyEntry.NO_EXPIRY;
     isEmptied |= newer.type() == null;
@@ -121,12 +122,11 @@ final class Doubts {
 
   /** Takes a write that is newer than all that it has seen. */
   void onLaterWrite(UndoneKey past, long revision) {
-    isFound |= readsDamage(past, revision);
+    isFound |= readsDamage(past, revision, past.recorded.markOf(revision));
   }
 
-  private static boolean readsDamage(UndoneKey past, long revision) {
-    return past.recorded.markOf(revision).readsKey()
-        && (!past.scope.hasParts() || past.recorded.maySeeParts(revision));
+  private static boolean readsDamage(UndoneKey past, long revision, WriteMark mark) {
+    return mark.readsKey() && (!past.scope.hasParts() || past.recorded.maySeeParts(revision));
   }
 
   /** Takes the damage between two revisions. */

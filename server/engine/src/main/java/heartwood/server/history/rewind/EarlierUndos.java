@@ -159,10 +159,14 @@ public final class EarlierUndos {
         .anyMatch(undo -> undo.revision() > moment && past.isIn(undo.scope(), written));
   }
 
-  /** The undos in force that may have taken a write to the key which this one does not take. */
+  /**
+   * The undos in force that may have taken a write to the key which this one does not take, in all
+   * its parts.
+   */
   List<UndoRecord> thatTookOtherWrites() {
     return haveOthersAfter(0)
         ? others.stream()
+            .filter(undo -> hasAllPartsOfThis(undo.scope()))
             .filter(undo -> tookWrite(undo, undo.scope().toRevision(), Long.MAX_VALUE))
             .toList()
         : List.of();

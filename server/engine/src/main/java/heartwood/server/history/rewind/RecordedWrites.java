@@ -83,6 +83,9 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
 
   @Override
   public List<Integer> commands(long revision) {
+    if (!past.rules.readsCommands()) {
+      return List.of(); // Even reading the last one again would change where an old slice ends.
+    }
     CommandRecord all = recordOf(revision);
     return all == null ? List.of(command(revision)) : all.commands();
   }
