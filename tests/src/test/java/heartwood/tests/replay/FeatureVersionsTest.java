@@ -64,7 +64,7 @@ class FeatureVersionsTest {
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED = "DATA_TRAITS CONDITIONAL_DELUSER";
+  private static final String UNRELEASED = "DATA_TRAITS CONDITIONAL_DELUSER UNDO_PARTS";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

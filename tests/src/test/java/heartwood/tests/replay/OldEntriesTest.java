@@ -62,7 +62,8 @@ class OldEntriesTest {
   }
 
   static IntStream undoVersions() {
-    return IntStream.rangeClosed(Sizes.of("replay.firstUndoVersion", 7, 4), 7);
+    int first = Sizes.of("replay.firstUndoVersion", 11, 4);
+    return IntStream.of(4, 5, 6, 7, 11).filter(version -> version >= first);
   }
 
   @ParameterizedTest

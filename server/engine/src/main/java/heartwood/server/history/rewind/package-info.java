@@ -54,6 +54,19 @@
  * finds where it starts, so an undo by author never reads the incidents that finished undos have
  * closed. Where an earlier undo still causes a conflict, {@code Obstacle} names it.
  *
+ * <h2>Parts</h2>
+ *
+ * With {@code Parts}, every key is merged, and the other units stay. While a trace judges one
+ * {@code Part}, only the commands and the earlier undos that concern this part count. So a sale
+ * that adds to one field and sets another is an increment for the first. {@code SparseMerge} edits
+ * a key in place if it knows the few members that may change, and {@code MemberEdits} does so for a
+ * whole key.
+ *
+ * <h2>Queues</h2>
+ *
+ * A list is one unit, except with REQUEUE. Then {@code QueueTrace} finds its deletions, and {@code
+ * QueueMerge} joins the old elements with the new ones.
+ *
  * <h2>Expired values</h2>
  *
  * {@code OnExpired} says what becomes of a key whose old value has expired since. Such a key gets a
