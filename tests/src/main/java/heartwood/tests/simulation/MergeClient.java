@@ -60,6 +60,7 @@ final class MergeClient extends SimClient {
     private final boolean isDocument = random.chance(0.5);
     private final Map<String, String> unmerged = new TreeMap<>();
     private final Map<String, String> merged = new TreeMap<>();
+    private boolean namesFields;
     private boolean isMergeSeen;
     private boolean isMergeAnswered;
     private boolean isMergeRefused;
@@ -79,6 +80,7 @@ final class MergeClient extends SimClient {
             case 1 -> List.of("HDEL", "f0", "f1", "f2");
             default -> List.of("HSET", "f0", BAD, "f1", BAD, "extra", BAD);
           };
+      namesFields = hashCount % 2 == 0 && !words.get(0).equals("DEL");
       List<String> later = List.of("HSET", ANCHOR, "new");
       if (random.chance(0.5)) {
         write(BAD, words, () -> now(until -> write(GOOD, later, () -> merge(to, until))));
@@ -94,6 +96,9 @@ final class MergeClient extends SimClient {
       List<String> words =
           new ArrayList<>(List.of("REWIND", key, "TO", to, "UNTIL", until, "ONCONFLICT", "MERGE"));
       words.addAll(List.of(options));
+      for (String field : namesFields ? List.of("f0", "f1", "f2", "extra") : List.<String>of()) {
+        words.addAll(isDocument ? List.of("PATH", "$." + field) : List.of("FIELD", field));
+      }
       merger.ask(
           GOOD,
           words,
