@@ -6,6 +6,8 @@
 //   node bullmq.js flow PORT COUNT     20 producers add jobs while a worker runs 50 at once
 //   node bullmq.js host PORT COUNT     adds a job for each line of its input, and works on the queue of all hosts,
 //                                      which keeps COUNT completed jobs
+//   node bullmq.js slow PORT COUNT     adds a job for each line of its input, while a worker takes COUNT ms for each.
+//                                      Prints each added and each run job. After the input, it runs all that wait
 //   node bullmq.js children PORT COUNT adds parents with a child, while another client sends distinct
 //                                      scripts: at least COUNT, and half of them after the input has ended
 //
@@ -14,6 +16,7 @@
 const assert = require('node:assert');
 const crypto = require('node:crypto');
 const readline = require('node:readline');
+const { setTimeout } = require('node:timers/promises');
 const { FlowProducer, Queue, Worker } = require('bullmq');
 const { Redis } = require('ioredis');
 
@@ -91,6 +94,24 @@ async function host(queue, count, connection) {
   await worker.close();
 }
 
+async function slow(queue, count, connection) {
+  let millis = count;
+  const run = async (job) => {
+    console.log(`ran ${job.data.text} ${job.id}`);
+    await setTimeout(millis);
+  };
+  const worker = new Worker(queue.name, run, { connection, drainDelay: 1 });
+  worker.on('error', (error) => console.log(`worker: ${error.message}`)); // A flush takes its job away.
+  for await (const text of readline.createInterface({ input: process.stdin })) {
+    console.log(`added ${text} ${(await queue.add('job', { text })).id}`);
+  }
+  millis = 0;
+  while ((await queue.getWaitingCount()) > 0) {
+    await setTimeout(count);
+  }
+  await worker.close();
+}
+
 async function children(queue, count, connection) {
   const other = new Redis(connection);
   const producer = new FlowProducer({ connection });
@@ -118,11 +139,11 @@ async function children(queue, count, connection) {
 }
 
 async function main(mode, port, count) {
-  const action = { work, drain, idle, flow, host, children }[mode];
-  assert(action && port > 0 && count > 0, 'usage: node bullmq.js work|drain|idle|flow|host|children PORT COUNT');
+  const action = { work, drain, idle, flow, host, slow, children }[mode];
+  assert(action && port > 0 && count > 0, 'usage: node bullmq.js work|drain|idle|flow|host|slow|children PORT COUNT');
   // No reconnecting: a server that dies must end the run.
   const connection = { host: '127.0.0.1', port, retryStrategy: () => null };
-  const queue = new Queue(action === host ? 'mail' : `${mode}-${process.pid}`, { connection });
+  const queue = new Queue(action === host || action === slow ? 'mail' : `${mode}-${process.pid}`, { connection });
   if (action === work || action === drain) {
     await add(queue, count);
   }

@@ -3,16 +3,17 @@ from __future__ import annotations
 
 import itertools
 import json
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from rig.servers import Server
 
-# The parts of a key: its fields or members, or VALUE, and TTL if it expires.
+# The parts of a key: its fields, members or paths, or VALUE, and TTL if it expires.
 Parts = dict[str, str]
 VALUE, TTL = "(value)", "(ttl)"
 GOOD = ""
+ADDITIONS = "HINCRBY", "JSON.NUMINCRBY"
 
 READ_ALL = """
 local all = {}
@@ -23,6 +24,8 @@ for _, key in ipairs(redis.call('KEYS', '*')) do
     for i = 1, #fields, 2 do parts[fields[i]] = fields[i + 1] end
   elseif kind == 'set' then
     for _, member in ipairs(redis.call('SMEMBERS', key)) do parts[member] = '' end
+  elseif kind == 'ReJSON-RL' then
+    parts['$'] = redis.call('JSON.GET', key)
   else
     parts[ARGV[1]] = kind == 'list' and table.concat(redis.call('LRANGE', key, 0, -1), ' ') or redis.call('GET', key)
   end
@@ -33,12 +36,24 @@ return cjson.encode(all)
 """
 
 
-def read_all(server: Server) -> dict[str, Parts]:
-    keys: dict[str, Parts] = json.loads(server.call("EVAL_RO", READ_ALL, 0, VALUE, TTL))
+def read_all(server: Server, database: int = 0) -> dict[str, Parts]:
+    keys: dict[str, Parts] = json.loads(server.call("EVAL_RO", READ_ALL, 0, VALUE, TTL, db=database))
+    for parts in keys.values():
+        if "$" in parts:
+            parts |= members_of("$", json.loads(parts.pop("$")))
     return keys
 
 
+def members_of(path: str, value: Any) -> Parts:
+    if not isinstance(value, dict):
+        return {path: json.dumps(value)}
+    return {inner: text for name, member in value.items() for inner, text in members_of(f"{path}.{name}", member).items()}
+
+
 class Write(NamedTuple):
+    """HGET stands for a read on which a script's writes depend."""
+
+    number: int  # Its position among the writes of all keys.
     incident: str  # Or GOOD.
     command: str
     arguments: Sequence[str]
@@ -49,26 +64,40 @@ class Write(NamedTuple):
             return {VALUE: arguments[0]} | ({TTL: ""} if "EX" in arguments else {})
         if command == "HSET":
             return parts | dict(zip(arguments[::2], arguments[1::2]))
-        if command == "HINCRBY":
+        if command == "JSON.SET":
+            return parts | members_of(arguments[0], json.loads(arguments[1]))
+        if command == "HGET":
+            return parts
+        if command in ADDITIONS:
             return parts | {arguments[0]: str(int(parts.get(arguments[0], 0)) + int(arguments[1]))}
         if command == "SADD":
             return parts | dict.fromkeys(arguments, "")
         if command == "EXPIRE":
-            return parts | {TTL: ""} if parts else {}
+            return parts | {TTL: ""} if parts and int(arguments[0]) > 0 else {}
         if command in ("HDEL", "SREM"):
             left = {name: value for name, value in parts.items() if name not in arguments}
             return left if left.keys() - {TTL} else {}
         assert command in ("DEL", "UNLINK"), f"the oracle does not know {command}"
         return {}
 
+    def overwrites_or_reads(self, part: str) -> bool:
+        """An addition does neither, because it is the same whatever the number was."""
+        if self.command in ("HSET", "JSON.SET", "HGET"):
+            return part in self.arguments[::2]
+        if self.command in ("SADD", "SREM", "HDEL"):
+            return part in self.arguments
+        return self.command not in ADDITIONS
+
 
 class Oracle:
     def __init__(self) -> None:
+        self.write_count = 0
         self.writes: defaultdict[str, list[Write]] = defaultdict(list)
         self.damaged: defaultdict[str, set[str]] = defaultdict(set)  # The keys of each incident.
 
     def add(self, incident: str, command: str, key: str, *arguments: str) -> None:
-        self.writes[key].append(Write(incident, command, arguments))
+        self.write_count += 1
+        self.writes[key].append(Write(self.write_count, incident, command, arguments))
         if incident != GOOD:
             self.damaged[incident].add(key)
 
@@ -99,3 +128,56 @@ class Oracle:
                     yield f"{key} has lost a good write of {part}: it is {now} after {self.writes[key]}"
                 elif key not in named and all(now.get(part) != each.get(part) for each in repaired):
                     yield f"{key} keeps a bad write of {part}, and is not named: it is {now} after {self.writes[key]}"
+
+    def wrong_parts(self, keys: dict[str, Parts], undone: Collection[str], named: Collection[str]) -> Iterator[str]:
+        """Compares the keys with the replay without exactly these incidents. So clients may write during an undo."""
+        damaged = set().union(*self.damaged.values())
+        for key in sorted(keys.keys() | self.writes.keys()):
+            now, right = keys.get(key, {}), self.replay(key, undone)
+            for part in sorted(part for part in now.keys() | right.keys() if now.get(part) != right.get(part)):
+                facts = f"it is {now.get(part)}, not {right.get(part)}, after {self.story(key)}"
+                if key not in damaged or all(now.get(part) != each.get(part) for each in self._replays(key, ())):
+                    yield f"{key} has lost a good write of {part}: {facts}"
+                elif key not in named:
+                    yield f"{key} has a wrong {part}, and is not named: {facts}"
+
+    def repairs(self, keys: dict[str, Parts], before: Collection[str], after: Collection[str], since: int = 0) -> dict[tuple[str, str], bool]:
+        """Whether each part is right that an undo had to change, unless another write has overwritten or read it.
+
+        Before and after are the undone incidents. Other writes count from the key's first bad write, and after the number since.
+        """
+        incidents, found = {*before} ^ {*after}, {}
+        for key in sorted(set().union(*(self.damaged[each] for each in incidents))):
+            was, right = self.replay(key, before), self.replay(key, after)
+            first = max(since, min(write.number for write in self.writes[key] if write.incident in incidents))
+            later = [write for write in self.writes[key] if write.number > first and write.incident not in {*before, *after}]
+            for part in was.keys() | right.keys():
+                if was.get(part) != right.get(part) and not any(write.overwrites_or_reads(part) for write in later):
+                    found[key, part] = keys.get(key, {}).get(part) == right.get(part)
+        return found
+
+    def story(self, key: str) -> str:
+        return "; ".join(" ".join([f"{write.number}:", *[f"({write.incident})"] * bool(write.incident), write.command, *write.arguments])
+                         for write in self.writes[key])
+
+
+class Jobs:
+    """Knows which jobs were added to a queue, which of them an incident has deleted, and how often each one has run."""
+
+    def __init__(self) -> None:
+        self.added: list[str] = []
+        self.deleted: set[str] = set()
+        self.runs: Counter[str] = Counter()
+
+    def delete_waiting(self) -> None:
+        self.deleted |= {job for job in self.added if not self.runs[job]}
+
+    def faults(self, waiting: Sequence[str], are_back: bool) -> Iterator[str]:
+        """Takes the waiting jobs with the next one first, and whether the deleted ones must be among them."""
+        right = [job for job in self.added if not self.runs[job] and (are_back or job not in self.deleted)]
+        counts = self.runs + Counter(waiting)
+        found = {"are lost": [job for job in right if not counts[job]], "are doubled": [job for job in counts if counts[job] > 1],
+                 "wait although they should be gone": sorted({*waiting} - {*right})}
+        yield from (f"{len(jobs)} jobs {what}, such as {jobs[0]}" for what, jobs in found.items() if jobs)
+        if not any(found.values()) and list(waiting) != right:
+            yield "the jobs wait in another order"

@@ -3,7 +3,6 @@ from __future__ import annotations
 
 import json
 import shlex
-import subprocess
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
@@ -11,6 +10,7 @@ from typing import Any
 
 from incidents.oracle import read_all
 from incidents.shop import INCIDENTS, RECORDS, Shop
+from incidents.user import User
 from rig import Rig, run
 from rig.servers import Server
 
@@ -93,7 +93,7 @@ def check_notice(rig: Rig, seed: int, shop: Shop, since: int) -> None:
 
 def judge(rig: Rig, seed: int, shop: Shop, rows: list[dict[str, Any]], totals: Counter[str]) -> None:
     """A row is an incident's if it begins or ends with one of its writes."""
-    oracle, conflicts = shop.oracle, rig.directory / "conflicts.jsonl"
+    oracle, user = shop.oracle, User(rig, shop.lasting)
     before = read_all(shop.lasting)
     ranks: dict[str, int] = {}
     named: set[str] = set()
@@ -104,9 +104,8 @@ def judge(rig: Rig, seed: int, shop: Shop, rows: list[dict[str, Any]], totals: C
         if incidents:
             ranks = dict.fromkeys(incidents, rank) | ranks
             undos.append(shlex.join(row["undo"]))
-            run(*rig.heartwood, *row["undo"], "--yes", "--conflicts", conflicts, stderr=subprocess.STDOUT)
-            named |= {json.loads(line)["key"] for line in conflicts.read_text().splitlines()}
-    faults = list(oracle.faults(before, read_all(shop.lasting), ranks, named))
+            named |= user.undo(row["undo"]).named
+    faults = [*user.faults, *oracle.faults(before, read_all(shop.lasting), ranks, named)]
 
     is_missed = any(len(keys) >= MIN_KEYS and ranks.get(name, FIRST_ROWS + 1) > FIRST_ROWS for name, keys in oracle.damaged.items())
     totals.update({"seeds": 1, "seeds with a missed incident": is_missed, "incidents": len(oracle.damaged), "undos": len(undos),

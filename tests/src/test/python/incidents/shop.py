@@ -20,15 +20,16 @@ POOL_SIZE = 3
 POOLED_REQUESTS, SHORT_REQUESTS = 20, 3  # In each tick.
 DAY = 86_400
 # With the reply 0, these have changed nothing. So they are no writes, and history has no trace of them.
-COUNTING_COMMANDS = "DEL", "UNLINK", "HDEL", "SADD", "SREM", "EXPIRE"
+COUNTING_COMMANDS = "DEL", "UNLINK", "HDEL", "SADD", "SREM", "EXPIRE", "JSON.SET", "JSON.NUMINCRBY"
+NO_DOCUMENT = "must be created at the root", "key that doesn't exist"
 DELETE_ALL = "for _, key in ipairs(KEYS) do redis.call('DEL', key) end"
 
 
 class Client(redis.Connection):
     """A connection of redis-py from a host, which is an address in 127.0.0.0/8."""
 
-    def __init__(self, server: Server, source: str) -> None:
-        super().__init__(server.host, server.port, decode_responses=True)
+    def __init__(self, server: Server, source: str, database: int = 0) -> None:
+        super().__init__(server.host, server.port, database, decode_responses=True)
         self.server, self.source = server, source
 
     def _connect(self) -> socket.socket:
@@ -39,13 +40,23 @@ class Client(redis.Connection):
     def send_all(self, commands: Sequence[Command]) -> list[Any]:
         packed: Any = self.pack_commands(commands)  # The stubs of redis-py have the wrong type for it.
         self.send_packed_command(packed)
-        return [self.read_response() for _ in commands]
+        return [self._read_reply() for _ in commands]
+
+    def _read_reply(self) -> Any:
+        """A write to a member of a missing document has the reply 0."""
+        try:
+            return self.read_response()
+        except redis.ResponseError as error:
+            if not any(text in str(error) for text in NO_DOCUMENT):
+                raise
+            return 0
 
 
 class Shop:
     """One thread sends all requests, so the oracle knows their order."""
 
-    def __init__(self, seed: int, servers: Sequence[Server]) -> None:
+    def __init__(self, seed: int, servers: Sequence[Server], database: int = 0) -> None:
+        self.database = database
         self.random, self.oracle, self.numbers = random.Random(seed), Oracle(), itertools.count(1)
         self.servers = list(servers)
         self.lasting = self.servers[0]  # It survives a failover.
@@ -53,7 +64,7 @@ class Shop:
         self.pooling_hosts, self.short_hosts = self.new_hosts(3), self.new_hosts(2)
         self.pools = self.open_pools(self.pooling_hosts)
         self.workers = self.open_pools(self.new_hosts(1))
-        self.observer = Client(self.lasting, self.lasting.host)
+        self.observer = Client(self.lasting, self.lasting.host, database)
         self.sessions = [self.new_session() for _ in range(RECORDS)]
         self.bad_revisions: list[tuple[str, range]] = []
 
@@ -61,7 +72,7 @@ class Shop:
         return list(itertools.islice(self.addresses, count))
 
     def connect(self, host: str) -> Client:
-        return Client(self.random.choice(self.servers), host)
+        return Client(self.random.choice(self.servers), host, self.database)
 
     def open_pools(self, hosts: Sequence[str]) -> list[Client]:
         return [self.connect(host) for host in hosts for _ in range(POOL_SIZE)]
