@@ -12,6 +12,8 @@ from rig import HOST, run
 from rig.servers import Server
 
 DATABASES = 16
+DELETIONS = "xargs", "job", "expire"
+FEW_RECORDS = 700  # Only a deletion needs more, to raise a notice.
 QUEUE, ACTIVE = "queue:mail", "queue:active"
 REQUESTS = 4  # Of each of four connections in a tick.
 BATCH_SIZES = 1, 3, 10, 50, 500, 5000
@@ -44,14 +46,17 @@ class Bug(NamedTuple):
 class SellingShop(Shop):
     """Each seed has another database than the last, because deletions within a minute may count as one."""
 
-    def __init__(self, seed: int, servers: Sequence[Server]) -> None:
+    def __init__(self, seed: int, servers: Sequence[Server], mistakes: Sequence[str]) -> None:
         super().__init__(seed, servers, seed % DATABASES)
+        self.records = RECORDS if {*mistakes} & {*DELETIONS} else FEW_RECORDS
+        del self.sessions[self.records:]
+        self.batch_size = self.random.choice(BATCH_SIZES) if "xargs" in mistakes else 0
         self.pooling_hosts.append(HOST)  # The address of redis-cli.
         self.pools += self.open_pools([HOST])
-        self.prices = {price: [self.random.randrange(1000, 9000) for _ in range(RECORDS)] for price in (FIELD, MEMBER)}
+        self.prices = {price: [self.random.randrange(1000, 9000) for _ in range(self.records)] for price in (FIELD, MEMBER)}
         self.bugs: dict[Price, Bug] = {}
         self.jobs, self.moves_jobs = Jobs(), self.random.random() < 0.5
-        self.prefixes = self.random.sample(["session", "user", "product", "offer"], 4)  # Each deletion takes one.
+        self.prefixes = dict(zip(DELETIONS, self.random.sample(["session", "user", "product", "offer"], len(DELETIONS))))
         self.deployed: dict[str, Sequence[str]] = {}  # The hosts that got an incident's code.
 
     def fill(self) -> None:
@@ -62,6 +67,8 @@ class SellingShop(Shop):
             records += [["HSET", f"product:{number}", "price", self.prices[FIELD][number], "stock", 1000, "tax", self.value(),
                          "weight", self.value()], ["JSON.SET", f"offer:{number}", "$", json.dumps(offer)],
                         ["HSET", f"user:{number}", "email", self.value(), "seen", self.value()], ["SET", session, self.value(), "EX", DAY]]
+        if self.batch_size > self.records:
+            records += [["SET", f"{self.prefixes['xargs']}:{self.records + number}", self.value()] for number in range(self.batch_size)]
         self.write(self.observer, records)
         self.add_jobs(self.random.randrange(500, 2000))
 
@@ -93,7 +100,7 @@ class SellingShop(Shop):
                 self.oracle.add(GOOD, command, product, *arguments)
 
     def request(self) -> list[Command]:
-        number, position = self.random.randrange(RECORDS), self.random.randrange(RECORDS)
+        number, position = self.random.randrange(self.records), self.random.randrange(self.records)
         kind, = self.random.choices(["login", "view", "restock", "edit", "logout"], [2, 3, 1, 1, 1])
         session, product, offer = self.sessions[position], f"product:{number}", f"offer:{number}"
         if kind == "login":
@@ -124,9 +131,9 @@ class SellingShop(Shop):
         for client in self.random.sample(self.pools, 4):
             self.write(client, [command for _ in range(REQUESTS) for command in self.request()])
         for client in self.random.sample(self.pools, 3):
-            self.sell(client, f"product:{self.random.randrange(RECORDS)}")
-        self.set_prices(self.random.choice(self.pools), self.random.choice([FIELD, MEMBER]), self.random.sample(range(RECORDS), 2))
-        cart = f"cart:{self.random.randrange(RECORDS)}"
+            self.sell(client, f"product:{self.random.randrange(self.records)}")
+        self.set_prices(self.random.choice(self.pools), self.random.choice([FIELD, MEMBER]), self.random.sample(range(self.records), 2))
+        cart = f"cart:{self.random.randrange(self.records)}"
         self.transact(self.random.choice(self.pools[:2]), [["HSET", cart, "item", self.value()], ["EXPIRE", cart, DAY]])
         self.add_jobs(self.random.randint(1, 2))
         for _ in range(self.random.randint(0, 3)):
@@ -153,7 +160,7 @@ Plant = Callable[[SellingShop, str, int], Iterator[None]]
 
 def some_records(shop: SellingShop, ticks: int) -> list[list[int]]:
     """A batch for each tick. Some records come twice."""
-    numbers = shop.random.choices(range(RECORDS), k=shop.random.randrange(500, RECORDS))
+    numbers = shop.random.choices(range(shop.records), k=shop.random.randrange(shop.records // 2, shop.records))
     return [numbers[position::ticks] for position in range(ticks)]
 
 
@@ -209,7 +216,7 @@ def counter(shop: SellingShop, name: str, ticks: int) -> Iterator[None]:
 
 def xargs(shop: SellingShop, name: str, ticks: int) -> Iterator[None]:
     """Passes the output of redis-cli --scan to xargs in whole batches, so that the oracle knows the order of all writes."""
-    size, keys = shop.random.choice(BATCH_SIZES), shop.scan(shop.prefixes.pop())
+    size, keys = shop.batch_size, shop.scan(shop.prefixes[name])
     batches = [keys[first:first + size] for first in range(0, len(keys), size)]
     with subprocess.Popen(["xargs", "-n", str(size), *shop.redis_cli(), "del"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                           text=True, bufsize=1) as shell:
@@ -227,7 +234,7 @@ def xargs(shop: SellingShop, name: str, ticks: int) -> Iterator[None]:
 def job(shop: SellingShop, name: str, ticks: int) -> Iterator[None]:
     """A job on the application's host deletes keys, and loses its connection now and then."""
     client = Client(shop.lasting, shop.random.choice(shop.pooling_hosts), shop.database)
-    keys, command = shop.scan(shop.prefixes.pop()), shop.random.choice(["DEL", "UNLINK"])
+    keys, command = shop.scan(shop.prefixes[name]), shop.random.choice(["DEL", "UNLINK"])
     ends = sorted([60, len(keys), *shop.random.sample(range(61, len(keys)), ticks - 2)])
     for first, end in zip([0, *ends], ends):
         shop.write(client, [[command, key] for key in keys[first:end]], name)
@@ -239,7 +246,7 @@ def job(shop: SellingShop, name: str, ticks: int) -> Iterator[None]:
 
 def expire(shop: SellingShop, name: str, ticks: int) -> Iterator[None]:
     """The connection also stores carts with an expiry, renews sessions, and logs users out."""
-    keys = shop.scan(shop.prefixes.pop())
+    keys = shop.scan(shop.prefixes[name])
     for position in range(ticks):
         shop.write(shop.pools[0], [["EXPIRE", key, -5] for key in keys[position::ticks]], name)
         yield
@@ -267,6 +274,6 @@ MISTAKES: dict[str, Plant] = {
     "member": wrong_prices(MEMBER, True), "half-member": wrong_prices(MEMBER, False),
     "two-fields": two_fields, "counter": counter,
 }
-NOTICED = "flush", "xargs", "job", "expire"
+NOTICED = "flush", *DELETIONS
 # One price has one bug at a time, and a flush leaves nothing to delete.
-EXCLUSIVE = [{"field", "half-field"}, {"member", "half-member"}, *({"flush", other} for other in ("xargs", "job", "expire", "queue"))]
+EXCLUSIVE = [{"field", "half-field"}, {"member", "half-member"}, *({"flush", other} for other in (*DELETIONS, "queue"))]

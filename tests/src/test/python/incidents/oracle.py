@@ -13,7 +13,6 @@ from rig.servers import Server
 Parts = dict[str, str]
 VALUE, TTL = "(value)", "(ttl)"
 GOOD = ""
-ADDITIONS = "HINCRBY", "JSON.NUMINCRBY"
 
 READ_ALL = """
 local all = {}
@@ -68,7 +67,7 @@ class Write(NamedTuple):
             return parts | members_of(arguments[0], json.loads(arguments[1]))
         if command == "HGET":
             return parts
-        if command in ADDITIONS:
+        if command in ("HINCRBY", "JSON.NUMINCRBY"):
             return parts | {arguments[0]: str(int(parts.get(arguments[0], 0)) + int(arguments[1]))}
         if command == "SADD":
             return parts | dict.fromkeys(arguments, "")
@@ -81,12 +80,12 @@ class Write(NamedTuple):
         return {}
 
     def overwrites_or_reads(self, part: str) -> bool:
-        """An addition does neither, because it is the same whatever the number was."""
-        if self.command in ("HSET", "JSON.SET", "HGET"):
+        """HINCRBY does neither, because it adds the same whatever the field was. JSON.NUMINCRBY needs its member."""
+        if self.command in ("HSET", "JSON.SET", "JSON.NUMINCRBY", "HGET"):
             return part in self.arguments[::2]
         if self.command in ("SADD", "SREM", "HDEL"):
             return part in self.arguments
-        return self.command not in ADDITIONS
+        return self.command != "HINCRBY"
 
 
 class Oracle:

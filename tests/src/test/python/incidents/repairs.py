@@ -2,6 +2,8 @@
 from __future__ import annotations
 
 import fnmatch
+import random
+import time
 from collections import Counter
 from collections.abc import Callable, Collection, Sequence
 
@@ -19,11 +21,11 @@ MIN_REPAIRED = 0.99
 Commands = Sequence[Sequence[str]]
 
 
-def plan(shop: SellingShop, seed: int) -> list[str]:
+def plan(seed: int) -> list[str]:
     """Half of the seeds have one mistake, and the others two or three."""
-    names = [list(MISTAKES)[seed % len(MISTAKES)]]
-    for _ in range(shop.random.randint(1, 2) if seed // len(MISTAKES) % 2 else 0):
-        names.append(shop.random.choice([name for name in MISTAKES if name not in names and all({name, each} not in EXCLUSIVE for each in names)]))
+    choices, names = random.Random(f"plan {seed}"), [list(MISTAKES)[seed % len(MISTAKES)]]
+    for _ in range(choices.randint(1, 2) if seed // len(MISTAKES) % 2 else 0):
+        names.append(choices.choice([name for name in MISTAKES if name not in names and all({name, each} not in EXCLUSIVE for each in names)]))
     return [name for name in MISTAKES if name in names]
 
 
@@ -134,9 +136,9 @@ class Repair:
 def play_mistakes(rig: Rig, seed: int, servers: Sequence[Server], totals: Counter[str], fail_over: Callable[[Shop], None] | None) -> None:
     """The first server stays up. The last undo of the seed is taken back."""
     require("redis-cli", "xargs")
-    shop = SellingShop(seed, servers)
+    began, names = time.monotonic(), plan(seed)
+    shop = SellingShop(seed, servers, names)
     shop.fill()
-    names = plan(shop, seed)
     run_ticks(3 * TICKS if "counter" in names else TICKS // 2, TICK_SECONDS, lambda _: shop.tick())  # Only writers needs a baseline.
     since = shop.revision()
     spans = plant(shop, names, fail_over)
@@ -159,7 +161,7 @@ def play_mistakes(rig: Rig, seed: int, servers: Sequence[Server], totals: Counte
     shop.close()
 
     totals.update({"seeds": 1, "failed seeds": bool(repair.user.faults), "mistakes": len(names), "deleted jobs": len(shop.jobs.deleted)})
-    print(f"seed {seed}: {'; '.join(repair.results)}")
+    print(f"seed {seed}, {time.monotonic() - began:.0f} s: {'; '.join(repair.results)}")
     if repair.user.faults:
         repair.user.save_transcript(seed)
     report(rig, not repair.user.faults, "\n  ".join([f"seed {seed} with {', '.join(names)} has faults:", *repair.user.faults]))

@@ -104,7 +104,7 @@ def judge(rig: Rig, seed: int, shop: Shop, rows: list[dict[str, Any]], totals: C
         if incidents:
             ranks = dict.fromkeys(incidents, rank) | ranks
             undos.append(shlex.join(row["undo"]))
-            named |= user.undo(row["undo"]).named
+            named |= user.undo(row["undo"], saves_conflicts=True).named
     faults = [*user.faults, *oracle.faults(before, read_all(shop.lasting), ranks, named)]
 
     is_missed = any(len(keys) >= MIN_KEYS and ranks.get(name, FIRST_ROWS + 1) > FIRST_ROWS for name, keys in oracle.damaged.items())

@@ -43,9 +43,10 @@ class Client(redis.Connection):
         return [self._read_reply() for _ in commands]
 
     def _read_reply(self) -> Any:
-        """A write to a member of a missing document has the reply 0."""
+        """A write to a member of a missing document or object has the reply 0."""
         try:
-            return self.read_response()
+            reply = self.read_response()
+            return 0 if reply in (None, "[]") else reply
         except redis.ResponseError as error:
             if not any(text in str(error) for text in NO_DOCUMENT):
                 raise

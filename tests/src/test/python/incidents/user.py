@@ -14,7 +14,7 @@ from rig.servers import Server
 
 POSSIBLY_WRONG = 4
 UNHEALTHY = 3
-PAUSE_SECONDS = 0.06
+PAUSE_SECONDS = 0.1
 NOTICE_ATTEMPTS = 3
 
 
@@ -83,11 +83,13 @@ class User:
                 return list(found)
         return []
 
-    def undo(self, words: Sequence[str]) -> Undo:
-        conflicts = self.rig.directory / "conflicts.jsonl"
-        conflicts.write_text("")
-        code, output = self.heartwood(*words, "--yes", "--conflicts", conflicts, codes=(0, 1, POSSIBLY_WRONG))
-        named = {line["key"] for line in map(json.loads, conflicts.read_text().splitlines()) if line["possibly_wrong"]}
+    def undo(self, words: Sequence[str], saves_conflicts: bool = False) -> Undo:
+        """Learns the possibly wrong keys from --list, or from the slower --conflicts."""
+        file = self.rig.directory / "conflicts.jsonl"
+        file.write_text("")
+        code, output = self.heartwood(*words, "--yes", *["--conflicts", file] if saves_conflicts else ["--list"], codes=(0, 1, POSSIBLY_WRONG))
+        named = {line["key"] for line in map(json.loads, file.read_text().splitlines()) if line["possibly_wrong"]}
+        named |= {*re.findall(r'(?m)^\d+ \w+ "(.*)" possibly wrong: ', output)}
         if code != (POSSIBLY_WRONG if named or "and see the warnings" in output else 0):
             self.faults.append(f"exit code {code} with {len(named)} named keys from {shlex.join(words)}")
         return Undo(words, code, output, named)
