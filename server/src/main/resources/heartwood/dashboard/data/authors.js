@@ -4,7 +4,8 @@ import { readable } from '../bytes.js';
 import { call } from '../commands.js';
 import { count } from '../words.js';
 import { counted } from './elements.js';
-import { databasesOf, excludeWords, hasWriter, isEmpty, writerWords } from './rewind.js';
+import { hasParts, hasSelector, optionWords, patternWords } from './plan.js';
+import { databasesOf, isEmpty } from './rewind.js';
 
 const PAGE_KEYS = 1000;
 const PAGE_CHANGES = 10_000;
@@ -13,7 +14,7 @@ const PAGE_CHANGES = 10_000;
 const COUNTED_WRITERS = 10_000;
 
 /**
- * @typedef {import('./rewind.js').Plan} Plan
+ * @typedef {import('./plan.js').Plan} Plan
  * @typedef {{user: string | null, client: string | null, database: number, keyCount: number}} Author
  */
 
@@ -70,10 +71,13 @@ export async function countAuthors(plan, isWanted, maxPages) {
  * @returns {Promise<Reach>}
  */
 export async function findReach(plan, isWanted) {
+  if (hasParts(plan) && !hasSelector(plan)) {
+    return { others: '', leftOut: [] }; // The counts would include the writers of all other parts.
+  }
   const writes = await countWrites(plan, isWanted).catch(error => (isDenied(error) ? null : Promise.reject(error)));
   const hasName = plan.by !== undefined || plan.client !== undefined;
   const { authors } = hasName || !writes ? await countAuthors(plan, isWanted, Infinity) : { authors: [] };
-  if (!hasWriter(plan)) {
+  if (!hasSelector(plan)) {
     // Without the right to count writes, only their users and client names tell the writers apart.
     const writerCount = (writes?.writers ?? new Set(authors.map(({ user, client }) => JSON.stringify([user, client])))).size;
     return { others: othersText(writerCount), leftOut: [] };
@@ -98,7 +102,7 @@ export async function findReach(plan, isWanted) {
  */
 async function countWrites(plan, isWanted) {
   const words = ['TIMELINE', 'AUTHORS', `@${plan.to}`, `@${plan.until}`, 'SUMMARY', ...(plan.database === null ? ['ALLDBS'] : []),
-    'MATCH', plan.pattern, ...excludeWords(plan), ...writerWords(plan), 'COUNT', PAGE_CHANGES];
+    ...patternWords(plan), ...optionWords(plan), 'COUNT', PAGE_CHANGES];
   const counts = { writers: new Set(), selectedCount: 0, unknownCount: 0, splitCount: 0 };
   let cursor = '0';
   do {

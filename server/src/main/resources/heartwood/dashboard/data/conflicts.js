@@ -3,10 +3,11 @@
 import { quoted } from '../bytes.js';
 import { html, say, set } from '../svg.js';
 import { conflictPages, makeMerged, makeRows, makeWrites, mergeOf } from './damage.js';
-import { drawRecommendation, isRight } from './diagnosis.js';
+import { UNFIT, drawRecommendation, isRight } from './diagnosis.js';
 import { button, byId, counted } from './elements.js';
 import { drawGroups } from './groups.js';
-import { batchesOf, commandOf, copyBeside, treat } from './rewind.js';
+import { commandOf, hasParts } from './plan.js';
+import { batchesOf, copyBeside, treat } from './rewind.js';
 import { searchedBytes } from './scan.js';
 
 const LISTED_KEYS = 200;
@@ -16,7 +17,7 @@ const LISTED_REMEDIES = 10;
 const GONE = ['expired', 'purged', 'trimmed', 'excluded', 'cache', 'former_cache'];
 
 /**
- * @typedef {import('./rewind.js').Plan} Plan
+ * @typedef {import('./plan.js').Plan} Plan
  * @typedef {import('./rewind.js').Conflict} Conflict
  * @typedef {import('./damage.js').Value} Value
  * @typedef {import('./damage.js').Unit} Unit
@@ -25,7 +26,7 @@ const GONE = ['expired', 'purged', 'trimmed', 'excluded', 'cache', 'former_cache
 /**
  * @param {Plan} plan
  * @param {import('./rewind.js').Tally} tally
- * @param {((action: () => Promise<any>, onConflict?: string) => Promise<any>) | null} write runs a treatment. Null in a preview, which offers none
+ * @param {((action: () => Promise<any>) => Promise<any>) | null} write runs a treatment. Null in a preview, which offers none
  * @param {(plan: Plan) => void} open previews another plan
  * @param {string} addresses of the members' ports for clients
  */
@@ -41,11 +42,12 @@ export function drawConflicts(plan, { conflicts, conflictCount }, write, open, a
     drawTitle(plan, conflicts, conflictCount - conflicts.length, write === null);
     drawRecommendation(plan, conflicts, open);
     drawObstacles(conflicts, addresses);
-    drawGroups(conflicts, { list, treat: write && treatGroup });
+    drawGroups(conflicts, { list, treat: write && treatGroup, isOfParts: hasParts(plan) });
   }
   say(byId('groups-error'), '');
   say(byId('conflicts-note'), [
-    write ? 'Decide on a group, or open a key. Each button acts at once.' : 'After the run, you can decide on each group or key.',
+    hasParts(plan) ? 'Open a key to see its values. This undo changes only the chosen fields and paths.'
+      : write ? 'Decide on a group, or open a key. Each button acts at once.' : 'After the run, you can decide on each group or key.',
     conflicts.length > LISTED_KEYS ? `Below the groups are ${LISTED_KEYS} of the keys, the most affected first. Choose a group to list its keys.` : '',
     conflictCount > conflicts.length ? `The groups have only the first ${counted(conflicts.length, 'key')}: narrow the pattern for the rest.` : ''
   ].join(' '));
@@ -61,12 +63,14 @@ function drawTitle(plan, conflicts, unlistedCount, isPreview) {
   const overwrittenCount = plan.onConflict === 'restore' ? 0 : open.filter(isRight).length;
   const left = open.length + unlistedCount - overwrittenCount;
   const [blockedCount, doubtCount] = ['undo', 'doubt'].map(name => (plan.onConflict === 'restore' ? 0 : open.filter(({ cause }) => cause === name).length));
-  const writtenCount = left - blockedCount - doubtCount;
+  const unfitCount = open.filter(({ cause }) => UNFIT.includes(cause)).length;
+  const writtenCount = left - blockedCount - doubtCount - unfitCount;
   const fate = plan.onConflict === 'restore' ? '. Those writes would be lost.' : `, and ${isPreview ? 'would stay' : writtenCount === 1 ? 'stays' : 'stay'} wrong.`;
   const were = keyCount => counted(keyCount, 'key was', 'keys were');
   say(byId('conflicts-title'), [
     writtenCount > 0 && `${were(writtenCount)} written since${fate}`,
     blockedCount > 0 && `An earlier undo is in the way in ${counted(blockedCount, 'key')}.`,
+    unfitCount > 0 && `This undo cannot repair ${counted(unfitCount, 'key')}.`,
     doubtCount > 0 && `${counted(doubtCount, 'key is', 'keys are')} in doubt.`,
     overwrittenCount > 0 && `${were(overwrittenCount)} overwritten by good writes.`,
     keptCount > 0 && `${were(keptCount)} kept.`,
@@ -86,7 +90,7 @@ function drawObstacles(conflicts, addresses) {
     .map(({ obstacle }) => [commandOf(obstacle.remedy, addresses), obstacle]));
   byId('conflict-obstacles').replaceChildren(...[...byCommand].slice(0, LISTED_REMEDIES).map(([command, { revision, remedy }]) =>
     html('p', { class: 'note' }, `The undo at @${revision} took other writes. `,
-      remedy.onConflict === 'restore' ? 'To go back before both as far as history reaches, and drop the key’s good writes since:' : 'To get past it:',
+      remedy.onConflict === 'restore' ? 'To go back before both as far as history reaches, and drop the good writes to all of the key since:' : 'To get past it:',
       html('br', {}), html('code', {}, command))),
   byCommand.size > LISTED_REMEDIES ? html('p', { class: 'note' }, 'Then open this undo again, to list the other keys.') : '');
 }
@@ -104,7 +108,7 @@ async function treatAll(plan, conflicts, onConflict, write) {
   let gone = null;
   await write(async () => {
     for (const batch of batchesOf(plan, conflicts)) {
-      const results = await treat({ ...plan, database: batch[0].database, onConflict }, batch.map(({ key }) => key));
+      const results = await treat({ ...plan, database: batch[0].database, onConflict, requeues: plan.requeues && onConflict !== 'restore' }, batch.map(({ key }) => key));
       batch.forEach((conflict, i) => {
         const { outcome, conflictCount } = results[i];
         if (GONE.includes(outcome)) {
@@ -117,7 +121,7 @@ async function treatAll(plan, conflicts, onConflict, write) {
         }
       });
     }
-  }, onConflict);
+  });
   if (gone) {
     throw new Error(gone);
   }
@@ -188,11 +192,11 @@ class ConflictLine {
 
   /** The whole key comes first, then the parts that a merge leaves as they are. */
   async #read() {
-    const [whole] = await this.#units('KEEP').next();
+    const [whole] = hasParts(this.#plan) ? [] : await this.#units('KEEP').next();
     const units = this.#units(mergeOf(this.#plan));
     const parts = await units.next();
     const canMerge = !['key', 'move'].includes(parts[0]?.[0]);
-    const rows = html('tbody', {}, ...await makeRows([...(whole ? [whole] : []), ...(canMerge ? parts : [])], this.#conflict));
+    const rows = html('tbody', {}, ...await makeRows([...(whole ? [whole] : []), ...(canMerge || !whole ? parts : [])], this.#conflict));
     const more = button({ class: 'link' }, () => this.#attempt(async () => {
       rows.append(...await makeRows(await units.next(), this.#conflict));
       more.hidden = units.isDone;
@@ -203,12 +207,12 @@ class ConflictLine {
       ...this.#advice(whole, canMerge, parts).map(text => html('p', { class: 'note' }, text)),
       makeWrites(this.#plan, this.#conflict),
       canMerge && !(this.#conflict.isMerged && this.#write) ? makeMerged(this.#plan, this.#conflict) : '',
-      this.#write ? this.#makeTreatments(canMerge && !this.#conflict.isMerged, whole?.[2]) : '');
+      this.#write ? this.#makeTreatments(canMerge && !this.#conflict.isMerged && !UNFIT.includes(this.#conflict.cause), whole?.[2]) : '');
   }
 
   /** Reads the conflicts of the key in pages. Only the last page may be empty. */
   #units(mode) {
-    const readPage = conflictPages(this.#plan, this.#conflict, mode, 'WITHSUMS', 'MATCH', this.#plan.pattern);
+    const readPage = conflictPages(this.#plan, this.#conflict, mode, 'WITHSUMS');
     let cursor = '0';
     return {
       isDone: false,
@@ -235,7 +239,7 @@ class ConflictLine {
       !obstacle && kinds.includes('doubt') && 'A later write depended on the wrong value, so a merge may not undo everything.',
       isCounter && BigInt(now[4][0]) < BigInt(before[4][0]) && 'If this is a counter and you keep it, it can hand out old ids again.',
       canMerge && parts.length > 0 && this.#conflict.isRecreated && 'The key was created again. If it is another record now, a merge blends the two.',
-      canMerge && !this.#conflict.isMerged && (parts.length ? 'A merge restores all other parts, and leaves the listed ones as they are now.'
+      canMerge && !this.#conflict.isMerged && !UNFIT.includes(this.#conflict.cause) && (parts.length ? 'A merge restores all other parts, and leaves the listed ones as they are now.'
         : 'No part is in conflict: a merge restores the parts that the bad writes changed, and keeps the later writes.')
     ].filter(Boolean);
   }
@@ -244,11 +248,12 @@ class ConflictLine {
   #makeTreatments(canMerge, before) {
     const name = /** @type {HTMLInputElement} */ (html('input', { value: quoted(`${this.#conflict.key}:before`), 'aria-label': 'Name of the copy', spellcheck: false }));
     const choice = (value, text, action) => button({ value }, () => this.#attempt(action), text);
+    const isWhole = !hasParts(this.#plan);
     return html('div', { class: 'tools' },
-      choice('keep', 'Keep', () => this.#treat('keep')),
+      isWhole ? choice('keep', 'Keep', () => this.#treat('keep')) : '',
       this.#conflict.cause === 'incremented' ? choice('subtract', 'Subtract the bad writes', () => this.#treat('subtract')) : '',
       canMerge ? choice('merge', 'Merge', () => this.#treat('merge')) : '',
-      choice('restore', before ? 'Restore, and drop later writes' : 'Restore: delete the key', () => this.#treat('restore')),
+      isWhole ? choice('restore', before ? 'Restore, and drop later writes' : 'Restore: delete the key', () => this.#treat('restore')) : '',
       ...(before ? [choice('copy', 'Copy the old value to', () => this.#copy(before[3], searchedBytes(name.value))), name] : []));
   }
 

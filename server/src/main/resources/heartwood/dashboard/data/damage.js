@@ -8,8 +8,8 @@ import { clock } from '../words.js';
 import { clipped as expandable } from './cells.js';
 import { decodeRest, drawDecoded, mapInTurn } from './decoded.js';
 import { button, counted, dateOf, pagedList } from './elements.js';
+import { optionWords, patternWords } from './plan.js';
 import { commandText, decodeName, makeChange, makeDiff, showRevision, shown } from './revision.js';
-import { excludeWords, expiryWords, writerWords } from './rewind.js';
 import { DOCUMENT, TYPES, sizeText } from './types.js';
 
 const PAGE = 20;
@@ -34,7 +34,7 @@ const WHOLE = { key: 'whole key', move: 'whole key', doubt: 'uncertain' };
 /**
  * A function that reads the page at a cursor.
  *
- * @param {import('./rewind.js').Plan} plan
+ * @param {import('./plan.js').Plan} plan
  * @param {{database: number, key: string}} target
  */
 export function conflictPages(plan, { database, key }, mode, ...options) {
@@ -43,9 +43,9 @@ export function conflictPages(plan, { database, key }, mode, ...options) {
   return cursor => pageSize.read(count => call([...words, 'CURSOR', cursor, 'COUNT', count], { database, mayBeLarge: true }));
 }
 
-/** @param {import('./rewind.js').Plan} plan */
-export const conflictWords = (plan, key, mode) => ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, 'ONCONFLICT', mode,
-  ...expiryWords(plan), ...writerWords(plan), ...excludeWords(plan), ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
+/** @param {import('./plan.js').Plan} plan */
+export const conflictWords = (plan, key, onConflict) =>
+  ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, ...patternWords(plan), ...optionWords({ ...plan, onConflict })];
 
 /**
  * @param {Unit[]} units

@@ -5,7 +5,8 @@ import { say, set } from '../svg.js';
 import { count } from '../words.js';
 import { Deletion, mayDeleteKeys } from './deletes.js';
 import { byId, counted } from './elements.js';
-import { commandOf, lastRevision, unpin } from './rewind.js';
+import { commandOf } from './plan.js';
+import { lastRevision, unpin } from './rewind.js';
 import { TYPES } from './types.js';
 
 /**
@@ -23,7 +24,7 @@ export class DeleteDialog {
   /**
    * @param {object} listener
    * @param {() => void} listener.onWritten
-   * @param {(plan: import('./rewind.js').Plan) => Promise<void>} listener.onUndo previews the plan, and pins its moment
+   * @param {(plan: import('./plan.js').Plan) => Promise<void>} listener.onUndo previews the plan, and pins its moment
    * @param {() => string} listener.addresses
    */
   constructor(listener) {
@@ -177,6 +178,6 @@ const resultOf = ({ deletedCount, uncertainCount }) => (deletedCount + uncertain
 /**
  * Removes the pin of a deletion. If that fails, the pin expires.
  *
- * @param {import('./rewind.js').Plan | null} undo
+ * @param {import('./plan.js').Plan | null} undo
  */
 const release = undo => Promise.allSettled(undo ? [unpin(undo)] : []);

@@ -32,7 +32,7 @@ export class Deletion {
   /** Says why some or all keys cannot come back; empty if all can. */
   warning = '';
   canUndo = false;
-  /** @type {import('./rewind.js').Plan | null} set before the first write, if the deletion can be undone. It has no end yet */
+  /** @type {import('./plan.js').Plan | null} set before the first write, if the deletion can be undone. It has no end yet */
   undo = null;
 
   #client = `heartwood-delete-${crypto.getRandomValues(new BigUint64Array(1))[0].toString(36)}`;

@@ -5,6 +5,7 @@ import { callAll } from '../commands.js';
 import { html } from '../svg.js';
 import { conflictWords } from './damage.js';
 import { button, byId, counted } from './elements.js';
+import { hasParts } from './plan.js';
 
 /** Any further key is judged by its cause alone, so that a preview does not take minutes. */
 const EXAMINED_KEYS = 5000;
@@ -12,10 +13,13 @@ const BATCH_KEYS = 25;
 const PAGE = 20;
 
 /**
- * @typedef {import('./rewind.js').Plan} Plan
+ * @typedef {import('./plan.js').Plan} Plan
  * @typedef {import('./rewind.js').Conflict} Conflict
  * @typedef {{units: any[][], isLast: boolean}} Page
  */
+
+/** The causes of keys that the options of the undo do not fit, so that no merge helps. */
+export const UNFIT = ['commands', 'existence', 'ids'];
 
 /** Whether good writes have replaced all that is left of the damage. */
 export const isRight = ({ cause }) => cause === 'overwritten';
@@ -31,16 +35,54 @@ const merges = ({ onConflict }) => onConflict === 'merge' || onConflict === 'sub
  * @param {() => boolean} isWanted ends the work early when it is false
  */
 export async function diagnose(plan, conflicts, isWanted) {
-  const open = conflicts.filter(conflict => !isRight(conflict) && !['undo', 'unknown'].includes(conflict.cause));
+  const lists = plan.requeues || plan.onConflict === 'restore' || hasParts(plan) ? [] : conflicts.filter(({ type, cause }) => type === 'list' && cause !== 'undo');
+  await inBatches(lists, isWanted, (database, batch) => tryRequeue(plan, database, batch));
+  const open = conflicts.filter(conflict => !isRight(conflict) && !['undo', 'unknown', 'queue', ...UNFIT].includes(conflict.cause));
   for (const conflict of open) {
     const mayMerge = !merges(plan) && !['list', 'string'].includes(conflict.type);
     conflict.remedy = conflict.cause === 'incremented' && plan.onConflict !== 'subtract' ? 'subtract' : mayMerge ? 'merge' : undefined;
   }
-  const examined = open.slice(0, EXAMINED_KEYS);
+  await inBatches(open, isWanted, (database, batch) => examine(plan, database, batch));
+}
+
+/** @param {Conflict[]} conflicts */
+async function inBatches(conflicts, isWanted, visit) {
+  const examined = conflicts.slice(0, EXAMINED_KEYS);
   for (const database of new Set(examined.map(conflict => conflict.database))) {
     const some = examined.filter(conflict => conflict.database === database);
     for (let first = 0; first < some.length && isWanted(); first += BATCH_KEYS) {
-      await examine(plan, database, some.slice(first, first + BATCH_KEYS));
+      await visit(database, some.slice(first, first + BATCH_KEYS));
+    }
+  }
+}
+
+/**
+ * The first page of TIMELINE CONFLICTS for each key.
+ *
+ * @param {Plan} plan
+ * @param {Conflict[]} some
+ * @returns {Promise<Map<Conflict, Page>>} without the keys whose page could not be read
+ */
+async function readPages(plan, database, some, mode, option) {
+  const commands = some.map(({ key }) => [...conflictWords(plan, key, mode), option, 'COUNT', PAGE]);
+  const results = await callAll(commands, { database, mayBeLarge: true }).catch(() => []); // The replies may be too large together.
+  const pages = new Map();
+  results.forEach(({ reply }, i) => reply && pages.set(some[i], { units: reply[1], isLast: reply[0] === '0' }));
+  return pages;
+}
+
+/**
+ * Marks the lists that requeueing repairs, and names what prevents it for others. Cluster version 11 refuses the option, so nothing is marked.
+ *
+ * @param {Plan} plan
+ * @param {Conflict[]} lists
+ */
+async function tryRequeue(plan, database, lists) {
+  for (const [conflict, { units, isLast }] of await readPages({ ...plan, requeues: true }, database, lists, plan.onConflict, 'WITHCAUSES')) {
+    if (isLast && units.length === 0) {
+      Object.assign(conflict, { cause: 'queue', remedy: 'requeue', isRepairable: true });
+    } else {
+      conflict.cause = units.map(causeOf).find(cause => cause === 'ids' || cause === 'move') ?? conflict.cause;
     }
   }
 }
@@ -50,14 +92,7 @@ export async function diagnose(plan, conflicts, isWanted) {
  * @param {Conflict[]} batch
  */
 async function examine(plan, database, batch) {
-  /** @returns {Promise<Map<Conflict, Page>>} without the keys whose page could not be read */
-  async function read(some, mode, option) {
-    const commands = some.map(({ key }) => [...conflictWords(plan, key, mode), 'MATCH', plan.pattern, option, 'COUNT', PAGE]);
-    const results = await callAll(commands, { database, mayBeLarge: true }).catch(() => []); // The replies may be too large together.
-    const pages = new Map();
-    results.forEach(({ reply }, i) => reply && pages.set(some[i], { units: reply[1], isLast: reply[0] === '0' }));
-    return pages;
-  }
+  const read = (some, mode, option) => readPages(plan, database, some, mode, option);
   const merged = await read(batch, merges(plan) ? plan.onConflict : 'merge', 'WITHCAUSES');
   const untouched = await read(merges(plan) ? [] : batch, 'merge', 'PREVIEW');
   const subtracted = await read(batch.filter(conflict => merged.get(conflict)?.units.some(unit => causeOf(unit) === 'incremented')), 'subtract', 'WITHCAUSES');
@@ -99,13 +134,17 @@ function judge(plan, conflict, merged, untouched, subtracted) {
  */
 export function drawRecommendation(plan, conflicts, open) {
   const helped = conflicts.filter(({ state, remedy }) => !state && remedy);
+  const queues = helped.filter(({ remedy }) => remedy === 'requeue');
   const sparesRightKeys = plan.onConflict === 'restore' && conflicts.some(isRight);
   byId('conflicts-advice').hidden = helped.length === 0 && !sparesRightKeys;
-  const onConflict = helped.some(({ remedy }) => remedy === 'subtract') ? 'subtract' : 'merge';
+  const needsPolicy = helped.length > queues.length || sparesRightKeys;
+  const policy = helped.some(({ remedy }) => remedy === 'subtract') ? 'subtract' : 'merge';
+  const advised = { ...plan, onConflict: needsPolicy ? policy : plan.onConflict, requeues: plan.requeues || queues.length > 0 };
+  const name = [needsPolicy && policy, queues.length > 0 && 'requeue'].filter(Boolean).join(' and ');
   const repairedCount = helped.filter(({ isRepairable }) => isRepairable).length;
   const partCount = helped.length - repairedCount;
   byId('conflicts-advice').replaceChildren(
-    html('span', {}, html('b', {}, `Recommended: ${onConflict}.`), ' It keeps the later writes',
+    html('span', {}, html('b', {}, `Recommended: ${name}.`), ' It keeps the later writes',
       repairedCount > 0 ? `, and repairs ${counted(repairedCount, 'key')}.` : '.', partCount > 0 ? ` It may repair ${counted(partCount, 'key')} in part.` : ''),
-    button({}, () => open({ ...plan, onConflict }), `Preview with ${onConflict}…`));
+    button({}, () => open(advised), `Preview with ${name}…`));
 }

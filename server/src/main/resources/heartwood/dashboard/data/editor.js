@@ -6,7 +6,7 @@ import { NoAnswer, ReplyLost } from '../nodes.js';
 import { html, say } from '../svg.js';
 import { ELEMENTS, KeyChanged, creatableTypes, targetOf, write } from './edits.js';
 import { button, byId } from './elements.js';
-import { keyCommand } from './rewind.js';
+import { keyCommand } from './plan.js';
 import { TYPES } from './types.js';
 
 const MAX_BYTES = 1024 * 1024;

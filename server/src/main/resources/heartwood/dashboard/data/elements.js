@@ -3,6 +3,8 @@
 import { html, say } from '../svg.js';
 import { clock, count } from '../words.js';
 
+const NAMED = 3;
+
 /** @returns {any} the element with an id, whatever its kind */
 export const byId = id => document.getElementById(id);
 
@@ -17,6 +19,9 @@ export const fieldsOf = flat => Object.fromEntries(flat.flatMap((name, i) => (i 
 
 /** Such as "1 key" or "2,000 keys". */
 export const counted = (number, one, many = `${one}s`) => `${count(number)} ${number === 1 ? one : many}`;
+
+/** Names the first texts, and counts the others. */
+export const some = (texts, separator) => texts.slice(0, NAMED).join(separator) + (texts.length > NAMED ? ` and ${count(texts.length - NAMED)} more` : '');
 
 /** A rounded size, such as "1.5 KB". */
 export function bytesText(bytes) {

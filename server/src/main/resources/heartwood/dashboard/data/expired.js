@@ -3,9 +3,9 @@
 import { quoted } from '../bytes.js';
 import { html } from '../svg.js';
 import { button, byId, counted } from './elements.js';
-import { commandOf } from './rewind.js';
+import { commandOf, hasParts } from './plan.js';
 
-/** @typedef {import('./rewind.js').Plan} Plan */
+/** @typedef {import('./plan.js').Plan} Plan */
 
 const CHOICES = {
   renew: ['Renew them…', 'They get their old values and a renewed TTL, as sessions need.'],
@@ -28,6 +28,9 @@ export function drawExpired(plan, tally, open, addresses) {
 function choicesOf(plan, keyCount, open, addresses) {
   if (keyCount === 0) {
     return [];
+  }
+  if (hasParts(plan)) {
+    return [html('p', { class: 'alarm' }, `The bad writes stay in ${counted(keyCount, 'key')} with an expired old value. An undo of fields or paths changes no expiry.`)];
   }
   const reason = plan.onExpired === 'renew' ? 'History does not prove that such a key has existed ever since, so its session may have ended.'
     : 'An undo leaves such a key alone, because reviving a lock or a token can do harm.';

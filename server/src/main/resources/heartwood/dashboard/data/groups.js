@@ -2,6 +2,7 @@
 
 import { quoted, readable } from '../bytes.js';
 import { html, say, set } from '../svg.js';
+import { UNFIT } from './diagnosis.js';
 import { button, byId, counted } from './elements.js';
 
 const SHOWN_GROUPS = 100;
@@ -16,6 +17,10 @@ const CAUSES = {
   doubt: 'uncertain: a later write may depend on a bad write',
   undo: 'an earlier undo is in the way',
   move: 'may hold the only copy of moved data',
+  queue: 'deleted, and pushed to since: requeueing gives the old elements back',
+  commands: 'a transaction or script also ran other commands on the key: choose a field or path',
+  existence: 'the undo would have to create or delete the key, which an undo of fields or paths never does',
+  ids: 'the deleted list held ids that are in use again: leave its queue out, and add the old jobs under new ids',
   unknown: 'written since'
 };
 
@@ -29,6 +34,7 @@ const CAUSES = {
  * @param {object} actions
  * @param {(conflicts: Conflict[]) => void} actions.list shows the keys one by one
  * @param {((conflicts: Conflict[], choice: string) => Promise<void>) | null} actions.treat null in a preview
+ * @param {boolean} actions.isOfParts whether the undo has fields or paths, and so takes no key as a whole
  */
 export function drawGroups(conflicts, actions) {
   const groups = groupsOf(conflicts.filter(({ state }) => !state));
@@ -51,25 +57,29 @@ function groupsOf(conflicts) {
 }
 
 /** @param {Group} group */
-function makeGroup({ database, prefix, cause, conflicts }, { list, treat }) {
+function makeGroup({ database, prefix, cause, conflicts }, { list, treat, isOfParts }) {
   const choice = (value, text) => button({ value }, async () => {
     byId('conflicts').inert = true;
     say(byId('groups-error'), '');
     await treat(conflicts, value).catch(error => say(byId('groups-error'), error.message));
     byId('conflicts').inert = false;
   }, text);
-  const canMerge = !['overwritten', 'move', 'undo'].includes(cause) && conflicts.some(({ isMerged, type }) => !isMerged && type !== 'list');
+  const canMerge = !['overwritten', 'move', 'undo', ...UNFIT].includes(cause) && conflicts.some(({ isMerged, type }) => !isMerged && type !== 'list');
   const name = button({ title: 'List these keys below' }, () => {
     byId('conflict-groups').querySelectorAll('[aria-current]').forEach(other => set(other, { 'aria-current': null }));
     set(name, { 'aria-current': true });
     list(conflicts);
   }, html('b', {}, counted(conflicts.length, 'key')), ' ', prefix ? html('code', {}, `${quoted(prefix)}*`) : 'without a prefix',
-  html('span', { class: 'quiet' }, `db ${database} · ${CAUSES[cause]}${fieldsText(conflicts)}`));
+  html('span', { class: 'quiet' }, `db ${database} · ${causeText(cause, conflicts)}${fieldsText(conflicts)}`));
   return html('li', { 'data-group': `${quoted(prefix)} ${cause}` }, name, !treat ? '' : html('span', {},
     cause === 'incremented' ? choice('subtract', 'Subtract the bad writes') : canMerge ? choice('merge', 'Merge') : '',
     // A restore would replace right values by old ones.
-    choice('keep', 'Keep'), cause === 'overwritten' ? '' : choice('restore', 'Restore, and drop later writes')));
+    isOfParts ? '' : choice('keep', 'Keep'), isOfParts || cause === 'overwritten' ? '' : choice('restore', 'Restore, and drop later writes')));
 }
+
+/** @param {Conflict[]} conflicts */
+const causeText = (cause, conflicts) =>
+  CAUSES[cause] + (cause === 'move' && conflicts.some(({ type }) => type === 'list') ? ', or held jobs that workers may have finished' : '');
 
 /** @param {Conflict[]} conflicts */
 function fieldsText(conflicts) {

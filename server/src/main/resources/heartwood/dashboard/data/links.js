@@ -1,24 +1,19 @@
 // A plan as the fields of the data browser's address, and back. So a link or a reload opens the same preview.
 
 import { quoted } from '../bytes.js';
+import { OPTIONS, optionsOf, usualPolicy } from './plan.js';
 import { searchedBytes } from './scan.js';
 
-/** @typedef {import('./rewind.js').Plan} Plan */
-
-/** The lists of a plan, by the name of the field that is repeated for each of their values. */
-const LISTS = { exclude: 'excluded', address: 'addresses', connection: 'connections', command: 'commands' };
+/** @typedef {import('./plan.js').Plan} Plan */
 
 /**
  * @param {Plan} plan
  * @returns {string[][]} names and values
  */
 export function fieldsOfPlan(plan) {
-  const { to, until, database, pattern, isOnlyRewound, by, client, onConflict, onExpired } = plan;
-  const text = bytes => (bytes === undefined ? undefined : quoted(bytes));
-  const single = { to, until, in: database ?? 'all', match: text(pattern), only: isOnlyRewound ? 'rewound' : undefined,
-    by: text(by), client: text(client), conflicts: onConflict, expired: onExpired };
-  return [...Object.entries(single).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])),
-    ...Object.entries(LISTS).flatMap(([name, list]) => (plan[list] ?? []).map(value => [name, quoted(value)]))];
+  const { to, until, database, pattern, excluded = [] } = plan;
+  return [['to', String(to)], ['until', String(until)], ['in', String(database ?? 'all')], ['match', quoted(pattern)], ...excluded.map(each => ['exclude', quoted(each)]),
+    ...optionsOf(plan).map(([{ name, form }, value]) => [name, form === 'flag' ? (name === 'only' ? 'rewound' : 'yes') : quoted(value)])];
 }
 
 /**
@@ -31,6 +26,15 @@ export const linkOf = (plan, hasPreview) => `#${new URLSearchParams([
   ['db', String(plan.database ?? 0)], ['at', `@${plan.to}`], ['compare', `@${plan.until}`], ['list', 'changes'], ...(hasPreview ? fieldsOfPlan(plan) : [])])}`;
 
 /**
+ * The fragment that sums up the changes of a range in a database. A time before the first write stays a time,
+ * because the summary then compares each value with its first one.
+ *
+ * @param {import('./writers.js').Range} range
+ */
+export const linkOfRange = ({ to, until, moments }, database) =>
+  `#${new URLSearchParams([['db', String(database)], ['at', to === 0 ? moments[0] : `@${to}`], ['compare', `@${until}`], ['list', 'changes']])}`;
+
+/**
  * The fragment that previews the undo of a flush or a mass deletion.
  *
  * @param {any} event as a node reports it
@@ -39,9 +43,9 @@ export function linkOfEvent({ kind, change }) {
   if (kind === 'flush') {
     return `#undo=${change.revision}`;
   }
-  // An event has no address, so the page reads it from the first write.
+  // An event has no patterns and no addresses, so losses.js completes this plan.
   return `#${new URLSearchParams([['to', change.firstRevision - 1], ['until', change.revision], ['in', change.databases[0]],
-    ['connection', change.connection], ['address-of', change.firstRevision], ...change.commands.map(name => ['command', name])])}`;
+    ['connection', change.connection], ['notice', 'deletion'], ...change.commands.map(name => ['command', name])])}`;
 }
 
 /** @param {URLSearchParams} fields */
@@ -59,12 +63,8 @@ export function planOfFields(fields) {
   if (to === null || until === null) {
     return null;
   }
-  const bytes = name => (fields.has(name) ? searchedBytes(fields.get(name)) : undefined);
-  const hasWriter = ['by', 'client', 'address', 'connection', 'command'].some(name => fields.has(name));
-  return {
-    to, until, database, pattern: bytes('match') ?? '*', isOnlyRewound: fields.has('only'), by: bytes('by'), client: bytes('client'),
-    ...Object.fromEntries(Object.entries(LISTS).map(([name, list]) => [list, fields.getAll(name).map(searchedBytes)])),
-    onConflict: ['keep', 'merge', 'subtract', 'restore'].find(each => each === fields.get('conflicts')) ?? (hasWriter ? 'merge' : undefined),
-    onExpired: ['delete', 'renew'].find(each => each === fields.get('expired'))
-  };
+  const values = name => fields.getAll(name).map(searchedBytes);
+  const options = Object.fromEntries(OPTIONS.map(({ property, name, form, choices }) =>
+    [property, form === 'flag' ? fields.has(name) : form === 'list' ? values(name) : values(name).find(each => choices?.includes(each) ?? true)]));
+  return { to, until, database, pattern: values('match')[0] ?? '*', excluded: values('exclude'), ...options, onConflict: options.onConflict ?? usualPolicy(options) };
 }

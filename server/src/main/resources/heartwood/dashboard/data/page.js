@@ -3,10 +3,11 @@
 //   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js or query.js; results.js has the table
 //                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws, editor.js and edits.js write
 //                             ├─ versions.js  the history of the key; revision.js draws what one write changed
+//                             ├─ changes.js   what changed by pattern and field, in the table of summary.js
 //                             ├─ deleter.js   the count and the run of deletes.js, for the keys of a pattern
-//                             └─ restore.js   the preview and the run of rewind.js, with authors.js, conflicts.js, diagnosis.js, groups.js and expired.js
+//                             └─ restore.js   the preview and the run of rewind.js, with scope.js, summary.js, authors.js, conflicts.js, diagnosis.js, groups.js and expired.js
 //
-// writers.js lists who wrote what, with links (links.js) to each undo.
+// plan.js describes an undo. writers.js lists who wrote what, with links (links.js) to each undo. losses.js finds the undo of a notice.
 // ../decode/decoder.js turns serialized and compressed values into text. decoded.js shows that text in the dialogs.
 
 import { clientAddressesOf } from '../addresses.js';
@@ -17,13 +18,14 @@ import { FlushNotice } from '../flushes.js';
 import { Login } from '../login.js';
 import { TokenNeeded, status } from '../nodes.js';
 import { html, say, set } from '../svg.js';
+import { ChangesPane } from './changes.js';
 import { DeleteDialog } from './deleter.js';
 import { byId, counted } from './elements.js';
 import { fieldsOfPlan, linkOf, numberIn, planOfFields } from './links.js';
+import { planOfDeletion, planOfFlush } from './losses.js';
 import { Moments, at, rangeOf } from './moments.js';
 import { QueryForm } from './query.js';
 import { RestoreDialog } from './restore.js';
-import { readRevision } from './revision.js';
 import { ChangeScan, KeyScan, searchOf, searchedBytes } from './scan.js';
 import { Tree } from './tree.js';
 import { TYPES } from './types.js';
@@ -58,7 +60,8 @@ const value = new ValuePane(newKey => {
   openKey = newKey ?? openKey;
   refresh();
 });
-const versions = new Versions(moments);
+const versions = new Versions(moments, showSimilar);
+const changes = new ChangesPane({ onKey: choose, onUndo: plan => restore.open(plan) }, drawPanes);
 const commandBar = new CommandBar(byId('command'), refresh);
 const flushNotice = new FlushNotice();
 const login = new Login(true, () => {
@@ -76,7 +79,8 @@ const restore = new RestoreDialog({
     }
     refresh();
   },
-  addresses: () => clientAddresses
+  addresses: () => clientAddresses,
+  hasVersion12: () => changes.isAvailable
 });
 const deleter = new DeleteDialog({ onWritten: refresh, onUndo: plan => restore.open(plan), addresses: () => clientAddresses });
 
@@ -117,6 +121,7 @@ function drawTree() {
   byId('query-form').hidden = shownList !== 'query';
   byId('restore-changes').hidden = shownList !== 'changes' || !isComparing;
   byId('change-writers').replaceChildren();
+  changes.clear();
   const isSearchOfNow = shownList === 'keys' && first.word === null && search.name !== null;
   deleter.offer(isSearchOfNow ? { database: selectedDatabase(), pattern: search.pattern, type: byId('key-type').value } : null);
   if (shownList === 'keys') {
@@ -125,16 +130,34 @@ function drawTree() {
     tree.show(query.scan(selectedDatabase(), first));
   } else if (isComparing) {
     tree.show(new ChangeScan(selectedDatabase(), first, second, search));
-    listWriters({ to: first.revision, until: second.revision, moments: [first.word, second.word ?? 'now'] }, search.pattern);
+    listChanges({ to: first.revision, until: second.revision, moments: [first.word, second.word ?? 'now'] }, search.pattern);
   } else {
     tree.clear('These are the writers of the last hour. Move the first slider back to see what has changed since then.');
     const note = byId('change-writers').appendChild(html('p', { class: 'note' }, 'Reading…'));
-    rangeOf(-RECENT_MILLIS).then(range => note.isConnected && listWriters(range, search.pattern), error => say(note, error.message));
+    rangeOf(-RECENT_MILLIS).then(range => note.isConnected && listChanges(range, search.pattern),
+      error => [note, byId('changes-status')].forEach(each => say(each, error.message)));
   }
 }
 
-function listWriters(range, pattern) {
-  byId('change-writers').replaceChildren(writerList({ ...range, database: selectedDatabase(), pattern }, { onRows: rows => markWriters({ listed: rows }) }));
+function listChanges(interval, pattern) {
+  const range = { ...interval, database: selectedDatabase(), pattern };
+  byId('change-writers').replaceChildren(writerList(range, { onRows: rows => markWriters({ listed: rows }) }));
+  changes.show(range);
+}
+
+/** Leads from a version of the open key to the summary of the keys with its prefix. The mistake may have begun before that version. */
+async function showSimilar(millis) {
+  const [prefix] = /^[\w.-]+:/.exec(openKey) ?? [];
+  try {
+    const { moments: [first] } = await rangeOf(millis - RECENT_MILLIS);
+    byId('find').value = prefix ? `${prefix}*` : '';
+    shownList = 'changes';
+    openKey = null;
+    await moments.move({ first, second: null });
+    byId('changes-title').focus();
+  } catch (error) {
+    say(byId('versions-note'), error.message);
+  }
 }
 
 /** The marks are only a help. The list of changes says why it has no writers. */
@@ -152,16 +175,24 @@ function drawKey() {
   const { first, second, isComparing } = moments;
   writeAddress();
   tree.choose(openKey);
-  byId('no-key').hidden = openKey !== null || shownList === 'query';
-  byId('results').hidden = openKey !== null || shownList !== 'query';
-  byId('show-results').hidden = shownList !== 'query';
-  byId('open-key').hidden = openKey === null;
+  drawPanes();
   byId('restore-key').hidden = first.word === null;
   if (openKey !== null) {
     value.show(selectedDatabase(), openKey, isComparing ? [first, second] : [first]);
     versions.show(selectedDatabase(), openKey, isStale);
     isStale = false;
   }
+}
+
+function drawPanes() {
+  const hasSummary = shownList === 'changes' && changes.isAvailable;
+  byId('no-key').hidden = openKey !== null || shownList === 'query' || hasSummary;
+  byId('results').hidden = openKey !== null || shownList !== 'query';
+  byId('changes').hidden = openKey !== null || !hasSummary;
+  byId('show-results').hidden = shownList !== 'query' && !hasSummary;
+  say(byId('show-results'), hasSummary ? 'Back to what changed' : 'Back to the matches');
+  byId('open-key').hidden = openKey === null;
+  byId('versions').classList.toggle('summed', changes.isAvailable);
 }
 
 function choose(key) {
@@ -221,11 +252,12 @@ function readAddress() {
   isStale = true;
   moments.move({ first: fields.get('at'), second: fields.get('compare') });
   const plan = planOfFields(fields);
-  if (plan && number('address-of') !== null) {
-    // The connection alone selects the same writes. With its address, a later undo of that address contains this one.
-    readRevision(number('address-of')).catch(() => ({})).then(({ address }) => restore.open({ ...plan, addresses: address ? [address] : [] }));
-  } else if (plan) {
-    restore.open(plan);
+  const probed = changes.probe();
+  if (plan) {
+    const completed = fields.has('notice') ? planOfDeletion(plan) : fields.has('undo') ? planOfFlush(plan) : plan;
+    Promise.all([completed, probed]).then(([each]) => restore.open(each));
+  } else {
+    restore.leave();
   }
 }
 
@@ -267,6 +299,7 @@ byId('find').addEventListener('input', () => {
 for (const list of LISTS) {
   byId(`show-${list}`).addEventListener('click', () => {
     shownList = list;
+    openKey = list === 'changes' && changes.isAvailable ? null : openKey;
     moments.move();
   });
 }

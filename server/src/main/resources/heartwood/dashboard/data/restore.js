@@ -1,7 +1,7 @@
 // The dialog that previews a rewind (rewind.js), runs it, and says how to undo it.
 
-import { bytesOf, quoted, readable, wordsOf } from '../bytes.js';
-import { call, selectedDatabase } from '../commands.js';
+import { quoted } from '../bytes.js';
+import { call } from '../commands.js';
 import { html, say, set } from '../svg.js';
 import { count } from '../words.js';
 import { findReach } from './authors.js';
@@ -9,8 +9,10 @@ import { drawConflicts, drawMerges } from './conflicts.js';
 import { diagnose, isRight } from './diagnosis.js';
 import { byId, counted, timeOf } from './elements.js';
 import { drawExpired } from './expired.js';
-import { Tally, commandOf, hasWriter, isHeldAfter, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
-import { searchedBytes } from './scan.js';
+import { commandOf, hasParts, hasSelector } from './plan.js';
+import { Tally, isHeldAfter, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
+import { drawForm, planOfForm } from './scope.js';
+import { makePreview } from './summary.js';
 import { writerList } from './writers.js';
 
 /** The pin of a preview whose tab is closed, and that of a run that can be resumed. */
@@ -38,7 +40,7 @@ const OUTCOMES = {
 /** The outcomes of keys that do not get their old value. */
 const LEFT_OUT = ['skipped', 'expired', 'trimmed', 'purged', 'excluded', 'former_cache', 'dropped'];
 
-/** @typedef {import('./rewind.js').Plan} Plan */
+/** @typedef {import('./plan.js').Plan} Plan */
 
 export class RestoreDialog {
   #listener;
@@ -52,6 +54,7 @@ export class RestoreDialog {
    * @param {(plan: Plan | null) => void} listener.onPlan gets the plan that a reload should resume
    * @param {(isComplete: boolean) => void} listener.onWritten
    * @param {() => string} listener.addresses
+   * @param {() => boolean} listener.hasVersion12
    */
   constructor(listener) {
     this.#listener = listener;
@@ -63,28 +66,7 @@ export class RestoreDialog {
       event.preventDefault();
       this.#close();
     });
-    const typed = id => (byId(id).value === '' ? undefined : searchedBytes(byId(id).value));
-    const listed = id => byId(id).value.split(/[\s,]+/).filter(Boolean).map(bytesOf);
-    byId('restore-scope').addEventListener('change', ({ target }) => this.#change({
-      pattern: typed('restore-pattern') || '*',
-      database: byId('restore-database').value === '' ? null : Number(byId('restore-database').value),
-      by: typed('restore-by'),
-      client: typed('restore-client'),
-      addresses: listed('restore-addresses'),
-      connections: listed('restore-connections'),
-      commands: listed('restore-commands'),
-      // A quote that is not closed must not widen the undo.
-      excluded: wordsOf(byId('restore-excluded').value) ?? this.#job.plan.excluded,
-      onExpired: byId('restore-expiry').value || undefined,
-      ...(target.id === 'restore-conflicts' ? { onConflict: target.value } : {})
-    }));
-  }
-
-  /** As in `heartwood rewind`, conflicts are merged when a writer is chosen, unless the user says otherwise. */
-  #change(fields) {
-    const old = this.#job.plan;
-    const plan = { ...old, ...fields };
-    this.open(hasWriter(plan) === hasWriter(old) ? plan : { ...plan, onConflict: hasWriter(plan) ? 'merge' : undefined });
+    byId('restore-scope').addEventListener('change', ({ target }) => this.open(planOfForm(this.#job.plan, target)));
   }
 
   /**
@@ -107,7 +89,7 @@ export class RestoreDialog {
     try {
       job.pinned = this.#release(old).then(() => pin(plan, this.#unfinished.has(idOf(plan)) ? RUN_PIN_SECONDS : PREVIEW_PIN_SECONDS));
       await job.pinned;
-      if (plan.needsKeys && !hasWriter(plan)) {
+      if (plan.needsKeys && !hasSelector(plan)) {
         await requireKeys(plan.to);
         job.plan = { ...plan, needsKeys: false };
       }
@@ -124,6 +106,13 @@ export class RestoreDialog {
         this.#draw(job, `Comparing: ${counted(job.tally.total, 'key')} so far…`);
       }
       await diagnose(plan, job.tally.conflicts, () => job === this.#job);
+      const summary = job === this.#job ? await makePreview(plan, keyCount => {
+        this.#draw(job, `Summing up: ${counted(keyCount, 'key')} so far…`);
+        return job === this.#job;
+      }) : [];
+      if (job === this.#job) {
+        byId('restore-summary').replaceChildren(...summary);
+      }
       job.state = 'previewed';
       this.#draw(job, job.tally.changed || job.tally.restoresIndexes ? `This would change ${counted(job.tally.changed, 'key')}. No key was changed yet.`
         : job.tally.conflictCount > 0 || leftOutOf(job).length > 0 ? 'No key can be changed.' : 'Nothing to undo.');
@@ -180,13 +169,12 @@ export class RestoreDialog {
   }
 
   /** Runs the treatment of a conflict, so that the undo of the job includes it. */
-  async #write(job, action, onConflict) {
+  async #write(job, action) {
     job.before ??= await lastRevision();
-    job.hasSubtracted ||= onConflict === 'subtract';
     try {
       return await action();
     } finally {
-      job.undo = await undoOf(job.hasSubtracted ? { ...job.plan, onConflict: 'subtract' } : job.plan, job.before);
+      job.undo = await undoOf(job.plan, job.before);
       job.state = 'done';
       this.#draw(job, job.tally.changed ? doneText(job, true) : '');
       this.#listener.onWritten(false);
@@ -206,8 +194,15 @@ export class RestoreDialog {
     if (job === this.#job) {
       byId('conflicts').hidden = job.tally.conflictCount === 0;
       byId('merges').hidden = job.state !== 'previewed' || drawMerges(job.plan, job.tally) === 0;
-      drawConflicts(job.plan, job.tally, mayWrite ? (action, onConflict) => this.#write(job, action, onConflict) : null,
+      drawConflicts(job.plan, job.tally, mayWrite ? action => this.#write(job, action) : null,
         other => this.open(other), this.#listener.addresses());
+    }
+  }
+
+  /** Closes the dialog for a link that leads elsewhere. A run goes on. */
+  leave() {
+    if (this.#job && this.#job.state !== 'running') {
+      this.#close();
     }
   }
 
@@ -234,22 +229,12 @@ export class RestoreDialog {
   }
 
   /** @param {Plan} plan */
-  #drawPlan({ key, pattern = '*', database, isOnlyRewound, by, client, addresses = [], connections = [], commands = [], excluded = [], onConflict = 'keep', onExpired = '' }) {
-    say(byId('restore-title'), key !== undefined ? `Restore ${quoted(key)}` : isOnlyRewound ? 'Undo a restore' : 'Undo the changes of an interval');
+  #drawPlan(plan) {
+    say(byId('restore-title'), plan.key !== undefined ? `Restore ${quoted(plan.key)}` : plan.isOnlyRewound ? 'Undo a restore' : 'Undo the changes of an interval');
     say(byId('restore-interval'), '');
-    byId('restore-scope').hidden = key !== undefined;
-    byId('restore-pattern').value = readable(pattern);
-    byId('restore-writer').hidden = Boolean(isOnlyRewound);
-    byId('restore-by').value = by === undefined ? '' : quoted(by);
-    byId('restore-client').value = client === undefined ? '' : quoted(client);
-    Object.entries({ addresses, connections, commands }).forEach(([name, values]) => { byId(`restore-${name}`).value = values.map(readable).join(' '); });
-    byId('restore-excluded').value = excluded.map(quoted).join(' ');
     byId('writers').replaceChildren();
-    byId('restore-conflicts').value = onConflict;
-    byId('restore-expiry').value = onExpired;
-    const one = database ?? selectedDatabase();
-    byId('restore-database').replaceChildren(html('option', { value: '' }, 'all databases'), html('option', { value: one }, `database ${one}`));
-    byId('restore-database').value = database ?? '';
+    byId('restore-summary').replaceChildren();
+    drawForm(plan, this.#listener.hasVersion12());
   }
 
   #draw(job, text) {
@@ -261,7 +246,8 @@ export class RestoreDialog {
     set(byId('restore'), { 'data-state': state });
     say(byId('restore-status'), text);
     byId('restore-beginning').hidden = plan.to !== 0 || hasRun;
-    say(byId('restore-others'), hasRun ? '' : job.reach.others);
+    say(byId('restore-others'), hasRun ? '' : [job.reach.others, ...plan.warnings ?? []].filter(Boolean).join(' '));
+    byId('restore-summary').hidden = hasRun;
     byId('writers').hidden = hasRun;
     byId('restore-revived').hidden = tally.revivedCount === 0;
     byId('restore-space').hidden = tally.space.warning === null;
@@ -323,8 +309,15 @@ async function intervalText(plan) {
   const nameOf = async revision => (revision === 0 ? 'the beginning (@0)'
     : `${timeOf((await call(['TIMELINE', 'RESOLVE', `@${revision}`]))[1])} (@${revision})`);
   return until === null ? `The key gets the type, value and expiry that it had at ${await nameOf(to)}, whatever it holds by then.`
-    : `This undoes the ${plan.isOnlyRewound ? 'restores' : 'writes'}${hasWriter(plan) ? ' of the chosen writer' : ''} after ${await nameOf(to)}, up to ${await nameOf(until)}.`
-      + ' Where a key was written again since, that is a conflict.';
+    : `This undoes ${writesText(plan)} after ${await nameOf(to)}, up to ${await nameOf(until)}.`
+      + (hasParts(plan) ? ' It changes no other part, and creates or deletes no key.' : ' Where a key was written again since, that is a conflict.');
+}
+
+/** @param {Plan} plan */
+function writesText(plan) {
+  const hasWriter = hasSelector({ ...plan, isOnlyDeleted: false });
+  const writes = plan.isOnlyRewound ? 'the restores' : plan.isOnlyDeleted ? 'the deletions' : hasParts(plan) && !hasWriter ? 'all writes, good or bad,' : 'the writes';
+  return `${writes}${hasWriter ? ' of the chosen writer' : ''}${hasParts(plan) ? ` to the chosen ${plan.fields?.length > 0 ? 'fields' : 'paths'}` : ''}`;
 }
 
 /**

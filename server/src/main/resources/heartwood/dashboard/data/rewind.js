@@ -1,9 +1,9 @@
 // Undoes the changes between two revisions, as `heartwood rewind` does (docs/history/undo.md). Both ends are
 // fixed, so every run finds the same keys, and a page may be sent twice.
 
-import { hexOf, quoted } from '../bytes.js';
 import { DATABASE_COUNT, PageSize, call, keptLogin, replyOf, send } from '../commands.js';
 import { literal } from './globs.js';
+import { keyCommand, optionWords, patternWords } from './plan.js';
 
 const PAGE_KEYS = 10_000;
 const MAX_ATTEMPTS = 5;
@@ -33,25 +33,7 @@ const SEARCHED_VERSIONS = 1000;
 /** The reply to a page comes only when all its keys are copied, and one key may be very large. */
 const TIMEOUT_SECONDS = 600;
 
-/**
- * @typedef {object} Plan
- * @property {number} to the last revision at which the data was right
- * @property {number | null} until keys that were written after it are kept. Null only for one key, and in a printed command
- * @property {number | null} database null for all
- * @property {string} [key] the only key; otherwise there is a pattern
- * @property {string} [pattern]
- * @property {boolean} [isOnlyRewound] whether to take only the keys that a REWIND wrote last
- * @property {string} [blockedIn] only in a printed command: it takes just the keys in which the undo of this interval is blocked
- * @property {boolean} [needsKeys] whether `to` is refused if the cluster held no key then
- * @property {string} [by] the only user whose writes are undone
- * @property {string} [client] a pattern for the names of the connections whose writes are undone
- * @property {string[]} [addresses] if there are any, only the writes from one of them are undone
- * @property {string[]} [connections] likewise
- * @property {string[]} [commands] likewise
- * @property {string[]} [excluded] the patterns of the keys that are left out
- * @property {string} [onConflict] keep, merge, subtract or restore; without it, keep
- * @property {string} [onExpired] delete or renew; without it, a key whose old value has expired stays as it is
- */
+/** @typedef {import('./plan.js').Plan} Plan */
 
 /**
  * @typedef {object} Conflict a key that was damaged, and written again since
@@ -60,9 +42,9 @@ const TIMEOUT_SECONDS = 600;
  * @property {string} type
  * @property {number} loss how many of its elements stay damaged
  * @property {boolean} isRecreated
- * @property {string} cause as REWIND names it, or `undo` if an earlier undo is in the way
+ * @property {string} cause as REWIND names it, `undo` if an earlier undo is in the way, or `queue` if requeueing repairs it
  * @property {{revision: number, remedy: Plan}} [obstacle] that undo, and the plan that gets past it
- * @property {string} [remedy] merge or subtract, if that restores more of the key
+ * @property {string} [remedy] merge, subtract or requeue, if that restores more of the key
  * @property {boolean} [isRepairable] whether the remedy leaves no damage
  * @property {string[]} [fields] the first fields that are both damaged and written since
  * @property {boolean} [isMerged]
@@ -155,8 +137,7 @@ export async function* pages(plan, isDryRun, tally) {
     return;
   }
   const pageSize = new PageSize(PAGE_KEYS);
-  const words = ['REWIND', 'MATCH', plan.pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, ...expiryWords(plan), ...excludeWords(plan),
-    'WITHMISSING', 'WITHCAUSES', 'ONCONFLICT', plan.onConflict ?? 'keep', ...writerWords(plan), ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
+  const words = [...pageCommand(plan), 'WITHMISSING', 'WITHCAUSES'];
   for (const database of databasesOf(plan)) {
     let cursor = '0';
     do {
@@ -176,13 +157,19 @@ export async function* pages(plan, isDryRun, tally) {
   }
 }
 
+/** @param {Plan} plan */
+function pageCommand(plan) {
+  const [match, pattern, ...excluded] = patternWords(plan);
+  return ['REWIND', match, pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, ...excluded, ...optionWords(plan)];
+}
+
 /**
  * @param {Plan} plan
  * @param {Conflict} conflict
  */
 async function findObstacle(plan, conflict) {
   const { database, key } = conflict;
-  const words = ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, ...writerWords(plan), ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : []), 'OBSTACLE'];
+  const words = ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, ...optionWords(plan), 'OBSTACLE'];
   const [, [row]] = await call(words, { database, mayBeLarge: true }).catch(() => ['0', []]); // The key then stays a doubt.
   if (row) {
     const [revision, to, until, action] = row;
@@ -194,25 +181,6 @@ async function findObstacle(plan, conflict) {
 
 /** @param {Plan} plan */
 export const databasesOf = ({ database }) => (database === null ? [...Array(DATABASE_COUNT).keys()] : [database]);
-
-/** @param {Plan} plan */
-export const writerWords = plan =>
-  [...(plan.by === undefined ? [] : ['BY', plan.by]), ...(plan.client === undefined ? [] : ['CLIENT', plan.client]), ...senderWords(plan)];
-
-/** @param {Plan} plan */
-export const hasWriter = plan => writerWords(plan).length > 0;
-
-/** @param {Plan} plan */
-const senderWords = ({ addresses, connections, commands }) =>
-  [...repeated('ADDRESS', addresses), ...repeated('CONNECTION', connections), ...repeated('COMMAND', commands)];
-
-/** @param {Plan} plan */
-export const excludeWords = ({ excluded }) => repeated('EXCLUDE', excluded);
-
-const repeated = (option, values = []) => values.flatMap(value => [option, value]);
-
-/** @param {Plan} plan */
-export const expiryWords = ({ onExpired }) => (onExpired === undefined ? [] : ['ONEXPIRED', onExpired]);
 
 /**
  * Divides conflicts into those that one REWIND can name. A key that looks like a keyword goes alone.
@@ -243,16 +211,15 @@ export function batchesOf(plan, conflicts) {
 export async function treat(plan, keys) {
   const [key, ...others] = keys;
   const options = { database: plan.database, timeoutSeconds: TIMEOUT_SECONDS, mayBeLarge: true };
-  const choice = ['ONCONFLICT', plan.onConflict, ...expiryWords(plan), ...writerWords(plan)];
   let results;
   if (plan.isOnlyRewound) { // Only pages have that option.
-    const words = ['REWIND', 'MATCH', literal(key), 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, 'ONLYREWOUND', ...choice];
+    const words = pageCommand({ ...plan, pattern: literal(key) });
     let cursor = '0';
     do {
       [, cursor, , results] = await callOnce([...words, 'CURSOR', cursor], options);
     } while (cursor !== '0' && results.length === 0);
   } else {
-    results = await callOnce([...keyCommand({ ...plan, key }).toSpliced(2, 0, ...others), ...choice], options);
+    results = await callOnce([...keyCommand({ ...plan, key }).toSpliced(2, 0, ...others), ...optionWords(plan)], options);
   }
   return keys.map((_, i) => ({ outcome: results[i]?.[1] ?? 'unchanged', conflictCount: results[i]?.[4] ?? 0 }));
 }
@@ -298,14 +265,6 @@ export async function requireKeys(revision) {
   throw new Error('The cluster held no key at that moment. Write a time ago as -30s. If you do mean an empty cluster, type that moment as a revision, or choose a writer.');
 }
 
-/**
- * REWIND DB TO means a whole database, so a key of that name is given twice.
- *
- * @param {Plan} plan
- */
-export const keyCommand = ({ key, to, until }) =>
-  ['REWIND', ...(key.toUpperCase() === 'DB' ? [key, key] : [key]), 'TO', `@${to}`, ...(until === null ? [] : ['UNTIL', `@${until}`])];
-
 export const lastRevision = async () => (await call(['TIMELINE', 'NOW']))[0];
 
 /** Differs from the name that `heartwood rewind` uses, so that neither removes the other's pin. */
@@ -343,39 +302,11 @@ export async function unpin(plan) {
  */
 export async function undoOf(plan, before) {
   if (plan.key === undefined) {
-    const { database, pattern } = plan;
-    const onConflict = plan.onConflict === 'subtract' ? 'subtract' : 'merge';
-    return { database, pattern, to: before, until: await lastRevision(), isOnlyRewound: true, onConflict };
+    // It subtracts whatever the run did, because clients may add to any restored counter meanwhile.
+    const { database, pattern, excluded, fields, paths } = plan;
+    return { database, pattern, excluded, fields, paths, to: before, until: await lastRevision(), isOnlyRewound: true, onConflict: 'subtract' };
   }
   const versions = await call(['HISTORY', plan.key, 'NOVALUES', 'COUNT', SEARCHED_VERSIONS], { database: plan.database });
   const [written] = versions.findLast(([revision, , command]) => revision > before && /^rewind/i.test(command)) ?? [];
   return written === undefined ? { ...plan, to: before, until: before } : { ...plan, to: written - 1, until: written };
 }
-
-/**
- * A plan as a command: for the command bar if it has one key, otherwise for a shell.
- *
- * @param {Plan} plan
- * @param {string} addresses of the members' ports for clients
- */
-export function commandOf(plan, addresses) {
-  if (plan.key !== undefined) {
-    return keyCommand(plan).map(quoted).join(' ');
-  }
-  const option = (name, bytes) => (bytes === undefined ? '' : ` --${name} ${forShell(bytes)}`);
-  const options = (name, values = []) => values.map(value => option(name, value)).join('');
-  const { excluded = [] } = plan;
-  const isEscaped = [plan.pattern, ...excluded].some(pattern => /[^ -~]/.test(pattern));
-  const patterns = (name, values) => options(name, isEscaped ? values.map(escapedPattern) : values);
-  return `heartwood rewind -p ${addresses}${isEscaped ? ' --escaped' : ''}${patterns('match', plan.pattern === '*' ? [] : [plan.pattern])}${patterns('exclude', excluded)}`
-    + ` ${plan.database === null ? '--all' : `--db ${plan.database}`} --to @${plan.to}${plan.until === null ? '' : ` --until @${plan.until}`}`
-    + (plan.isOnlyRewound ? ' --only-rewound' : '') + option('by', plan.by) + option('client', plan.client)
-    + options('address', plan.addresses) + options('connection', plan.connections) + options('command', plan.commands) + option('blocked-in', plan.blockedIn)
-    + (plan.onConflict === undefined ? '' : ` --on-conflict ${plan.onConflict}`)
-    + (plan.onExpired === undefined ? '' : ` --on-expired ${plan.onExpired}`);
-}
-
-/** Java cannot take arbitrary bytes as an argument. A byte after a backslash is a literal one. */
-const escapedPattern = pattern => pattern.replace(/\\[^]?|[^ -~]/g, found => `\\x${hexOf(found.at(-1))}`);
-
-const forShell = bytes => (/^[ -&(-~]*$/.test(bytes) ? `'${bytes}'` : `$'${bytes.replace(/[^ -~]|['\\]/g, byte => `\\x${hexOf(byte)}`)}'`);

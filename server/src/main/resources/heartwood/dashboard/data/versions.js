@@ -18,12 +18,17 @@ const EARLIER = 'earlier';
 
 export class Versions {
   #moments;
+  #onSimilar;
   /** The database, key and versions that are shown. Replies for any other list are dropped. */
   #list = null;
 
-  /** @param {import('./moments.js').Moments} moments */
-  constructor(moments) {
+  /**
+   * @param {import('./moments.js').Moments} moments
+   * @param {(millis: number) => void} onSimilar shows the changes like that of a version
+   */
+  constructor(moments, onSimilar) {
     this.#moments = moments;
+    this.#onSimilar = onSimilar;
     byId('older-versions').addEventListener('click', () => this.#readPage(this.#list));
     byId('jump-versions').addEventListener('click', () => {
       const { database, key, start } = this.#list;
@@ -120,7 +125,8 @@ export class Versions {
     const action = (name, label, sign, onClick) => (command === EARLIER ? '' : button({ class: name, title: label, 'aria-label': `${sign}: ${label}` }, onClick, sign));
     return html('li', {}, open,
       action('step', 'Compare with the version before', '±', () => this.#moments.move({ first: `@${revision - 1}`, second: `@${revision}` })),
-      action('show', 'Show what this write changed, in all keys', 'diff', () => showRevision(revision)));
+      action('show', 'Show what this write changed, in all keys', 'diff', () => showRevision(revision)),
+      action('similar', 'Sum up what changed in keys like this one, to undo it', 'similar', () => this.#onSimilar(millis)));
   }
 
   /** Marks the version of the first moment, and offers to jump there if it is not in the list. */

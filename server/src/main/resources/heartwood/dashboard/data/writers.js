@@ -3,11 +3,12 @@
 import { readable } from '../bytes.js';
 import { call } from '../commands.js';
 import { html, say } from '../svg.js';
-import { clock, count } from '../words.js';
+import { clock } from '../words.js';
 import { authorText, countAuthors, isDenied } from './authors.js';
-import { button, counted, dateOf, fieldsOf, timeOf } from './elements.js';
+import { button, counted, dateOf, fieldsOf, some, timeOf } from './elements.js';
 import { literal } from './globs.js';
-import { linkOf } from './links.js';
+import { linkOf, linkOfRange } from './links.js';
+import { planOfRow } from './plan.js';
 import { commandText } from './revision.js';
 
 /** Without a chosen interval, the pages show the writers of this time, as `heartwood writers` does. */
@@ -20,22 +21,21 @@ const MAX_AUTHORS = 100;
 /** A list of authors that the user has not asked for reads so many pages of each database. */
 const FIRST_PAGES = 20;
 
-/** A row names so many of its commands, patterns, addresses and names. */
-const NAMED = 3;
-
 /** What sets a row apart. A row describes writes, and never calls them bad. */
 const KINDS = {
   client: 'new name',
   addresses: 'new address',
   group: 'new change',
   connection: 'extra writes',
+  deletion: 'mass deletion',
   flush: 'flush',
+  undone: 'undone',
   rewind: 'rewind',
   steady: 'steady'
 };
 
 /**
- * @typedef {import('./rewind.js').Plan} Plan
+ * @typedef {import('./plan.js').Plan} Plan
  *
  * @typedef {object} Range
  * @property {number} to the revision before the first write
@@ -51,7 +51,7 @@ const KINDS = {
  * @property {string} keys how many, as text
  * @property {string} what the commands and patterns
  * @property {string} who
- * @property {boolean} mayBeEarlier whether these writes may have begun before the interval
+ * @property {string[]} commands
  * @property {Plan | null} undo
  *
  * @typedef {{rows: Row[], notes: string[], isPartial?: boolean}} Writers
@@ -65,7 +65,7 @@ const KINDS = {
 export async function readWriters(range, takesAuthors = true, isWanted = () => true, maxPages = FIRST_PAGES) {
   let reply;
   try {
-    reply = fieldsOf(await call(['TIMELINE', 'WRITERS', ...range.moments, 'MATCH', range.pattern, 'COUNT', MAX_ROWS]));
+    reply = fieldsOf(await callWithOptions(['TIMELINE', 'WRITERS', ...range.moments, 'MATCH', range.pattern, 'COUNT', MAX_ROWS]));
   } catch (error) {
     if (!takesAuthors || !isDenied(error)) {
       throw error;
@@ -87,7 +87,18 @@ export async function readWriters(range, takesAuthors = true, isWanted = () => t
   };
 }
 
-const some = (texts, separator) => texts.slice(0, NAMED).join(separator) + (texts.length > NAMED ? ` and ${count(texts.length - NAMED)} more` : '');
+/** During an upgrade, a node of release 0.11 refuses the option. Its undos need none of the further fields. */
+const callWithOptions = words =>
+  call([...words, 'WITHOPTIONS']).catch(error => (error.message.startsWith('ERR syntax') ? call(words) : Promise.reject(error)));
+
+/**
+ * The rows of the flushes and mass deletions in a plan's interval.
+ *
+ * @param {Plan} plan
+ * @returns {Promise<Row[]>}
+ */
+export const readDeletions = async ({ to, until }) =>
+  fieldsOf(await call(['TIMELINE', 'WRITERS', `@${to}`, `@${until}`, 'COUNT', MAX_ROWS, 'DELETIONS'])).rows.map(fieldsOf).map(rowOf);
 
 /** @returns {Row} */
 function rowOf(row) {
@@ -104,13 +115,16 @@ function rowOf(row) {
       some(row.addresses, ', '),
       connectionCount === 1 ? `connection ${row.connections[0]}` : connectionCount > 1 && counted(connectionCount, 'connection')
     ].filter(Boolean).join(' · '),
-    mayBeEarlier: row.earlier === 1,
-    undo: undo && {
-      to: undo.to, until: undo.until, database: row.db, pattern: undo.match, excluded: undo.exclude, by: undo.by ?? undefined, client: undo.client ?? undefined,
-      addresses: undo.addresses, connections: undo.connections, commands: undo.commands, onConflict: 'merge'
-    }
+    commands: row.commands,
+    undo: undo && { ...planOfRow(undo, row.db), onConflict: undo.subtract === 1 ? 'subtract' : 'merge', warnings: warningsOf(row, undo) }
   };
 }
+
+const warningsOf = (row, { others, lookalikes }) => [
+  row.earlier === 1 && 'These writes may have begun earlier than the search looked.',
+  others > 0 ? `The undo also takes back ${counted(others, 'write')} of the usual traffic, because no option tells them apart.`
+    : lookalikes === 1 && 'Other connections of this address make the same writes. The undo also takes back those in its time.'
+].filter(Boolean);
 
 /**
  * @param {Range} range
@@ -121,7 +135,7 @@ async function readAuthors(range, isWanted, maxPages) {
   const { authors, isPartial } = await countAuthors(range, isWanted, maxPages);
   return {
     rows: authors.slice(0, MAX_AUTHORS).map(({ user, client, database, keyCount }) => ({
-      kind: '', database, millis: null, keys: (isPartial ? '≥ ' : '') + counted(keyCount, 'key'), what: '', who: authorText(user, client) || 'no author', mayBeEarlier: false,
+      kind: '', database, millis: null, keys: (isPartial ? '≥ ' : '') + counted(keyCount, 'key'), what: '', who: authorText(user, client) || 'no author', commands: [],
       undo: user === null || client === null ? null : { to, until, database, pattern, by: user, client: literal(client), onConflict: 'merge' }
     })),
     notes: authors.length > MAX_AUTHORS ? [`And ${counted(authors.length - MAX_AUTHORS, 'more writer')}.`] : [],
@@ -149,10 +163,15 @@ export function writerList(range, options = {}, maxPages = FIRST_PAGES) {
   const list = html('div', { class: 'writers' }, note);
   readWriters(range, true, () => list.isConnected, maxPages).then(({ rows, notes, isPartial }) => {
     list.prepend(html('ul', {}, ...rows.map(row => makeRow(row, dataPage))));
-    const databases = dataPage ? [...new Set(rows.map(({ database }) => database))] : [];
-    note.replaceChildren([...(rows.length === 0 && !isPartial ? ['No writer was found.'] : []), ...notes].join(' '),
+    const hasNoUndo = !isPartial && !rows.some(({ undo }) => undo);
+    const databases = new Set(dataPage || hasNoUndo ? rows.map(({ database }) => database) : []);
+    if (hasNoUndo && databases.size === 0) {
+      databases.add(range.database ?? 0);
+    }
+    const lead = rows.length === 0 ? 'No writer was found.' : 'No writer stands out. If the application itself wrote wrong values, look at what changed.';
+    note.replaceChildren([...(hasNoUndo ? [lead] : []), ...notes].join(' '),
       isPartial ? button({ class: 'link' }, () => list.replaceWith(writerList(range, options, Infinity)), 'Some keys were not read: count all') : '',
-      ...databases.map(database => html('a', { href: dataPage + linkOf({ ...range, database }, false) }, `What changed in database ${database}`)));
+      ...[...databases].map(database => html('a', { href: dataPage + linkOfRange(range, database) }, `What changed in database ${database}`)));
     if (list.isConnected) {
       onRows(rows);
     }
@@ -162,10 +181,10 @@ export function writerList(range, options = {}, maxPages = FIRST_PAGES) {
 
 /** @param {Row} row */
 function makeRow(row, dataPage) {
-  const { kind, database, millis, keys, what, who, mayBeEarlier, undo } = row;
+  const { kind, database, millis, keys, what, who, undo } = row;
   return html('li', { 'data-kind': kind, class: undo ? null : 'quiet' },
     html('span', {}, millis ? html('time', {}, timesText(row)) : '', ' ', html('b', {}, keys), database === 0 ? '' : ` in db ${database}`),
     undo ? html('a', { href: dataPage + linkOf(undo, true) }, 'Undo…') : '',
     what ? html('code', {}, what) : '',
-    html('small', {}, KINDS[kind] ? `${KINDS[kind]}: ` : '', who, undo && mayBeEarlier ? '. These writes may have begun earlier than the search looked.' : ''));
+    html('small', {}, KINDS[kind] ? `${KINDS[kind]}: ` : '', who, undo?.warnings?.length > 0 ? `. ${undo.warnings.join(' ')}` : ''));
 }

@@ -87,7 +87,7 @@ abstract class DataBrowserUndo extends DataBrowserJob {
     assertThat(browser.text("#restore-command"))
         .matches(
             "heartwood rewind -p \\S+ --match 'price:\\*' --db 0 --to @\\d+"
-                + " --until @\\d+ --only-rewound --on-conflict merge");
+                + " --until @\\d+ --only-rewound --on-conflict subtract");
     assertThat(
             Long.parseLong(browser.text("#restore-command").replaceAll(".* --to @| --until.*", "")))
         .isBetween(beforeRun, lastRevisionOf("price:1") - 1);

@@ -1,0 +1,67 @@
+// The form of the undo's dialog. It has an input for each option of a plan, so that a change of one keeps the others.
+
+import { bytesOf, quoted, readable, wordsOf } from '../bytes.js';
+import { selectedDatabase } from '../commands.js';
+import { html } from '../svg.js';
+import { byId } from './elements.js';
+import { hasParts, usualPolicy } from './plan.js';
+import { searchedBytes } from './scan.js';
+
+/** @typedef {import('./plan.js').Plan} Plan */
+
+/** The lists whose values have no blanks, and those whose values may be in quotes. */
+const PLAIN_LISTS = ['addresses', 'connections', 'commands'];
+const QUOTED_LISTS = ['excluded', 'fields', 'paths'];
+
+const input = name => byId(`restore-${name}`);
+
+/**
+ * @param {Plan} plan
+ * @param {boolean} hasVersion12 whether to offer its options. Those that the plan has are always shown
+ */
+export function drawForm(plan, hasVersion12) {
+  const { key, pattern = '*', database, isOnlyRewound = false, isOnlyDeleted = false, requeues = false, onConflict = 'keep', onExpired = '' } = plan;
+  const isOfParts = hasParts(plan);
+  input('scope').hidden = key !== undefined;
+  input('pattern').value = readable(pattern);
+  const one = database ?? selectedDatabase();
+  input('database').replaceChildren(html('option', { value: '' }, 'all databases'), html('option', { value: one }, `database ${one}`));
+  input('database').value = database ?? '';
+  input('writer').hidden = isOnlyRewound;
+  ['by', 'client'].forEach(name => { input(name).value = plan[name] === undefined ? '' : quoted(plan[name]); });
+  PLAIN_LISTS.forEach(name => { input(name).value = (plan[name] ?? []).map(readable).join(' '); });
+  QUOTED_LISTS.forEach(name => { input(name).value = (plan[name] ?? []).map(quoted).join(' '); });
+
+  input('parts').hidden = !isOfParts && (!hasVersion12 || isOnlyDeleted);
+  Object.assign(input('deleted'), { checked: isOnlyDeleted }).parentElement.hidden = !isOnlyDeleted && (!hasVersion12 || isOfParts || isOnlyRewound);
+  Object.assign(input('requeue'), { checked: requeues }).parentElement.hidden = !requeues && (!hasVersion12 || isOfParts || isOnlyRewound || onConflict === 'restore');
+  for (const option of input('conflicts').options) {
+    option.hidden = option.disabled = (isOfParts && option.value === 'keep') || ((isOfParts || requeues) && option.value === 'restore');
+  }
+  input('conflicts').value = onConflict;
+  Object.assign(input('expiry'), { value: onExpired }).parentElement.hidden = isOfParts;
+}
+
+/**
+ * @param {Plan} old the plan that the form was drawn for
+ * @param {any} changed the input that the user has changed
+ * @returns {Plan}
+ */
+export function planOfForm(old, changed) {
+  const typed = name => (input(name).value === '' ? undefined : searchedBytes(input(name).value));
+  const plan = {
+    ...old,
+    pattern: typed('pattern') || '*',
+    database: input('database').value === '' ? null : Number(input('database').value),
+    by: typed('by'),
+    client: typed('client'),
+    ...Object.fromEntries(PLAIN_LISTS.map(name => [name, input(name).value.split(/[\s,]+/).filter(Boolean).map(bytesOf)])),
+    // A quote that is not closed must not widen the undo.
+    ...Object.fromEntries(QUOTED_LISTS.map(name => [name, wordsOf(input(name).value) ?? old[name]])),
+    isOnlyDeleted: input('deleted').checked,
+    requeues: input('requeue').checked,
+    onExpired: input('expiry').value || undefined
+  };
+  const onConflict = changed === input('conflicts') ? changed.value : usualPolicy(plan) === usualPolicy(old) ? old.onConflict : usualPolicy(plan);
+  return hasParts(plan) ? { ...plan, onConflict: onConflict === 'subtract' ? onConflict : 'merge', onExpired: undefined, requeues: false } : { ...plan, onConflict };
+}
