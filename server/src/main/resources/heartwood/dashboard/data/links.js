@@ -13,7 +13,7 @@ import { searchedBytes } from './scan.js';
 export function fieldsOfPlan(plan) {
   const { to, until, database, pattern, excluded = [] } = plan;
   return [['to', String(to)], ['until', String(until)], ['in', String(database ?? 'all')], ['match', quoted(pattern)], ...excluded.map(each => ['exclude', quoted(each)]),
-    ...optionsOf(plan).map(([{ name, form }, value]) => [name, form === 'flag' ? (name === 'only' ? 'rewound' : 'yes') : quoted(value)])];
+    ...optionsOf(plan).map(({ option: { name, form }, value }) => [name, form === 'flag' ? (name === 'only' ? 'rewound' : 'yes') : quoted(value)])];
 }
 
 /**
@@ -64,6 +64,7 @@ export function planOfFields(fields) {
     return null;
   }
   const values = name => fields.getAll(name).map(searchedBytes);
+  /** @type {Partial<Plan>} */
   const options = Object.fromEntries(OPTIONS.map(({ property, name, form, choices }) =>
     [property, form === 'flag' ? fields.has(name) : form === 'list' ? values(name) : values(name).find(each => choices?.includes(each) ?? true)]));
   return { to, until, database, pattern: values('match')[0] ?? '*', excluded: values('exclude'), ...options, onConflict: options.onConflict ?? usualPolicy(options) };

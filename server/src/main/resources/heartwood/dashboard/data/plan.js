@@ -60,11 +60,11 @@ export const OPTIONS = [
  * Each use of an option in a plan, with its value. A flag has none.
  *
  * @param {Partial<Plan>} plan
- * @returns {[Option, string?][]}
+ * @returns {{option: Option, value?: string}[]}
  */
 export const optionsOf = plan => OPTIONS.flatMap(option => {
   const value = plan[option.property];
-  return option.form === 'flag' ? (value ? [[option]] : []) : [value ?? []].flat().map(each => [option, each]);
+  return option.form === 'flag' ? (value ? [{ option }] : []) : [value ?? []].flat().map(each => ({ option, value: each }));
 });
 
 /**
@@ -73,13 +73,13 @@ export const optionsOf = plan => OPTIONS.flatMap(option => {
  * @param {Plan} plan
  */
 export const optionWords = plan =>
-  optionsOf({ ...plan, onConflict: plan.onConflict ?? 'keep' }).flatMap(([{ word }, ...value]) => [word, ...value]);
+  optionsOf({ ...plan, onConflict: plan.onConflict ?? 'keep' }).flatMap(({ option: { word, form }, value }) => (form === 'flag' ? [word] : [word, value]));
 
 /** @param {Plan} plan */
 export const patternWords = ({ pattern, excluded = [] }) => ['MATCH', pattern, ...excluded.flatMap(each => ['EXCLUDE', each])];
 
 /** @param {Partial<Plan>} plan */
-export const hasSelector = plan => optionsOf(plan).some(([{ isSelector }]) => isSelector);
+export const hasSelector = plan => optionsOf(plan).some(({ option }) => option.isSelector);
 
 /** @param {Partial<Plan>} plan */
 export const hasParts = ({ fields = [], paths = [] }) => fields.length + paths.length > 0;
@@ -117,7 +117,7 @@ export function commandOf(plan, addresses) {
   return [
     `heartwood rewind -p ${addresses}`, isEscaped && '--escaped', pattern !== '*' && glob('match', pattern), ...excluded.map(each => glob('exclude', each)),
     plan.database === null ? '--all' : `--db ${plan.database}`, `--to @${plan.to}`, plan.until !== null && `--until @${plan.until}`,
-    ...optionsOf(plan).map(([{ flag, form, choices, isPattern }, value]) =>
+    ...optionsOf(plan).map(({ option: { flag, form, choices, isPattern }, value }) =>
       (form === 'flag' ? `--${flag}` : choices ? `--${flag} ${value}` : isPattern ? glob(flag, value) : option(flag, value))),
     plan.blockedIn && option('blocked-in', plan.blockedIn)
   ].filter(Boolean).join(' ');
@@ -126,7 +126,8 @@ export function commandOf(plan, addresses) {
 /** Java cannot take arbitrary bytes as an argument. A byte after a backslash is a literal one. */
 const escapedPattern = pattern => pattern.replace(/\\[^]?|[^ -~]/g, found => `\\x${hexOf(found.at(-1))}`);
 
-const forShell = bytes => (/^[ -&(-~]*$/.test(bytes) ? `'${bytes}'` : `$'${bytes.replace(/[^ -~]|['\\]/g, byte => `\\x${hexOf(byte)}`)}'`);
+const forShell = bytes =>
+  (/^[ -~]*$/.test(bytes) ? `'${bytes.replaceAll("'", "'\\''")}'` : `$'${bytes.replace(/[^ -~]|['\\]/g, byte => `\\x${hexOf(byte)}`)}'`);
 
 /**
  * The plan for the undo of a row of TIMELINE WRITERS or TIMELINE SUMMARY.

@@ -103,14 +103,14 @@ function makeRow(row, actions, namesDatabase) {
 const isCut = bytes => bytes.length >= 256;
 
 /** @param {Actions} actions */
-function makeUndos(row, { onUndo }) {
+function makeUndos(row, actions) {
   if (!row.undo) {
     return [html('small', {}, row.change === 'expired' ? '' : 'No undo takes only this row.')];
   }
   const undo = fieldsOf(row.undo);
   const plan = planOfRow(undo, row.db);
   const subject = `${shown(row.pattern)} ${row.field === null ? row.change : shown(row.field)}`;
-  const offer = (text, offered) => button({ 'aria-label': `${text} ${clipped(subject)}` }, () => onUndo(offered), text);
+  const offer = (text, offered) => button({ 'aria-label': `${text} ${clipped(subject)}` }, () => actions.onUndo(offered), text);
   return [offer('Undo…', plan),
     row.suspects.length > 0 ? offer('Undo only those…', { ...plan, addresses: row.suspects, onConflict: plan.onConflict ?? 'merge' }) : '',
     undo.wider ? html('small', {}, 'This restores whole keys, so it also takes back the pattern’s other rows.') : ''];

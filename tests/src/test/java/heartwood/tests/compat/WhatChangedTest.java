@@ -195,15 +195,15 @@ class WhatChangedTest {
     run(job);
     run("RPUSH jobs x");
     load("to=%d&until=%d&in=0".formatted(before, flush));
-    browser.awaitText("#conflicts-advice", "Recommended: requeue.");
+    browser.awaitText("#conflicts-advice", "Recommended: subtract and requeue.");
     browser.awaitText("#conflict-groups", "ids that are in use again");
     save("requeue");
 
     page.click("#conflicts-advice button");
-    browser.awaitText("#restore-status", "This would change 1 key.");
+    browser.awaitText("#restore-status", "This would change 2 keys."); // One is the counter of ids.
     page.click("#restore-run");
 
-    browser.awaitText("#restore-status", "Changed 1 key.");
+    browser.awaitText("#restore-status", "Changed 2 keys.");
     assertThat(shop.lrange("jobs", 0, -1)).containsExactly("a", "b", "x");
     assertThat(shop.lrange("bull:mail:wait", 0, -1)).containsExactly("1");
   }
