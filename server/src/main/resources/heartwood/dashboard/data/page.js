@@ -192,7 +192,7 @@ function drawPanes() {
   byId('show-results').hidden = shownList !== 'query' && !hasSummary;
   say(byId('show-results'), hasSummary ? 'Back to what changed' : 'Back to the matches');
   byId('open-key').hidden = openKey === null;
-  byId('versions').classList.toggle('summed', changes.isAvailable);
+  byId('versions').closest('.history').classList.toggle('summed', changes.isAvailable);
 }
 
 function choose(key) {

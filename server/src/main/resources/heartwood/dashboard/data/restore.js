@@ -6,7 +6,7 @@ import { html, say, set } from '../svg.js';
 import { count } from '../words.js';
 import { findReach } from './authors.js';
 import { drawConflicts, drawMerges } from './conflicts.js';
-import { diagnose, isRight } from './diagnosis.js';
+import { UNFIT, diagnose, isRight } from './diagnosis.js';
 import { byId, counted, timeOf } from './elements.js';
 import { drawExpired } from './expired.js';
 import { commandOf, hasParts, hasSelector } from './plan.js';
@@ -327,7 +327,7 @@ function writesText(plan) {
  */
 function linesOf(tally, hasRun, { onExpired }) {
   const rank = line => Object.keys(OUTCOMES).indexOf(line.outcome);
-  const hasDoubts = tally.conflicts.some(({ cause }) => cause === 'doubt' || cause === 'undo');
+  const hasDoubts = tally.conflicts.some(({ cause }) => ['doubt', 'undo', ...UNFIT].includes(cause));
   const textOf = outcome => (outcome === 'skipped' && hasDoubts ? 'kept (in conflict)'
     : outcome === 'deleted' && onExpired === 'delete' && !hasRun ? 'to delete (they did not exist, or would have expired)' : OUTCOMES[outcome].at(hasRun ? -1 : 0));
   return tally.lines.toSorted((one, other) => one.database - other.database || rank(one) - rank(other))

@@ -209,6 +209,60 @@ class WhatChangedTest {
   }
 
   @Test
+  void linkOfAFlushRequeuesItsLists() {
+    start();
+    run("RPUSH jobs a b", "FLUSHALL", "RPUSH jobs x");
+    load("");
+
+    page.click("#flush-undo");
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 1 key.");
+    assertThat(shop.lrange("jobs", 0, -1)).containsExactly("a", "b", "x");
+  }
+
+  @Test
+  void noticeOfADeletionByManyConnectionsLeadsToTheUndoOfAllOfThem() {
+    start();
+    run(IntStream.range(0, 1500).mapToObj(i -> "SET cart:" + i + " full").toArray(String[]::new));
+    pass(Duration.ofHours(2));
+    for (int first = 0; first < 1200; first += 100) {
+      try (Jedis batch = new Jedis("127.0.0.1", cluster.address(1).proxyPort())) {
+        batch.del(
+            IntStream.range(first, first + 100).mapToObj(i -> "cart:" + i).toArray(String[]::new));
+      }
+      run("DEL cart:" + (1200 + first / 100));
+    }
+    load("");
+    browser.awaitText("#flush-text", "deleted 1,2");
+
+    page.click("#flush-undo");
+    browser.awaitText("#restore-status", "This would change 1,200 keys.");
+    assertThat(browser.evaluate("location.hash")).contains("..", "deleted=yes");
+    reload();
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 1,200 keys.");
+    assertThat(shop.dbSize()).isEqualTo(1500 - 12);
+  }
+
+  @Test
+  void commandOfATransactionIsExplainedAndSettledByAField() {
+    start();
+    run("HSET p price 5 stock 9");
+    long before = now();
+    run("MULTI", "HINCRBY p stock -1", "HSET p price 500", "EXEC");
+    load("to=%d&until=%d&in=0&command=hset".formatted(before, now()));
+    browser.awaitText("#conflict-groups", "also ran other commands on the key");
+
+    browser.enter("#restore-fields", "price");
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 1 key.");
+    assertThat(shop.hmget("p", "price", "stock")).containsExactly("5", "8");
+  }
+
+  @Test
   void writersThatFindNothingLeadToWhatChanged() {
     start();
     forProducts(i -> "HSET product:%d price %d stock 100".formatted(i, 10 + i));
