@@ -43,7 +43,7 @@ abstract class DataBrowserConflicts extends DataBrowserJob {
     run("FLUSHALL");
     long flush = lastRevisionOf("id");
     run("HINCRBY ledger ann 1", "RPUSH queue c", "INCR id");
-    load("undo=" + flush);
+    load("to=" + (flush - 1) + "&until=" + flush); // The link of a flush would requeue the list.
 
     browser.awaitText("#conflicts-title", "3 keys were written since, and would stay wrong.");
     assertThat(page.texts(CONFLICTS)).isEqualTo("ledger|queue|id");
