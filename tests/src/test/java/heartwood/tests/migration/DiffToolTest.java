@@ -44,6 +44,27 @@ class DiffToolTest extends MigrationRig {
   }
 
   @Test
+  void undoOfALineOfJsonWorksForBinaryNames() throws IOException {
+    String write = "redis.call('HSET', '\\255[\\39:1', '-\\254*', ARGV[1], '-\\254x', ARGV[2])";
+    heartwood.run("SELECT 2");
+    heartwood.call("EVAL", write, "0", "right", "1");
+    String from = "@" + now();
+    heartwood.call("EVAL", write, "0", "wrong", "2");
+
+    List<String> undo = new ArrayList<>();
+    for (JsonNode row : rows("--from " + from)) {
+      if (row.get("example").get("new").asText().equals("wrong")) {
+        row.get("undo").forEach(word -> undo.add(word.asText()));
+      }
+    }
+    undo.add("--yes");
+    new ToolRun(undo.toArray()).expect(0);
+
+    String read = "return redis.call('HVALS', '\\255[\\39:1')";
+    assertThat(Replied.texts(heartwood.call("EVAL", read, "0"))).containsExactly("right", "2");
+  }
+
+  @Test
   void listHasEachKeyWithItsOldAndNewValue() throws IOException {
     String from = damage("product:");
     heartwood.run("HINCRBY product:7 stock -1");

@@ -145,10 +145,9 @@ public final class DiffCommand implements Callable<Integer> {
               + (selection.hasAuthor() ? "selected " : "")
               + "write of its field in the interval, good ones too. It shows a preview, and asks first.");
     }
-    if (rows.stream()
-        .anyMatch(row -> !row.hasUndo() && !row.entry().text("change").equals("expired"))) {
+    if (rows.stream().anyMatch(row -> !row.hasUndo())) {
       notes.add(
-          "A row has no command if that would change other rows' fields too. --list shows its keys, for rewind --keys.");
+          "A row has no command if no undo can single it out. --list shows its keys, for rewind --keys.");
     }
     return notes;
   }

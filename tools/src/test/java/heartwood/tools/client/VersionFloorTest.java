@@ -54,6 +54,7 @@ class VersionFloorTest {
         "rewind --all --to -1m --yes",
         "erase --yes key",
         "changes",
+        "diff --from -1m",
         "writers",
         "usage",
         "import --abort",

@@ -114,6 +114,7 @@ public final class KeyDiff {
   /** The last writes of hot keys. Empty before cluster version 5, so old entries cost the same. */
   private final Map<ByteBuffer, Long> laterWrites = new HashMap<>();
 
+  private boolean skipsComparisons;
   private boolean hasRoom;
   private long visitedRows;
 
@@ -178,6 +179,15 @@ public final class KeyDiff {
   public void visitTransient(Predicate<byte[]> transientVisitor) {
     transients = transientVisitor;
     spans = Namespaces.spans(past, present.databases().selected(), firstRevision, secondRevision);
+  }
+
+  /**
+   * Like {@link #visitTransient}, for a caller that compares the values itself. Unless the database
+   * was flushed or swapped, all written keys come to this visitor, which saves their lookups.
+   */
+  public void visitWritten(Predicate<byte[]> writtenVisitor) {
+    visitTransient(writtenVisitor);
+    skipsComparisons = isOneNamespace && spans.size() == 1;
   }
 
   /** Whether the database has no key at either moment, not even one without history. */
@@ -262,6 +272,17 @@ public final class KeyDiff {
     }
   }
 
+  private void offerWritten(ByteBuffer changed, long revision) {
+    if (!isOf(namespaceOf(second), changed)) {
+      return;
+    }
+    byte[] rawKey = KeyLayout.bytes(changed);
+    byte[] key = isBelowFloor(rawKey, revision) ? null : nameOf(rawKey, revision);
+    if (key != null && !isHidden(first, rawKey, key) && isLastChange(rawKey, revision)) {
+      hasRoom &= requireNonNull(transients).test(key);
+    }
+  }
+
   /** Where a checkpoint has dropped the versions, each such change would look like the last. */
   private boolean isBelowFloor(byte[] rawKey, long revision) {
     Floor floor = present.has(Feature.SKIPPED_HIDDEN_VERSIONS) ? present.floor(rawKey) : null;
@@ -324,6 +345,10 @@ public final class KeyDiff {
           return INSIDE_REVISION | ofLast << REVISION_BITS | gaps.distance(firstRevision, last);
         }
         onRow();
+        if (skipsComparisons) {
+          offerWritten(changes.key(), last);
+          continue;
+        }
         offerTransient(changes.key(), last);
         if (isOf(namespaceOf(second), changes.key()) || isOf(namespaceOf(first), changes.key())) {
           byte[] rawKey = KeyLayout.bytes(changes.key());

@@ -124,9 +124,9 @@ public final class KeyWalk {
     int database = present.databases().selected();
     boolean isFlushed = Namespaces.spans(present.past(), database, from, until).size() > 1;
     Set<ByteBuffer> transients = new HashSet<>();
-    diff.visitTransient(
+    diff.visitWritten(
         key -> {
-          // Such a key comes again after each flush.
+          // A key that exists at neither moment comes again after each flush.
           if (!isFlushed || transients.add(ByteBuffer.wrap(key))) {
             visitor.accept(key);
           }

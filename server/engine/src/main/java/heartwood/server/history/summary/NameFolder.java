@@ -3,7 +3,7 @@ package heartwood.server.history.summary;
 import heartwood.server.history.KeyPatterns;
 import heartwood.server.keyspace.name.GlobPattern;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -16,7 +16,7 @@ final class NameFolder {
   static final int MAX_NAME_BYTES = 256;
 
   private final KeyPatterns patterns = new KeyPatterns();
-  private final Map<KeyPatterns.Pattern, String> globs = new IdentityHashMap<>(4);
+  private final Map<KeyPatterns.Pattern, String> globs = new HashMap<>(4);
   private final List<String> lessons = new ArrayList<>();
 
   static String cut(String name) {

@@ -1,12 +1,13 @@
 package heartwood.server.history.summary;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
 
+import heartwood.server.history.QueueType;
 import heartwood.server.history.rewind.Removal;
 import heartwood.server.history.rewind.UndoScope;
 import heartwood.server.history.summary.PartChange.Kind;
 import heartwood.server.keyspace.KeyEntry;
-import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import java.math.BigDecimal;
 import java.util.Arrays;
@@ -76,10 +77,6 @@ public final class NetChanges implements ChangeSource {
         : part.kind().isPath() && scope.parts().hasPath(names, present.budget());
   }
 
-  private static boolean isList(@Nullable KeyType type) {
-    return type != null && type.redisName().equals("list");
-  }
-
   /** The changes of one key. */
   private final class KeyChanges {
     private final byte[] key;
@@ -107,7 +104,7 @@ public final class NetChanges implements ChangeSource {
       Run run = null;
       KeyVersion newer = last;
       for (int count = 0; newer.revision > floor; count++) {
-        wasList |= isList(newer.type());
+        wasList |= newer.type() instanceof QueueType;
         boolean skipsRest = count == (needsAllWrites || wasList ? MAX_WRITES : Run.MAX_VERSIONS);
         isComplete &= count < MAX_WRITES;
         if (skipsRest && needsAllWrites) {
@@ -146,23 +143,23 @@ public final class NetChanges implements ChangeSource {
 
     private boolean isDeletionOfList(KeyVersion newer, KeyVersion older) {
       return newer.type() == null
-          && isList(seenBy(newer, older).type())
+          && seenBy(newer, older).type() instanceof QueueType
           && kindOfRemoval(newer.revision) == Kind.DELETED;
     }
 
-    /** A queue changes all the time, so only its last deletion is shown. */
+    /** A queue changes all the time, so only its last deletion is shown. Its undo takes all. */
     private void visitDeletedList(KeyVersion list, KeyVersion deletion, KeyVersion last) {
       if (isWanted(Part.KEY)) {
         visitor.accept(
             new PartChange(
-                "list",
+                requireNonNull(list.type()).redisName(),
                 Part.KEY,
                 last.type() == null ? Kind.DELETED : Kind.RECREATED,
                 list.shown(),
                 last.shown(),
                 facts.addressOf(deletion.revision),
                 facts.commandOf(deletion.revision, key),
-                deletion.revision - 1));
+                scope.toRevision()));
       }
     }
 

@@ -5,7 +5,7 @@ import heartwood.server.history.summary.PartChange.Kind;
 import heartwood.server.keyspace.name.GlobPattern;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -52,7 +52,7 @@ public record RowUndo(
 
     private final Summary summary;
     private final List<GlobPattern> patterns;
-    private final Map<KeyGroup, Keys> keysOfGroups = new IdentityHashMap<>();
+    private final Map<KeyGroup, Keys> keysOfGroups = new HashMap<>();
     private int rowCount;
 
     /**

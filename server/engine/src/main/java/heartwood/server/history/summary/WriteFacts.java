@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteFacts {
   private static final int MAX_CACHED_KEYS = 200_000;
+  private static final int MAX_CACHED_SENDERS = 10_000;
+  private static final int READ_AHEAD = 128;
 
   /**
    * The commands of a revision, with their marks.
@@ -43,8 +45,10 @@ final class WriteFacts {
   private long cachedKeyCount;
   private int cachedDatabase;
 
-  private long senderRevision;
-  private Sender sender = Sender.UNKNOWN;
+  /** Most keys come in the order of their last writes, so senders are read ahead. */
+  private final Map<Long, Sender> senders = new HashMap<>();
+
+  private long lastReadRevision;
 
   WriteFacts(Keyspace present, UndoScope.Operations operations) {
     this.present = present;
@@ -59,11 +63,20 @@ final class WriteFacts {
   }
 
   private Sender senderOf(long revision) {
-    if (revision != senderRevision) {
-      sender = authors.senderOf(revision);
-      senderRevision = revision;
+    if (!senders.containsKey(revision)) {
+      if (senders.size() > MAX_CACHED_SENDERS) {
+        senders.clear();
+      }
+      boolean isNext = revision > lastReadRevision && revision - lastReadRevision < READ_AHEAD;
+      try (Past.Changes changes =
+          present.past().changes(revision - 1, isNext ? present.lastRevision() : revision)) {
+        for (int left = isNext ? READ_AHEAD : 1; left > 0 && changes.next(); left--) {
+          lastReadRevision = changes.revision();
+          senders.put(lastReadRevision, changes.sender());
+        }
+      }
     }
-    return sender;
+    return senders.getOrDefault(revision, Sender.UNKNOWN);
   }
 
   int commandOf(long revision, byte[] key) {

@@ -118,7 +118,10 @@ final class SummaryCommand {
     if (listing != null) {
       rows.changes(listing);
     } else {
-      rows.rows(summary, isLast, !isPreview);
+      boolean isFromStart = interval.start == Start.FIRST_VALUES;
+      // From the first write on, all keys were created, and that is no mistake.
+      rows.rows(
+          summary, isLast, row -> !isPreview && !(isFromStart && row.example().before() == null));
     }
   }
 

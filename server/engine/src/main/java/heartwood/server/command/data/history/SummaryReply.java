@@ -17,6 +17,7 @@ import heartwood.server.history.summary.SummaryRow;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the last field of a reply of TIMELINE SUMMARY. Confined to one command. */
@@ -25,7 +26,7 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
       List.of("expire", "pexpire", "expireat", "pexpireat", "persist");
 
   /** Only the last page has rows. */
-  void rows(Summary summary, boolean isLast, boolean hasUndos) {
+  void rows(Summary summary, boolean isLast, Predicate<SummaryRow> getsUndo) {
     List<SummaryRow> rows = isLast ? summary.rows() : List.of();
     reply.bulk("rows");
     reply.array(rows.size());
@@ -45,7 +46,7 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
       rule(row, rule);
       writers(row, rule);
       texts("suspects", row.suspects());
-      undo(hasUndos ? undos.of(row) : null);
+      undo(getsUndo.test(row) ? undos.of(row) : null);
     }
   }
 

@@ -133,6 +133,8 @@ class SummaryCommandTest {
         .containsExactly("queue:a (key) recreated 1", "queue:b (key) deleted 1");
     assertThat(summary.row("queue:a").example()).isEqualTo("queue:a 3 elements -> 1 element");
     assertThat(summary.row("queue:a").undo()).isEqualTo("MATCH \"queue:a\" ONLYDELETED REQUEUE");
+    rig.undo(summary.row("queue:a"), "");
+    assertThat(rig.server.ask("LRANGE queue:a 0 -1")).hasToString("[\"4\", \"1\", \"2\", \"3\"]");
   }
 
   @Test
@@ -220,6 +222,8 @@ class SummaryCommandTest {
     Fields summary = rig.since("-1h", "");
 
     assertThat(summary.text("start")).isEqualTo("first-values");
+    assertThat(summary.row("p:* (key) created 5").has("undo")).isFalse();
+    assertThat(summary.row("p:* price added 1").has("undo")).isFalse();
     Fields price = summary.row("p:* price changed 4");
     assertThat(price.rule()).isEqualTo("factor 100 but 0");
     assertThat("@" + price.map("undo").number("to")).isEqualTo(loaded);
@@ -255,6 +259,57 @@ class SummaryCommandTest {
     StringBuilder word = new StringBuilder();
     Integer.toString(number).chars().forEach(digit -> word.append((char) (digit - '0' + 'm')));
     return word.toString();
+  }
+
+  @Test
+  void purgedAndExcludedKeysAreNotNamed() {
+    rig.write("TIMELINE SET history-exclude-pattern cache:*", "SET p:1 a", "SET p:1:secret a");
+    String from = rig.now();
+    rig.write("SET p:1 b", "SET p:1:secret b", "DEL p:1:secret", "SET cache:1 a");
+    rig.write("TIMELINE PURGE p:1:secret");
+
+    Fields summary = rig.since(from, "");
+
+    assertThat(summary.lines()).containsExactly("p:* (key) changed 1");
+    assertThat(summary.toString()).doesNotContain("secret");
+  }
+
+  @Test
+  void allDatabasesHaveTheirOwnRows() {
+    String from = rig.now();
+    rig.write("SET p:1 a");
+    rig.server.database = 3;
+    rig.write("MSET p:1 a p:2 a");
+
+    assertThat(rig.since(from, "ALLDBS COUNT 1").maps("rows"))
+        .extracting(row -> row.number("db") + " " + row.line())
+        .containsExactly("3 p:* (key) created 2", "0 p:* (key) created 1");
+    assertThat(rig.since(from, "").lines()).containsExactly("p:* (key) created 2");
+  }
+
+  @Test
+  void timeBeforeTheHorizonBeginsThere() {
+    rig.write("SET p:1 a", "SET p:2 a");
+    rig.store.raiseHorizon(rig.server.revision);
+    rig.write("SET p:1 b");
+
+    Fields summary = rig.since("-1h", "");
+
+    assertThat(summary.text("start")).isEqualTo("horizon");
+    assertThat(summary.row("p:* (key) changed").example()).isEqualTo("p:1 a -> b");
+  }
+
+  @Test
+  void undoOfARowRepairsItsFieldAndKeepsTheSales() {
+    rig.writeEach(3, GOOD, "HSET product:# price # stock 100");
+    String from = rig.now();
+    rig.writeEach(3, GOOD, "HSET product:# price #00 stock 200");
+    rig.writeEach(3, GOOD, "HINCRBY product:# stock -1; HSET product:# last_sold 17");
+
+    rig.undo(rig.since(from, "").row("product:* price"), "");
+
+    assertThat(rig.server.ask("HMGET product:2 price stock last_sold"))
+        .hasToString("[\"2\", \"199\", \"17\"]");
   }
 
   @Test

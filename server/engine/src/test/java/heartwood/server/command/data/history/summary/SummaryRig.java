@@ -7,6 +7,7 @@ import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.storage.Sender;
+import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -18,7 +19,8 @@ final class SummaryRig {
   static final String GOOD = "10.0.0.1";
   static final String BAD = "10.0.0.2";
 
-  final DataServer server = new DataServer(StrictStore.stepped(1 << 28));
+  final VersionedStore store = StrictStore.stepped(1 << 28);
+  final DataServer server = new DataServer(store);
 
   /** A map of the reply. */
   record Fields(List<?> pairs) {
