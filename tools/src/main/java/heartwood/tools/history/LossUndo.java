@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * history has its patterns and addresses, and shows them by the user's rights. Immutable.
  */
 public final class LossUndo {
+  /** The server estimates a higher number. */
+  private static final int EXACT_CONNECTIONS = 768;
+
   private final WriterRow row;
 
   private LossUndo(WriterRow row) {
@@ -79,7 +82,9 @@ public final class LossUndo {
     List<String> addresses = row.texts("addresses");
     return (connectionCount == 1
             ? "One connection"
-            : WriterTable.count(connectionCount) + " connections")
+            : (connectionCount > EXACT_CONNECTIONS ? "About " : "")
+                + WriterTable.count(connectionCount)
+                + " connections")
         + (addresses.isEmpty() ? "" : " from " + WriterTable.addresses(row))
         + " deleted "
         + (row.number("estimated") == 0 ? "" : "about ")
