@@ -5,7 +5,9 @@ import heartwood.server.history.KeyPatterns.Pattern;
 import heartwood.server.keyspace.event.DeletedKeys;
 import heartwood.storage.Sender;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +41,6 @@ public final class DeletionFinder {
 
   private final List<Deletion> ended = new ArrayList<>();
 
-  /** The parts that the current revision has written. */
-  private final List<Removals> written = new ArrayList<>();
-
   /**
    * @param isOfWholeKeys whether a command acts on keys as a whole, as DEL does and LPOP does not
    */
@@ -63,7 +62,7 @@ public final class DeletionFinder {
   }
 
   private static int slotOf(long connection) {
-    return (int) (connection * 0x9e3779b97f4a7c15L >>> (Long.SIZE - WORKER_BITS));
+    return (int) ((connection * 0x9e3779b97f4a7c15L) >>> (Long.SIZE - WORKER_BITS));
   }
 
   private int workCountOf(long connection) {
@@ -76,21 +75,29 @@ public final class DeletionFinder {
     // Each other write may have created a key, as in a RENAME.
     long keysBefore = counts.keysLeft + Math.max(0, counts.deletedCount() - counts.otherWrites);
     recent.beginRevision(revision.stampMillis, keysBefore, ended);
-    written.clear();
+    // The parts of a batch. It may have thousands of patterns, in any order.
+    Map<Deletion.Kind, Removals> batch = counts.deletedCount() == 1 ? null : new HashMap<>();
     Removals part = null;
     Removals largest = null;
     for (int i = 0; i < counts.deletedCount(); i++) {
       Pattern pattern = patterns.of(counts.key(i));
       int command = counts.command(i);
       if (part == null || part.pattern != pattern || part.command != command) {
-        part = partOf(recent.parts, revision, command, pattern, keysBefore);
+        part =
+            batch == null
+                ? partOf(recent.parts, revision, command, pattern, keysBefore)
+                : batch.computeIfAbsent(
+                    new Deletion.Kind(command, pattern),
+                    kind -> partOf(recent.parts, revision, command, pattern, keysBefore));
         part.keysAfter = counts.keysLeft;
       }
       part.count++;
       largest = largest == null || part.count > largest.count ? part : largest;
     }
-    for (int i = 0; i < written.size() && counts.deletedCount() > 1; i++) {
-      written.get(i).batch = largest;
+    if (batch != null) {
+      for (Removals each : batch.values()) {
+        each.batch = largest;
+      }
     }
     recent.endRevision(counts.deletedCount(), counts.keysLeft);
   }
@@ -99,11 +106,7 @@ public final class DeletionFinder {
       List<Removals> parts, Revision revision, int command, Pattern pattern, long keysBefore) {
     long connection = revision.sender.connection();
     int workCount = workCountOf(connection);
-    Removals part = find(written, written.size(), connection, command, pattern);
-    if (part != null) {
-      return part;
-    }
-    part = find(parts, OPEN_PARTS, connection, command, pattern);
+    Removals part = findOpen(parts, connection, command, pattern);
     if (part == null
         || part.workCount != workCount
         || revision.stampMillis - part.firstMillis >= PART_MILLIS) {
@@ -112,13 +115,12 @@ public final class DeletionFinder {
     }
     part.lastRevision = revision.revision;
     part.lastMillis = revision.stampMillis;
-    written.add(part);
     return part;
   }
 
-  private static @Nullable Removals find(
-      List<Removals> parts, int count, long connection, int command, Pattern pattern) {
-    for (int i = parts.size() - 1; i >= Math.max(0, parts.size() - count); i--) {
+  private static @Nullable Removals findOpen(
+      List<Removals> parts, long connection, int command, Pattern pattern) {
+    for (int i = parts.size() - 1; i >= Math.max(0, parts.size() - OPEN_PARTS); i--) {
       Removals each = parts.get(i);
       if (each.pattern == pattern && each.connection == connection && each.command == command) {
         return each;

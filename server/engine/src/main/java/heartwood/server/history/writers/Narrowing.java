@@ -97,11 +97,10 @@ final class Narrowing {
     long lookupsLeft = log.recordsCommands() ? MAX_LOOKUPS : 0;
     try (WriteLog.Scan write = scan()) {
       while (write.next()) {
-        if (!selector.takes(write) || !write.isUndoable()) {
-          continue;
-        } else if (!isMeant.test(write)) {
+        boolean isTaken = selector.takes(write) && write.isUndoable();
+        if (isTaken && !isMeant.test(write)) {
           otherCount++;
-        } else if (lookupsLeft-- > 0) {
+        } else if (isTaken && lookupsLeft-- > 0) {
           commands.addAll(write.commands());
         }
       }
