@@ -22,11 +22,10 @@ public final class DashValues implements IParameterPreprocessor {
     for (int i = arguments.size() - 1; i >= 0; i--) { // The first argument is on top.
       String[] parts = arguments.get(i).split("=", 2);
       OptionSpec option = command.optionsMap().get(parts[0]);
-      if (option == null || option.arity().min() == 0) {
-        continue;
-      } else if (parts.length == 2) {
+      boolean takesValue = option != null && option.arity().min() > 0;
+      if (takesValue && parts.length == 2) {
         hasDashValue |= parts[1].startsWith("-");
-      } else if (i > 0) {
+      } else if (takesValue && i > 0) {
         String value = arguments.get(--i);
         hasDashValue |= value.startsWith("-");
         lacksValue |= command.optionsMap().containsKey(value.split("=", 2)[0]);
