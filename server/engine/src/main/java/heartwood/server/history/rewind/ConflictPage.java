@@ -394,7 +394,10 @@ public final class ConflictPage {
   private byte[] addUnits(KeyType type, byte[] from, long count) {
     return type instanceof TreeType trees
         ? addMembers(trees, from.length == 0 ? 0 : ByteBuffer.wrap(from).getInt(), count)
-        : addRows((UnitType) type, UnitTrace.ofAll(past, top, WINDOW_UNITS, from), count);
+        : addRows(
+            (UnitType) type,
+            UnitTrace.ofAll(past, (UnitType) type, top, WINDOW_UNITS, from),
+            count);
   }
 
   private byte[] addMembers(TreeType type, int skipped, long count) {
@@ -445,7 +448,7 @@ public final class ConflictPage {
           addUnit(type, each.getKey(), each.getValue());
         }
       }
-      next = window.next(past);
+      next = window.next(past, type);
     }
     return next == null ? Units.FIRST : cursorAt(type, next.from());
   }

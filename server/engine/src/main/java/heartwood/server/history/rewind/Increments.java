@@ -107,7 +107,7 @@ final class Increments {
     }
     UndoScope undo = past.undos.scopeOf(revision);
     if (undo == null) {
-      hasOtherWrite = !past.recorded.markOf(revision).isIncrement();
+      hasOtherWrite = !past.recorded.markOf(revision).isIncrement() && !isTakenOut(past, revision);
     } else {
       boolean isTakenBack =
           past.rules.checksSequences()
@@ -125,6 +125,14 @@ final class Increments {
               || undos.size() >= MAX_UNDOS;
     }
     isMixed |= hasOtherWrite && !past.scope.hasAuthor();
+  }
+
+  /**
+   * Whether a newer undo has reversed what a write did to the number, as it does for a deletion.
+   */
+  private boolean isTakenOut(UndoneKey past, long revision) {
+    return past.rules.skipsUndoneWrites()
+        && undos.keySet().stream().anyMatch(undo -> past.undos.hasUndone(undo, revision));
   }
 
   void onDamage(UndoneKey past, long revision, Numbers numbers) {

@@ -71,7 +71,7 @@ final class TreeTrace {
     floor = past.floor();
     top = past.keyspace.lastRevision();
     revision = top;
-    root = new Member(WriteRun.of(past.scope), WriteRun.of(past.scope));
+    root = new Member(WriteRun.ofMember(past.scope), WriteRun.ofMember(past.scope));
   }
 
   TreeTrace(UndoneKey past, TreeType type, ByteBuffer in) {

@@ -146,6 +146,11 @@ public enum UndoRules {
     return compareTo(VERSION_12) >= 0;
   }
 
+  /** Whether a member's trace passes over the writes that another undo has taken out of it. */
+  boolean skipsUndoneWrites() {
+    return compareTo(VERSION_12) >= 0;
+  }
+
   /** Whether it writes only the members that differ, if these are few. */
   boolean editsInPlace() {
     return compareTo(VERSION_12) >= 0;

@@ -103,7 +103,7 @@ final class UnitMerge implements Merge {
     Units now = past.unitsAt(top, type);
     objectId = now.entry.hasElementRows() ? now.entry.objectId() : KeyEntry.NO_OBJECT;
     draft = keyspace.writer().draft(keyspace.find(past.key), new byte[0]);
-    window = UnitTrace.ofAll(past, top, capacity(), Units.FIRST);
+    window = UnitTrace.ofAll(past, type, top, capacity(), Units.FIRST);
     if (!place.isDryRun()) {
       now.packedUnits().forEach(unit -> set(unit, null, now, Slice.unlimited()));
     }
@@ -239,7 +239,7 @@ final class UnitMerge implements Merge {
       throw new NotMergeableException();
     }
     while (window.advance(past, type, slice) && takeWindow(slice)) {
-      UnitTrace next = window.next(past);
+      UnitTrace next = window.next(past, type);
       if (next == null) {
         isBuilt = true;
         if (needsJournal()) {

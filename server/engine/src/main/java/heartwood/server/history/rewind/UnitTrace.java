@@ -90,13 +90,18 @@ final class UnitTrace {
   }
 
   /** Traces all units that exist at the top or may be damaged, from an id on. */
-  static UnitTrace ofAll(UndoneKey past, long top, int capacity, byte[] from) {
-    return new UnitTrace(past.floor(), top, capacity, true, from, WriteRun.of(past.scope));
+  static UnitTrace ofAll(UndoneKey past, UnitType type, long top, int capacity, byte[] from) {
+    return new UnitTrace(past.floor(), top, capacity, true, from, runOf(past, type));
+  }
+
+  private static WriteRun runOf(UndoneKey past, UnitType type) {
+    return type instanceof MemberType ? WriteRun.ofMember(past.scope) : WriteRun.of(past.scope);
   }
 
   /** Traces only some units, in one window. */
   static UnitTrace ofSome(UndoneKey past, long top, Collection<byte[]> ids) {
-    return new UnitTrace(past.floor(), top, ids.size(), true, Units.FIRST, WriteRun.of(past.scope))
+    return new UnitTrace(
+            past.floor(), top, ids.size(), true, Units.FIRST, WriteRun.ofMember(past.scope))
         .closedWith(ids);
   }
 
@@ -116,10 +121,16 @@ final class UnitTrace {
   }
 
   /** The next window; null after the last one. */
-  @Nullable UnitTrace next(UndoneKey past) {
+  @Nullable UnitTrace next(UndoneKey past, UnitType type) {
     return Arrays.equals(end, Units.END)
         ? null
-        : new UnitTrace(floor, top, capacity, listsAll, end, WriteRun.of(past.scope));
+        : new UnitTrace(
+            floor,
+            top,
+            capacity,
+            listsAll,
+            end,
+            listsAll ? runOf(past, type) : WriteRun.of(past.scope));
   }
 
   byte[] from() {

@@ -44,6 +44,14 @@ final class WriteRun {
    */
   private static final int HINDRANCE_SHIFT = 1;
 
+  private static final int HINDRANCE_MASK = 0xf;
+
+  /** The high bits of that byte. */
+  private static final int SKIPS_UNDONE_WRITES = 32;
+
+  private static final int IS_SKIPPING = 64;
+  private static final int HAS_SKIPPED = 128;
+
   /** The revisions at which the unit has its values before and after the damage. */
   private long before = NONE;
 
@@ -76,6 +84,17 @@ final class WriteRun {
   /** Whether an earlier undo makes the values before and after the run unreliable. */
   private boolean isInDoubt;
 
+  /**
+   * Whether it may skip another undo, together with the writes that directly precede it and that it
+   * took.
+   */
+  private boolean skipsUndoneWrites;
+
+  /** The undo whose writes it is skipping, and whether it has met one. */
+  private long skippedUndo = NONE;
+
+  private boolean hasSkipped;
+
   /** What keeps the unit from its old value, apart from other writes and undos. */
   private Cause hindrance = Cause.NONE;
 
@@ -94,6 +113,15 @@ final class WriteRun {
   }
 
   /**
+   * The same for a member, whose {@link Verdict} also compares its values after the run and now.
+   */
+  static WriteRun ofMember(UndoScope scope) {
+    WriteRun run = of(scope);
+    run.skipsUndoneWrites = scope.hasAuthor() && scope.rules().skipsUndoneWrites();
+    return run;
+  }
+
+  /**
    * Takes the next older write. A write that it has seen before changes nothing.
    *
    * @param amends tells whether that revision has built on the unit's value
@@ -103,6 +131,10 @@ final class WriteRun {
       return;
     }
     oldestWrite = revision;
+    if (skipsUndoneWrites && !exists() && trySkip(revision, past)) {
+      requireNonNull(increments).onGoodWrite(past, revision);
+      return;
+    }
     if (past.isByAuthor(revision) || (past.revivedUntilMillis != 0 && past.isSweep(revision))) {
       onBadWrite(revision, past, numbers);
       return;
@@ -137,6 +169,36 @@ final class WriteRun {
     } else {
       isComplete = true;
     }
+  }
+
+  /**
+   * A deletion and its undo cancel, so they are no later writes that could leave older damage in
+   * doubt.
+   */
+  private boolean trySkip(long revision, UndoneKey past) {
+    if (skippedUndo != NONE) {
+      boolean isUndoneByIt = past.undos.hasUndone(skippedUndo, revision);
+      if (isUndoneByIt && !past.isByAuthor(revision) && past.undos.scopeOf(revision) == null) {
+        hasSkipped = true;
+        return true;
+      }
+      isInDoubt |= isUndoneByIt || !hasSkipped;
+      isWrittenLater |= isInDoubt;
+      skippedUndo = NONE;
+    }
+    UndoScope undo = past.undos.scopeOf(revision);
+    if (undo == null
+        || undo.isOnlyRewound()
+        || undo.policy() == UndoScope.Policy.RESTORE
+        || past.undos.relationOf(revision) != Relation.OTHER
+        || past.isByAuthor(revision)
+        || past.undos.haveTaken(revision)) {
+      return false;
+    }
+    skippedUndo = revision;
+    hasSkipped = false;
+    hasOtherUndo = true;
+    return true;
   }
 
   private void onBadWrite(long revision, UndoneKey past, Increments.Numbers numbers) {
@@ -313,7 +375,16 @@ final class WriteRun {
   @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
   void encode(StateWriter out) {
     out.number(before).number(after).number(oldestWrite);
-    out.flags((isWrittenLater ? 1 : 0) | hindrance.ordinal() << HINDRANCE_SHIFT).flag(isComplete);
+    out.flags(
+        (isWrittenLater ? 1 : 0)
+            | hindrance.ordinal() << HINDRANCE_SHIFT
+            | (skipsUndoneWrites ? SKIPS_UNDONE_WRITES : 0)
+            | (skippedUndo != NONE ? IS_SKIPPING : 0)
+            | (hasSkipped ? HAS_SKIPPED : 0));
+    if (skippedUndo != NONE) {
+      out.number(skippedUndo);
+    }
+    out.flag(isComplete);
     boolean hasMore = amendedAt != NONE || replacedAt != NONE;
     out.flags(
         (isAmended ? IS_AMENDED : 0)
@@ -342,7 +413,10 @@ final class WriteRun {
     run.oldestWrite = in.getLong();
     int later = in.get();
     run.isWrittenLater = (later & 1) != 0;
-    run.hindrance = Cause.values()[later >> HINDRANCE_SHIFT];
+    run.hindrance = Cause.values()[later >> HINDRANCE_SHIFT & HINDRANCE_MASK];
+    run.skipsUndoneWrites = (later & SKIPS_UNDONE_WRITES) != 0;
+    run.skippedUndo = (later & IS_SKIPPING) == 0 ? NONE : in.getLong();
+    run.hasSkipped = (later & HAS_SKIPPED) != 0;
     run.isComplete = StateWriter.flagIn(in);
     int flags = in.get();
     run.keptAt = (flags & HAS_KEPT_WRITE) == 0 ? NONE : in.getLong();

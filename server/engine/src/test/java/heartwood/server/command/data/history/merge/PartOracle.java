@@ -78,7 +78,10 @@ final class PartOracle {
     List<Step> steps = new ArrayList<>();
     for (int undos = 1 + random.nextInt(3); undos > 0; undos--) {
       for (int count = random.nextInt(8); count > 0; count--) {
-        steps.add(random.nextInt(25) == 0 ? new Deletion(Origin.A1) : drawWrite(random));
+        steps.add(
+            random.nextInt(15) == 0
+                ? new Deletion(pick(random, List.of(Origin.A1, Origin.C1)))
+                : drawWrite(random));
       }
       steps.add(
           new Undo(

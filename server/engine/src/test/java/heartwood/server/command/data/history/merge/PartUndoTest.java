@@ -106,6 +106,17 @@ class PartUndoTest {
     assertThat(shop.read(READ)).isEqualTo("[10, 98, 7]");
   }
 
+  @Test
+  void undoneDeletionIsNotInTheWayOfOlderDamage() {
+    shop.given(PRODUCT).bad("HINCRBY p stock -50; HSET p price wrong");
+    long before = shop.server.data.revision;
+    shop.write(Origin.C1, "DEL p").good("HINCRBY p stock -1");
+    shop.server.undo("TO @%d UNTIL now ONLYDELETED ONCONFLICT SUBTRACT".formatted(before), 300);
+
+    assertThat(shop.good(SALE).undo("BAD ONCONFLICT SUBTRACT")).isEmpty();
+    assertThat(shop.read(READ)).isEqualTo("[10, 98, 7]");
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {11, 12})
   void commandDoesNotTakeBackTheIncrementOfASale(int versionOfTheWrites) {
