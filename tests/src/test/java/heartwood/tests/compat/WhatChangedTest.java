@@ -8,6 +8,8 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Installed;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -27,9 +29,9 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 
 /**
- * The data browser's summary, and the undos that begin there. One connection makes all writes, good
- * and bad. Each test has a cluster of its own, because the page reads the whole last hour. {@code
- * -Dscreenshots.dir} saves pictures, and checks them with axe.
+ * The data browser's summary, and the undos that begin there. The shop's own connection makes good
+ * and bad writes. Each test has a cluster of its own, because the page reads the whole last hour.
+ * {@code -Dscreenshots.dir} saves pictures, and checks them with axe.
  */
 @Tag("slow")
 @Tag("long")
@@ -134,6 +136,30 @@ class WhatChangedTest {
     UserShell.run(directory, "y\n", browser.text("#restore-command"));
     assertThat(shop.hmget("p:1", field, field + "x")).containsExactly("500", "2");
     assertThat(shop.hget("p:2", field)).isEqualTo("501");
+  }
+
+  @Test
+  void rowOffersTheUndoOfOnlyTheAddressThatWroteTheFactor() throws IOException {
+    start();
+    forProducts(i -> "HSET product:%d price %d".formatted(i, 10 + i));
+    pass(Duration.ofHours(2));
+    InetAddress other = InetAddress.getByName("127.0.0.2");
+    try (Socket socket = new Socket("127.0.0.1", cluster.address(1).proxyPort(), other, 0);
+        Jedis bad = new Jedis(() -> socket)) {
+      IntStream.range(5, PRODUCTS)
+          .forEach(i -> bad.hset("product:" + i, "price", "" + 100 * (10 + i)));
+    }
+    IntStream.range(0, 5).forEach(i -> run("HSET product:" + i + " price 7"));
+    load("list=changes");
+    browser.awaitText("#changes .from", "× 100 came only from 127.0.0.2");
+    save("suspects");
+
+    page.click("#changes .undo button + button");
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 35 keys.");
+    assertThat(shop.hget("product:4", "price")).isEqualTo("7");
+    assertThat(shop.hget("product:5", "price")).isEqualTo("15");
   }
 
   @Test
@@ -363,6 +389,7 @@ class WhatChangedTest {
     if (System.getProperty("screenshots.dir") != null) {
       try (Screenshots pictures = new Screenshots(browser)) {
         pictures.saveWindow("changed-" + name + "-phone", 390, "dark");
+        pictures.saveWindow("changed-" + name + "-dark", 900, "dark");
         pictures.saveWindow("changed-" + name, 1400, "light");
       }
     }
