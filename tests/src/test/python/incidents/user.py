@@ -75,7 +75,7 @@ class User:
         return [row for row in (json.loads(line) for line in output.splitlines() if line.startswith("{")) if row["undo"]]
 
     def notices(self, since: int) -> list[Sequence[str]]:
-        """The undos that status prints for flushes and deletions after a revision."""
+        """The undos that status prints for flushes and deletions after a revision. Its JSON has none for a flush."""
         for _ in range(NOTICE_ATTEMPTS):
             output = self.heartwood("status", "-p", self.server.port, codes=(0, UNHEALTHY))[1]
             printed = [shlex.split(line) for line in re.findall(r"(?m)^ +heartwood (rewind .*)", output)]
