@@ -243,6 +243,25 @@ public final class EarlierUndos {
             .anyMatch(undo -> mayHavePart(undo.scope()) && past.isIn(undo.scope(), revision));
   }
 
+  /**
+   * Whether such an undo took a write of a client, and would have removed it from the part that is
+   * being judged if nothing had followed. The damage may then go back past that write.
+   */
+  boolean couldNotRemove(long revision) {
+    return scopeOf(revision) == null
+        && !past.recorded.markOf(revision).isTarget()
+        && others.stream()
+            .map(UndoRecord::scope)
+            .anyMatch(
+                undo ->
+                    hasAllPartsOfThis(undo)
+                        && past.isIn(undo, revision)
+                        && past.recorded.commands(revision).stream()
+                            .allMatch(undo.selector()::takesCommand))
+        && revision > past.start
+        && !past.keyspace.clock().isDue(past.at(revision - 1, 0).entry().goneAt());
+  }
+
   private boolean mayHavePart(UndoScope other) {
     return past.part == null || hasAllPartsOfThis(other);
   }

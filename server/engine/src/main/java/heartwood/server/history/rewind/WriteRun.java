@@ -140,6 +140,15 @@ final class WriteRun {
       return;
     }
     boolean isTaken = past.undos.haveTaken(revision);
+    if (isTaken
+        && skipsUndoneWrites
+        && exists()
+        && !hasOtherUndo
+        && !isInDoubt
+        && past.undos.couldNotRemove(revision)) {
+      onBadWrite(revision, past, numbers);
+      return;
+    }
     if (increments != null) {
       increments.onGoodWrite(past, revision);
     }

@@ -197,7 +197,9 @@ class FinishedUndoTest {
     assertThat(undo(to, until, "CLIENT worse")).isEmpty();
     server.write("good", add.replace("#", "1"));
 
-    assertThat(undo(to, until, SUBTRACT)).containsKey("k");
+    undo(to, until, SUBTRACT);
+
+    assertThat(KeyValue.unquoted(server.call(add.replace("#", "0")))).isEqualTo("1");
   }
 
   @Test

@@ -118,6 +118,17 @@ class PartUndoTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"BAD", "FIELD price"})
+  void fieldGoesBackPastAFlushThatItHadHiddenFromItsUndo(String options) {
+    long before = shop.given(PRODUCT).server.data.revision;
+    shop.given("FLUSHDB").bad("HSET p price 1000");
+    shop.server.undo("TO @%d UNTIL @%d ONCONFLICT MERGE".formatted(before, before + 1), 300);
+
+    assertThat(shop.undo(options)).isEmpty();
+    assertThat(shop.read(READ)).isEqualTo("[10, 100, 0]");
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {11, 12})
   void commandDoesNotTakeBackTheIncrementOfASale(int versionOfTheWrites) {
     shop = new UndoCase(versionOfTheWrites).given(PRODUCT).bad("HSET p price 1000", SALE);
