@@ -80,11 +80,13 @@ class RewindPartsTest extends UndoRig {
   }
 
   @Test
-  void selectionWithoutAWriteFails() {
+  void selectionWithoutAWriteFails() throws IOException {
     heartwood.run("HSET product:1 price 450");
     String interval = " --yes" + damage("HSET product:1 price 0");
+    Path file = Files.writeString(directory.resolve("typos"), "prodcut:1\n");
 
-    for (String typo : List.of("--field 'prize'", "--match 'prodcut:*'", "--deleted")) {
+    for (String typo :
+        List.of("--keys '" + file + "'", "--field 'prize'", "--match 'prodcut:*'", "--deleted")) {
       assertThat(rewind(typo + interval).expect(1))
           .contains("No write in the interval matches " + typo);
     }
