@@ -32,7 +32,6 @@ final class Tally {
   private final List<String> droppedIndexes = new ArrayList<>();
   private long revivedCount;
   private boolean hasFields;
-  private boolean hasKnownKeys;
 
   /** The first cache key that was met, or null. A node lists only some, so none is counted. */
   private Rewind.@Nullable Key cacheKey;
@@ -69,8 +68,6 @@ final class Tally {
       return false;
     }
     hasFields |= key.type().equals("hash") || key.type().equals(Conflict.JSON_TYPE);
-    // A listed name gets a result even if no such key has existed.
-    hasKnownKeys |= key.outcome() != Outcome.UNCHANGED || !key.type().isEmpty();
     revivedCount += key.isRevived() ? 1 : 0;
     if (key.lacksHistory() && !missing.add(Hash64.hash(key.database(), key.name()))) {
       return false;
@@ -94,7 +91,7 @@ final class Tally {
 
   /** Whether the undo has met no key and no index at all. */
   boolean isEmpty() {
-    return !hasKnownKeys && cacheKey == null && droppedIndexes.isEmpty();
+    return rows.isEmpty() && cacheKey == null && droppedIndexes.isEmpty();
   }
 
   long count(Outcome... outcomes) {

@@ -16,7 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KeyFileTest {
-  @TempDir private Path folder;
+  private final Path folder;
+
+  KeyFileTest(@TempDir Path folder) {
+    this.folder = folder;
+  }
 
   @Test
   void marksLineEndsBlankLinesAndDuplicatesAreIgnored() throws IOException {

@@ -95,6 +95,7 @@ final class KeyUndo {
     this.trace = new WholeTrace(past, moves);
   }
 
+  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
   KeyUndo(UndoneKey past, UnitMerge.Place place, @Nullable KnownMoves moves, ByteBuffer in) {
     this.past = past;
     this.place = place;

@@ -219,6 +219,7 @@ public record UndoScope(
     return out.toBuffer();
   }
 
+  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
   static UndoScope decode(ByteBuffer in, UndoRules rules) {
     long toRevision = in.getLong();
     long toStampMillis = in.getLong();

@@ -415,6 +415,7 @@ final class WriteRun {
     }
   }
 
+  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
   static WriteRun decode(ByteBuffer in) {
     WriteRun run = new WriteRun();
     run.before = in.getLong();

@@ -469,7 +469,7 @@ public final class RewindCommand {
           next++) {
         byte[] key = listed.get(next);
         try {
-          if (options.page.matches(key, keyspace)) {
+          if (options.page.matches(key, keyspace) && mayBeWritten(key, then, until)) {
             add(key, then);
           }
         } catch (BelowFloorException e) {
@@ -478,6 +478,15 @@ public final class RewindCommand {
       }
       return planOf(
           then, modeOf(next % listed.size(), until, scope), confirmedRevision, RewindJob.NONE);
+    }
+
+    /**
+     * Like any other page, one of listed keys leaves out those that the interval has not written.
+     */
+    private boolean mayBeWritten(byte[] key, Keyspace then, long until) {
+      long to = then.context().revision();
+      return new KeyHistory(keyspace, key).horizon() > to
+          || LaterWrites.last(keyspace, key, to, until) != 0;
     }
 
     private Mode modeOf(long cursor, long until, @Nullable UndoScope scope) {

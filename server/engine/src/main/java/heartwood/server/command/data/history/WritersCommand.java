@@ -89,7 +89,7 @@ final class WritersCommand {
     Moment first = moments.parse(args.text(2));
     Timeline.Point until = moments.find(args, 3);
     long horizon = keyspace.past().horizon();
-    boolean isBeforeHorizon = isBefore(first, horizon);
+    boolean isBeforeHorizon = moments.isBeforeHorizon(first);
     Timeline.Point from =
         isBeforeHorizon
             ? new Timeline.Point(horizon, keyspace.stampOf(horizon))
@@ -118,17 +118,6 @@ final class WritersCommand {
                 until.stampMillis(),
                 (int) rowCount);
     reply(result, until, isBeforeHorizon);
-  }
-
-  private boolean isBefore(Moment moment, long horizon) {
-    if (moment instanceof Moment.Ago ago) {
-      return keyspace.past().revisionAt(keyspace.clock().nowMillis() - ago.millis()) < horizon;
-    } else if (moment instanceof Moment.Time time) {
-      return keyspace.past().revisionAt(time.millis()) < horizon;
-    }
-    return moment instanceof Moment.Revision asked
-        && !asked.isForeign(keyspace.incarnation())
-        && asked.revision() < horizon;
   }
 
   private void reply(WriterSearch.Result result, Timeline.Point until, boolean isBeforeHorizon) {

@@ -290,11 +290,9 @@ final class PartOracle {
 
   private Map<String, Long> expected() {
     Map<String, Long> values = new TreeMap<>();
-    for (Effect effect : effects) {
+    for (Effect effect : effects.stream().filter(each -> !undone.contains(each)).toList()) {
       Change change = effect.change();
-      if (undone.contains(effect)) {
-        continue;
-      } else if (effect.isDeletion()) {
+      if (effect.isDeletion()) {
         values.remove(change.field());
       } else {
         values.merge(

@@ -152,7 +152,7 @@ class WritersCommandTest {
     serveUntil(150_000);
     Sender reopened = new Sender(1100, "10.0.0.1");
     for (int i = 0; i < 3000; i++) {
-      long connection = 100 + i + (i >= 1000 ? 1 : 0);
+      long connection = 100L + i + (i >= 1000 ? 1 : 0);
       rig.write(millis += 3, new Sender(connection, "10.0.0.1"), "HSET product:" + i + " price 0");
       if (i >= 1000 && i % 100 == 0) {
         rig.write(millis, reopened, "HSET product:" + i + " note x");
