@@ -113,6 +113,18 @@ class RewindSelectorTest extends MigrationRig {
   }
 
   @Test
+  void applicationThatAlwaysWritesAFieldGetsNoWiderCommand() {
+    heartwood.run("HSET a price 1");
+    String before = now(heartwood);
+    heartwood.run("HSET a price 2");
+    String interval = " --dry-run --to " + before + " --until " + now(heartwood);
+    heartwood.run("HSET b price 2");
+
+    assertThat(rewind(heartwood, senderOf(heartwood, "a") + " --field price" + interval).expect(0))
+        .doesNotContain("also wrote");
+  }
+
+  @Test
   void mistypedSelectorsAreReported() {
     heartwood.run("SET a 1");
     String to = " --to " + now(heartwood);

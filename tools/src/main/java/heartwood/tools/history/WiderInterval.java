@@ -16,7 +16,10 @@ final class WiderInterval {
   /** The same rewind, from the author's last silent minute on and up to its last write. */
   static Rewind of(Rewind rewind, Writers writers) {
     // A command alone is no writer: outside the interval, its writes are most likely good.
-    if (!rewind.selection().hasWriter() || rewind.selection().blockedIn != null) {
+    // The same holds for a writer's field: it is the application, which sets that field all the
+    // time.
+    Selection selection = rewind.selection();
+    if (!selection.hasWriter() || selection.hasParts() || selection.blockedIn != null) {
       return rewind;
     }
     long now = rewind.lastRevision();
