@@ -17,7 +17,6 @@ import heartwood.tools.cluster.ClusterCommand;
 import heartwood.tools.cluster.DefragCommand;
 import heartwood.tools.cluster.RecoverCommand;
 import heartwood.tools.cluster.StatusCommand;
-import heartwood.tools.console.DashValues;
 import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -225,7 +224,7 @@ public final class Main implements Runnable, HelpPage.OwnSections {
 
   private static void describe(CommandLine command) {
     HelpPage.install(command);
-    command.getCommandSpec().versionProvider(new Version()).preprocessor(new DashValues());
+    command.getCommandSpec().versionProvider(new Version());
     command.getSubcommands().values().forEach(Main::describe);
   }
 

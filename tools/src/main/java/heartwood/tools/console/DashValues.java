@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * take for {@code -p rod}. A value that is itself the name of an option needs the form {@code
  * --match=--yes}, because otherwise the value was most likely forgotten. Stateless.
  */
-public final class DashValues implements IParameterPreprocessor {
+final class DashValues implements IParameterPreprocessor {
   @Override
   @SuppressWarnings("JdkObsolete") // picocli passes a Stack.
   public boolean preprocess(

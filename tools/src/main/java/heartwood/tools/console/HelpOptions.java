@@ -44,7 +44,8 @@ public final class HelpOptions {
               } else if (option != null && option.usageHelp() && namesHost(own)) {
                 throw new ParameterException(command, NO_HOST);
               }
-              return false;
+              // A command has only one preprocessor.
+              return new DashValues().preprocess(stack, spec, argument, info);
             });
   }
 
