@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.UndoExamples;
-import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
 import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
@@ -46,8 +45,11 @@ class RewritesModelTest {
 
   private final OldCluster older = new OldCluster(Feature.STRING_DIFFERENCES.since() - 1);
 
-  /** It gets the same entries and seeds, which a real leader would choose differently. */
-  private final OldCluster newer = new OldCluster(ClusterVersion.LATEST);
+  /**
+   * It gets the same entries and seeds, which a real leader would choose differently. A later
+   * version undoes by other rules.
+   */
+  private final OldCluster newer = new OldCluster(Feature.UNDO_PARTS.since() - 1);
 
   private final List<Long> revisions = new ArrayList<>();
   private final Set<String> seen = new HashSet<>();

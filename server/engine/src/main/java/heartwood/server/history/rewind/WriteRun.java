@@ -181,13 +181,16 @@ final class WriteRun {
   }
 
   /**
-   * A deletion and its undo cancel, so they are no later writes that could leave older damage in
-   * doubt.
+   * A deletion and its undo cancel, and so do an undo and its reversal. They are no later writes
+   * that could leave older damage in doubt.
    */
   private boolean trySkip(long revision, UndoneKey past) {
     if (skippedUndo != NONE) {
       boolean isUndoneByIt = past.undos.hasUndone(skippedUndo, revision);
-      if (isUndoneByIt && !past.isByAuthor(revision) && past.undos.scopeOf(revision) == null) {
+      if (isUndoneByIt
+          && !past.isByAuthor(revision)
+          && (past.undos.scopeOf(revision) != null)
+              == requireNonNull(past.undos.scopeOf(skippedUndo)).isOnlyRewound()) {
         hasSkipped = true;
         return true;
       }
@@ -197,7 +200,6 @@ final class WriteRun {
     }
     UndoScope undo = past.undos.scopeOf(revision);
     if (undo == null
-        || undo.isOnlyRewound()
         || undo.policy() == UndoScope.Policy.RESTORE
         || past.undos.relationOf(revision) != Relation.OTHER
         || past.isByAuthor(revision)

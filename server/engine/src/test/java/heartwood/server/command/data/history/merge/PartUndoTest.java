@@ -129,6 +129,18 @@ class PartUndoTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"FIELD price", "BAD", "BAD ONCONFLICT SUBTRACT"})
+  void undoThatWasTooWideCanBeTakenBackAndNarrowed(String options) {
+    long before = shop.given(PRODUCT).server.data.revision;
+    long after = shop.bad("HSET p price 1000").good("HSET p stock 5").server.data.revision;
+    shop.server.undo("TO @%d UNTIL @%d FIELD price".formatted(before, after), 300);
+    shop.server.undo("TO @%d UNTIL now ONLYREWOUND ONCONFLICT SUBTRACT".formatted(after), 300);
+
+    assertThat(shop.undo(options)).isEmpty();
+    assertThat(shop.read(READ)).isEqualTo("[10, 5, 0]");
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {11, 12})
   void commandDoesNotTakeBackTheIncrementOfASale(int versionOfTheWrites) {
     shop = new UndoCase(versionOfTheWrites).given(PRODUCT).bad("HSET p price 1000", SALE);
