@@ -54,6 +54,21 @@ final class KeyGroup {
     return count;
   }
 
+  /**
+   * Whether another group has the same sort of keys: its names fit, and it has one of these rows.
+   */
+  boolean isPatternOf(KeyGroup other) {
+    return other.database == database
+        && !other.glob.equals(glob)
+        && other.rows.keySet().stream().anyMatch(rows::containsKey)
+        && levelsOf(other.example) == levelsOf(example)
+        && NameFolder.covers(glob, other.glob);
+  }
+
+  private static long levelsOf(String name) {
+    return name.chars().filter(each -> ":/|#".indexOf(each) >= 0).count();
+  }
+
   /** Takes in a group that has got the same pattern. */
   void addAll(KeyGroup other) {
     keyCount += other.keyCount;

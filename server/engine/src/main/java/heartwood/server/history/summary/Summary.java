@@ -2,6 +2,7 @@ package heartwood.server.history.summary;
 
 import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingLong;
+import static java.util.Objects.requireNonNull;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -19,6 +20,9 @@ public final class Summary {
   private static final int MAX_ITEMS = 30_000;
 
   private static final int KEYS_A_REFOLD = 1000;
+
+  /** So many of the largest groups may take in others. */
+  private static final int MAX_HOSTS = 200;
 
   private record GroupId(int database, String glob) {}
 
@@ -113,6 +117,7 @@ public final class Summary {
   /** The rows. Those of one pattern are together, and the larger ones come first. */
   public List<SummaryRow> rows() {
     refold();
+    joinOddNames();
     return groups.values().stream()
         .map(
             group ->
@@ -128,6 +133,26 @@ public final class Summary {
                 .thenComparing(rows -> rows.get(0).group.glob))
         .flatMap(List::stream)
         .toList();
+  }
+
+  /**
+   * A few names that look like no id, such as room:lobby beside room:17, must not miss its undo.
+   */
+  private void joinOddNames() {
+    List<KeyGroup> hosts =
+        groups.values().stream()
+            .filter(each -> each.glob.contains("*"))
+            .sorted(comparingLong(each -> -each.keyCount))
+            .limit(MAX_HOSTS)
+            .toList();
+    for (KeyGroup host : hosts) {
+      if (groups.containsKey(new GroupId(host.database, host.glob))) {
+        List<KeyGroup> odd = groups.values().stream().filter(host::isPatternOf).toList();
+        odd.forEach(
+            each ->
+                host.addAll(requireNonNull(groups.remove(new GroupId(each.database, each.glob)))));
+      }
+    }
   }
 
   Collection<KeyGroup> groups() {

@@ -42,6 +42,19 @@ class SummaryCommandTest {
   }
 
   @Test
+  void fewNamesThatAreNoIdsShareTheRowOfTheirPattern() {
+    List<String> keys = List.of("room:1", "room:2", "room:3", "room:lobby", "room:a*[b]");
+    keys.forEach(key -> rig.write("HSET " + key + " rate 1"));
+    rig.write("HSET room:stats views 1");
+    String from = rig.now();
+    keys.forEach(key -> rig.write("HSET " + key + " rate 2"));
+    rig.write("HSET room:stats views 2");
+
+    assertThat(rig.since(from, "").lines())
+        .containsExactly("room:* rate changed 5", "room:stats views changed 1");
+  }
+
+  @Test
   void addressesThatWroteTheExplainedValuesAreNamed() {
     rig.writeEach(60, GOOD, "HSET product:# price #.99 stock 9");
     String from = rig.now();
