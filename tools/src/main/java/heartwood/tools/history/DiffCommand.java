@@ -7,7 +7,6 @@ import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
-import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.help.Page;
 import java.io.IOException;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -34,7 +32,6 @@ import picocli.CommandLine.Spec;
     description =
         "Shows what has changed, by key pattern and field, each row with its undo command.",
     customSynopsis = "heartwood diff --from MOMENT [--to MOMENT] [OPTIONS]",
-    modelTransformer = DiffCommand.WithoutBlockedIn.class,
     footer = {
       "A moment is a time ago (-5m), a revision (@48213), a timestamp (2026-11-21T03:15:55Z) or the name of a pin (#before-deploy).",
       "Without an address, it uses the local cluster if nothing listens on 6379."
@@ -64,15 +61,6 @@ public final class DiffCommand implements Callable<Integer> {
           "--deleted",
           "--only-rewound");
 
-  /** Keeps the one option of a {@link Selection} that only a rewind has out of the help. */
-  static final class WithoutBlockedIn implements IModelTransformer {
-    @Override
-    public CommandSpec transform(CommandSpec command) {
-      OptionSpec option = command.findOption("--blocked-in");
-      return option == null ? command : command.remove(option);
-    }
-  }
-
   @Spec private @Nullable CommandSpec spec;
 
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
@@ -97,9 +85,6 @@ public final class DiffCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (selection.blockedIn != null) {
-      throw Failure.usage("only heartwood rewind takes --blocked-in");
-    }
     // Unlike a rewind, it needs no selection.
     if (selection.isSelective() || !selection.databases().equals(Selection.ALL_DATABASES)) {
       selection.requireValid();

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -69,10 +70,18 @@ public final class RewindCommand implements Callable<Integer> {
 
   @Mixin private Selection selection = new Selection();
 
+  @Option(
+      names = "--blocked-in",
+      paramLabel = "@TO,@UNTIL",
+      description =
+          "Only the keys that a rewind from @TO to @UNTIL cannot restore, because an earlier undo has changed them. That rewind prints a command with this option, so you need not write one.")
+  private @Nullable String blockedIn;
+
   @Mixin private RewindRun.Options options = new RewindRun.Options();
 
   @Override
   public Integer call() throws IOException {
+    selection.blockedIn = blockedIn;
     selection.requireValid();
     options.requireValid(selection);
     MomentOption.requirePlausible("--to", to);

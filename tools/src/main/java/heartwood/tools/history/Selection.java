@@ -112,11 +112,7 @@ final class Selection {
       description = "Only the writes of earlier rewinds. Use it to take back an undo.")
   boolean isOnlyRewound;
 
-  @Option(
-      names = "--blocked-in",
-      paramLabel = "@TO,@UNTIL",
-      description =
-          "Only the keys that a rewind from @TO to @UNTIL cannot restore, because an earlier undo has changed them. That rewind prints a command with this option, so you need not write one.")
+  /** Only a rewind has this option, so its command sets it. */
   @Nullable String blockedIn;
 
   @Mixin private Escapes escapes = new Escapes();
