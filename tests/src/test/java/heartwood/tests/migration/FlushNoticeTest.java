@@ -57,9 +57,9 @@ class FlushNoticeTest {
   void noticeStaysAfterAnIncompleteUndo() {
     try (LocalCluster cluster = LocalCluster.of(1)) {
       cluster.awaitVersion();
-      cluster.call(1, "RPUSH", "jobs", "first", "second");
+      cluster.call(1, "SET", "log", "first");
       flush(cluster, 1);
-      cluster.call(1, "RPUSH", "jobs", "third");
+      cluster.call(1, "APPEND", "log", "second");
 
       assertThat(undo(cluster, " --yes")).contains("possibly wrong  1 key");
       assertThat(status(cluster)).contains("A flush deleted 3 keys");
