@@ -16,18 +16,19 @@ from rig.cluster import Cluster, three_members
 from rig.disks import mount_ext4
 from rig.servers import Node, encode
 from rig.writer import Writer
+from space_undos import CACHE_REFUSALS, PAGE_BYTES, delete_and_undo
 
 MB = 1 << 20
 VALUES = [50, 1400, 5000, 100_000, MB]
 WRITES = ["set", "renamed", "grown"]
 CAPS = ["quota", "disk", "drop-in", "follower"]
+PARTS = ["mixes", "undos"]
 CACHE_CLIENTS = 8
 PIPELINE_BYTES = 64 << 10
 KEY_BYTES = 80  # About what a key takes beside its value.
 PIECES = 4  # Of a grown value.
 MAX_DELAY_SECONDS = 0.25
 PUSH = "return redis.call('LPUSH', KEYS[1], ARGV[1])"
-CACHE_REFUSALS = "on cache keys", "write to the cache"
 
 
 class Mix(NamedTuple):
@@ -47,14 +48,24 @@ def cache_space(rig: Rig) -> None:
     rig.option("--quota", 256, "in megabytes", least=256)
     rig.option("--disk", 1024, "in megabytes", least=1024)
     rig.option("--turnover", 100, "what is written after the first eviction, in percent of the cache's size then")
+    rig.option("--parts", PARTS, "the mixes, and mass deletions with their undos under each of --undo-caps", choices=PARTS)
+    rig.option("--undo-caps", ["quota", "disk"], "as --caps", choices=CAPS)
+    rig.option("--seconds", 600, "how long the deletions and undos go on")
+    rig.option("--rate", 20, "the megabytes a second that the cache gets beside them")
     options = rig.parse()
-    if options.caps != ["quota"]:
+    chosen = mixes(options) if "mixes" in options.parts else []
+    undo_caps = options.undo_caps if "undos" in options.parts else []
+    if {*(mix.cap for mix in chosen), *undo_caps} - {"quota"}:
         require_linux(as_root=True)
         require("mkfs.ext4")
-    for number, mix in enumerate(mixes(options)):
+    for number, mix in enumerate(chosen):
         print(mix, flush=True)
         with rig.part(f"run{number}") as part:
             run_mix(part, mix, options)
+    for cap in undo_caps:
+        print(f"Deletions and undos, with the cap {cap}", flush=True)
+        with rig.part(f"undos-{cap}") as part:
+            delete_and_undo(part, start(part, Mix(PAGE_BYTES, False, "set", "pattern", cap), options)[0], options)
 
 
 def mixes(options: argparse.Namespace) -> list[Mix]:

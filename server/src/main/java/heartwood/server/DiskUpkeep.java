@@ -6,8 +6,6 @@ import heartwood.raft.node.SnapshotObstacle;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.directory.CheckpointSchedule;
-import heartwood.server.directory.DataQuota;
-import heartwood.server.directory.DiskSample;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.Erasure;
 import heartwood.server.directory.FileWatch;
@@ -22,8 +20,10 @@ import heartwood.server.history.UndoHold;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.leadership.LeadershipTransfer;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.replication.apply.SpaceLimiter;
 import heartwood.server.report.Repairs;
+import heartwood.server.space.DiskSample;
+import heartwood.server.space.StateSpace;
 import heartwood.server.threads.IdleRounds;
 import heartwood.storage.DiskAccount;
 import heartwood.storage.DiskFault;
@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds, schedules and closes a node's background work on its disk. The owner starts and closes it
@@ -44,7 +45,7 @@ final class DiskUpkeep implements AutoCloseable {
   private static final int IDLE_ROUNDS = 10;
 
   final DiskSpace space;
-  final DataQuota quota;
+
   final CheckpointSchedule checkpoints;
   final StateScrub scrub;
   final StateDefrag defrag;
@@ -53,6 +54,7 @@ final class DiskUpkeep implements AutoCloseable {
   volatile long logFileBytes;
 
   private final LiveConfig config;
+  private final Clock clock;
   private final NodeData data;
   private final RaftNode node;
   private final Executor raftLoop;
@@ -77,6 +79,7 @@ final class DiskUpkeep implements AutoCloseable {
       Executor apply,
       LeadershipTransfer transfer) {
     this.config = config;
+    this.clock = clock;
     this.data = data;
     this.state = state;
     this.node = node;
@@ -85,20 +88,12 @@ final class DiskUpkeep implements AutoCloseable {
     String name = data.identity().nodeId().toString();
     ReplicatedKeyspace keyspace = state.keyspace();
     LongSupplier minFreeBytes = () -> DiskSpace.minFreeBytes(config.current(), data.directory());
-    LongSupplier unwrittenBytes = () -> keyspace.store().overlayBytes();
     space =
         new DiskSpace(
             data.directory(),
             freeBytes -> sample(minFreeBytes.getAsLong(), freeBytes),
             this::onDiskSpaceChange,
             keyspace::requestDurable);
-    quota =
-        new DataQuota(
-            () -> keyspace.applied().sharedLimits().get(SharedLimit.MAX_DATA_BYTES),
-            data.files()::dataBytes,
-            unwrittenBytes,
-            keyspace::requestDurable,
-            () -> UndoHold.liveAt(keyspace.diskLimiter().status().holds(), clock.millis()));
     checkpoints =
         new CheckpointSchedule(
             config::current,
@@ -123,7 +118,7 @@ final class DiskUpkeep implements AutoCloseable {
             data.files(),
             keyspace::store,
             minFreeBytes,
-            () -> keyspace.diskLimiter().share(),
+            () -> keyspace.spaceLimiter().share(),
             this::onCopyFailure);
     erasure = new Erasure(data, defrag, keyspace, node, raftLoop, apply, space::disk);
     repairs = new Repairs(name, DiskFault.nameOf(data.directory()));
@@ -173,7 +168,6 @@ final class DiskUpkeep implements AutoCloseable {
             config.current());
     isIdle = !rounds.isDue(inputs) && !store.isCheckpointPending() && !defrag.present().isRunning();
     if (!isIdle) {
-      tasks.attempt("quota", quota::refresh);
       tasks.attempt("checkpoint-schedule", checkpoints::refresh);
       tasks.attempt("defrag-progress", defrag::refresh);
       tasks.attempt("preload", data.files()::refresh);
@@ -206,13 +200,22 @@ final class DiskUpkeep implements AutoCloseable {
   FreeSpace freeSpace() {
     return new FreeSpace(
         space::refusal,
-        quota::refusal,
+        this::quotaRefusal,
         () -> space.sample().isTight() || defrag.missingBytes() != StateSpace.NO_COPY,
         () -> space.disk().headroomBytes(),
         () -> space.sample().forState(data.files().tableBytes(), defrag.missingBytes()),
         () -> draftBytes,
         () -> space.sample().maxCommandBytes(),
         new AtomicBoolean());
+  }
+
+  /** The error for commands that may add data; null while max-data-bytes allows them. */
+  private @Nullable String quotaRefusal() {
+    ReplicatedKeyspace keyspace = state.keyspace();
+    SpaceLimiter limiter = keyspace.spaceLimiter();
+    return limiter.isOverQuota(keyspace.applied().sharedLimits().get(SharedLimit.MAX_DATA_BYTES))
+        ? UndoHold.quotaError(UndoHold.liveAt(limiter.status().holds(), clock.millis()))
+        : null;
   }
 
   /** Whether the last check of the state or the log could not read its files. */

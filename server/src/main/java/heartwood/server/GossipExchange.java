@@ -34,9 +34,9 @@ record GossipExchange(
         core.watchdog.vitals(),
         core.leaderPriority(),
         core.watchdog.links().heardPeers(),
-        core.engine.state().diskLimiter().offer(),
+        core.engine.state().spaceLimiter().offer(),
         core.engine.expiryListeners().areLocal(),
-        core.engine.cacheLimiter().report());
+        core.engine.state().spaceLimiter().cacheReport());
   }
 
   void receive(NodeId from, PeerGossip gossip) {
@@ -44,7 +44,7 @@ record GossipExchange(
     core.engine.onGossip(from, gossip.clockMillis(), gossip.limits());
     core.priority.heard(from, gossip.leaderPriority());
     core.watchdog.links().heard(from, gossip.hears());
-    core.engine.state().diskLimiter().heard(from, gossip.history());
+    core.engine.state().spaceLimiter().heard(from, gossip.history());
     core.engine.expiryListeners().heard(gossip.hasExpiryListeners());
     core.engine.onCacheReport(from, gossip.cacheBytes());
     sentinel.heard(from, gossip);

@@ -52,7 +52,7 @@ final class Observability {
             network,
             core.observer,
             core.data::stateBytes,
-            core.disk.quota::dataBytes,
+            core.engine.state().spaceLimiter()::dataBytes,
             core.disk.checkpoints::logLimitBytes,
             () -> core.disk.logFileBytes,
             core.disk.space::disk,

@@ -6,7 +6,6 @@ import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.ClusterMember.Vote;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.DurationMeter;
-import heartwood.server.report.HistorySpace;
 import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Warning;
@@ -16,6 +15,7 @@ import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.NodeStatistics.PushCounts;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.search.vector.VectorCopy;
+import heartwood.server.space.SpaceStatus;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import java.util.Arrays;
 import java.util.List;
@@ -491,7 +491,7 @@ final class Metrics {
         "history_bytes",
         "What history takes on disk, with deleted and replaced values",
         history.bytes());
-    HistorySpace space = history.space();
+    SpaceStatus space = history.space();
     families.gauge(
         "history_reclaimable_bytes",
         "The history that the node would drop to make space for new writes",
@@ -499,7 +499,7 @@ final class Metrics {
     families.gauge(
         "history_disk_limited",
         "1 while a voter's disk limits history",
-        space.limitedBy().equals(HistorySpace.DISK) ? 1 : 0);
+        space.limitedBy().equals(SpaceStatus.DISK) ? 1 : 0);
     families.gauge(
         "history_held",
         "1 while a pin or history-max-bytes may fill the disk",

@@ -2,8 +2,9 @@ package heartwood.server.directory;
 
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.server.report.NodeStatistics.Disk;
+import heartwood.server.space.DiskSample;
+import heartwood.server.space.StateSpace.Dumps;
 import heartwood.storage.DiskAccount;
 import heartwood.storage.DiskFault;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package heartwood.server.directory;
 
-import heartwood.server.replication.apply.DiskLimiter.Share;
-import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.replication.apply.SpaceLimiter.Share;
 import heartwood.server.report.NodeStatistics.Defrag;
+import heartwood.server.space.StateSpace;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;

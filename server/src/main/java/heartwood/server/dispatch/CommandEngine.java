@@ -21,7 +21,6 @@ import heartwood.server.dispatch.consensus.AddressSetting;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.BoundedStaleness;
 import heartwood.server.dispatch.consensus.CacheBackpressure;
-import heartwood.server.dispatch.consensus.CacheLimiter;
 import heartwood.server.dispatch.consensus.ClusterUpgrade;
 import heartwood.server.dispatch.consensus.Evictor;
 import heartwood.server.dispatch.consensus.LogTimeAdvancer;
@@ -47,6 +46,7 @@ import heartwood.server.replication.SliceQueue;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.HistoryFactor;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.apply.SpaceLimiter;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.report.NodeStatistics.CacheQueue;
@@ -96,7 +96,7 @@ public final class CommandEngine {
   private final WritePath writes;
   private final SweepThrottle sweepThrottle;
   private final Evictor evictor;
-  private final CacheLimiter cacheLimiter;
+
   private final AddressSetting addressSetting;
   private final ExpiryListeners expiryListeners;
   private final Routes routes;
@@ -133,8 +133,8 @@ public final class CommandEngine {
   /** The apply thread has been asked whether a sweep is due, and has not answered yet. */
   private volatile boolean asksForSweep;
 
-  /** The applied index at the last {@link #measureHistory}. Confined to the apply thread. */
-  private long measuredIndex;
+  /** The applied index at the last {@link #measureSpace}. Confined to the apply thread. */
+  private long measuredProgress;
 
   /**
    * @param node the Raft node whose state machine is {@code local.keyspace()}
@@ -199,10 +199,8 @@ public final class CommandEngine {
             clock::monotonicNanos,
             () -> pause.mode() == ClientPause.Mode.NONE && hasSpaceToDelete(),
             (victims, onEnd) -> raftLoop.execute(() -> writes.proposeEviction(victims, onEnd)));
-    cacheLimiter =
-        new CacheLimiter(
-            state, self, freeSpace.ofState(), freeSpace.draftBytes(), clock::monotonicNanos);
-    state.applied().onProgress(cacheLimiter::sample);
+
+    state.applied().onProgress(state.spaceLimiter()::sample);
     state.applied().onProgress(evictor::maybeStart);
     BlockedClients blocked =
         new BlockedClients(
@@ -256,7 +254,7 @@ public final class CommandEngine {
                 local.table,
                 step -> raftLoop.execute(() -> writes.submit(step)),
                 freeSpace::refusal,
-                state.diskLimiter()::use),
+                state.spaceLimiter()::use),
             new MembershipRequests(node, self, apply, completion),
             completion,
             state.applied());
@@ -381,13 +379,12 @@ public final class CommandEngine {
     threads.raftLoop().execute(() -> {});
   }
 
-  public CacheLimiter cacheLimiter() {
-    return cacheLimiter;
-  }
-
-  /** Takes a peer's {@link CacheLimiter#report}. A learner's disk evicts nothing. Raft loop. */
+  /**
+   * Takes a peer's {@link SpaceLimiter#cacheReport}. A learner's disk evicts nothing. Raft loop.
+   */
   public void onCacheReport(NodeId from, long limitBytes) {
-    cacheLimiter.heard(from, node.core().configuration().isVoter(from) ? limitBytes : 0);
+    boolean isVoter = node.core().configuration().isVoter(from);
+    state.spaceLimiter().heardOfCache(from, isVoter ? limitBytes : 0, clock.monotonicNanos());
   }
 
   FreeSpace freeSpace() {
@@ -406,16 +403,16 @@ public final class CommandEngine {
       asksForSweep = false; // Only old history and tokens can have become due, and they can wait.
       return;
     }
-    if (measuredIndex != state.appliedIndex()) {
-      measureHistory();
+    if (measuredProgress != progress()) {
+      measureSpace();
     }
-    DiskLimit limit = state.diskLimiter().wanted(otherVoters, isHistorySizeConfigured);
+    List<DiskLimit> limits = state.spaceLimiter().wanted(otherVoters, isHistorySizeConfigured);
     boolean hasSpace = freeSpace.refusal() == null;
     boolean backfills = state.sweeper().wantsBackfill() && hasSpace;
     HistoryFactor factor = state.sweeper().wantedFactor(hasSpace && !isTight);
     boolean wantsSweep =
         hasSpaceToDelete()
-            && (backfills || factor != null || limit != null || state.sweeper().wantsSweep());
+            && (backfills || factor != null || !limits.isEmpty() || state.sweeper().wantsSweep());
     // A blocked XREADGROUP gets an error when its stream is swept.
     boolean hasListeners = expiryListeners.exist() || routes.blocked().groupKeyCount() > 0;
     boolean mayWait = sweepThrottle.mayWait(clock.monotonicNanos()) && hasSpace && !hasListeners;
@@ -429,8 +426,8 @@ public final class CommandEngine {
             () -> {
               asksForSweep = false;
               writes.setSweepWaiting(wantsSweep && mayWait);
-              if (wantsSweep && limit != null) {
-                writes.proposeDiskLimit(limit);
+              if (wantsSweep && !limits.isEmpty()) {
+                limits.forEach(writes::proposeDiskLimit);
               } else if (wantsSweep && factor != null) {
                 writes.proposeHistoryFactor(factor.percent());
               } else if (wantsSweep && backfills) {
@@ -447,17 +444,14 @@ public final class CommandEngine {
             freeSpace.refusal() == null ? freeSpace.headroomBytes().getAsLong() : 0);
   }
 
-  private void measureHistory() {
-    measuredIndex = state.appliedIndex();
-    if (freeSpace.ofDisk().get() == null) {
-      freeSpace.hasRefused().set(false);
-    }
-    boolean isOverQuota = freeSpace.ofQuota().get() != null;
-    state
-        .diskLimiter()
-        .measure(
-            freeSpace.ofState(), freeSpace.hasRefused().get(), isOverQuota, clock.monotonicNanos());
-    cacheLimiter.measure();
+  /** It grows with each entry and each checkpoint. */
+  private long progress() {
+    return state.appliedIndex() + state.store().checkpointCount();
+  }
+
+  private void measureSpace() {
+    measuredProgress = progress();
+    state.spaceLimiter().measure(freeSpace.disk(), self, clock.monotonicNanos());
     evictor.maybeStart();
   }
 
@@ -469,11 +463,9 @@ public final class CommandEngine {
 
   private void sampleState() {
     VersionedStore store = state.store();
-    if (stateSamples.isDue(state.appliedIndex() + store.checkpointCount())
-        || !hasSlept
-        || freeSpace.isTight().getAsBoolean()) {
+    if (stateSamples.isDue(progress()) || !hasSlept || freeSpace.isTight().getAsBoolean()) {
       state.statistics().sample();
-      measureHistory();
+      measureSpace();
     } else {
       store.refresh();
     }

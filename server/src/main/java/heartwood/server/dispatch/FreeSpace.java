@@ -8,7 +8,8 @@ import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.replication.apply.SpaceLimiter;
+import heartwood.server.space.StateSpace;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param ofState the space for the state; null while that is unknown
  * @param draftBytes what an unfinished export takes of the disk. It ends before writes are refused
  * @param maxCommandBytes a larger command would fill the disk
- * @param hasRefused set when a write is refused; the engine clears it when the disk has space
+ * @param hasRefused set when a write is refused, until the disk has space
  */
 public record FreeSpace(
     Supplier<@Nullable String> ofDisk,
@@ -60,6 +61,15 @@ public record FreeSpace(
   @Nullable String refusal() {
     String refusal = ofDisk.get();
     return refusal != null ? refusal : ofQuota.get();
+  }
+
+  /** What the policy must know about the disk. A disk that has space again forgets its refusals. */
+  SpaceLimiter.Disk disk() {
+    boolean isLow = ofDisk.get() != null;
+    if (!isLow) {
+      hasRefused.set(false);
+    }
+    return new SpaceLimiter.Disk(ofState, isLow, hasRefused.get(), draftBytes.getAsLong());
   }
 
   /** Whether max-data-bytes is exceeded on a disk that has space. */

@@ -35,7 +35,6 @@ import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.client.RecentReplies;
 import heartwood.server.dispatch.client.ReplyBackpressure;
 import heartwood.server.dispatch.client.UnexecutedCommand;
-import heartwood.server.dispatch.consensus.CacheLimiter;
 import heartwood.server.dispatch.consensus.RaftLoopRequest;
 import heartwood.server.keyspace.RecentScripts;
 import heartwood.server.keyspace.ScriptText;
@@ -67,7 +66,7 @@ public final class LoopDispatcher implements Dispatcher {
   private final LeaderWait leaderWait;
   private final Routes routes;
   private final FreeSpace space;
-  private final CacheLimiter cacheLimiter;
+  private final CacheWrites cacheWrites;
   private final CommitListeners listeners;
   private final Forwarding forwarding;
   private final PendingBytes pendingBytes;
@@ -111,7 +110,7 @@ public final class LoopDispatcher implements Dispatcher {
     this.leaderWait = engine.leaderWait();
     this.routes = engine.routes();
     this.space = engine.freeSpace();
-    this.cacheLimiter = engine.cacheLimiter();
+    this.cacheWrites = new CacheWrites(engine.state());
     this.listeners = engine.state().listeners();
     this.forwarding = forwarding;
     this.pendingBytes = pendingBytes;
@@ -505,7 +504,7 @@ public final class LoopDispatcher implements Dispatcher {
   private Outcome write(DispatchedClient client, CommandSpec spec, Request request) {
     String refusal = space.refusal(spec, request, 0);
     if (refusal == null) {
-      refusal = cacheLimiter.refusal(spec, request, client.database());
+      refusal = cacheWrites.refusal(spec, request, client.database());
     }
     if (refusal != null) {
       if (space.isOnlyOverQuota() && sliced.takesOverQuota(spec, request)) {

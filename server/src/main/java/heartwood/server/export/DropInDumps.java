@@ -16,13 +16,13 @@ import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
-import heartwood.server.directory.DiskSample;
 import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.StateFiles;
 import heartwood.server.local.Exports;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.report.StandingWarnings;
+import heartwood.server.space.DiskSample;
+import heartwood.server.space.StateSpace;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
@@ -506,7 +506,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
       keptBytes = bytes -> exports.disk.sample().keptByLastExport(bytes, replacedBytes);
     } else if (job.cause == Cause.SAVE_POINT) {
       DiskSample start = exports.disk.sample();
-      long liveBytes = exports.parts.files().dataBytes() - state.diskLimiter().share().bytes();
+      long liveBytes = exports.parts.files().dataBytes() - state.spaceLimiter().share().bytes();
       long wholeBytes = files.neededBytes(Math.max(0, liveBytes) + start.unwrittenBytes());
       // The state's size says nothing about an export without the cache, so its own size counts.
       LongUnaryOperator needed = request.hasCache() ? bytes -> wholeBytes : files::neededBytes;

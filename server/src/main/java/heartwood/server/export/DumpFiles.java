@@ -12,7 +12,7 @@ import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.directory.Replacement;
 import heartwood.server.export.DumpRecord.Kind;
-import heartwood.server.replication.apply.StateSpace.Dumps;
+import heartwood.server.space.StateSpace.Dumps;
 import heartwood.storage.Directories;
 import heartwood.storage.DiskAccount;
 import heartwood.storage.FileFault;

@@ -378,6 +378,8 @@ final class StatisticsSections {
     lines.put("disk_free_bytes", statistics.disk().freeBytes());
     lines.put("data_bytes", statistics.limitCounts().dataBytes());
     lines.put("max_data_bytes", statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES));
+    lines.put("space_step", history.space().shortage().step().text());
+    lines.put("space_limited_by", history.space().shortage().cause());
     lines.put("checkpoint_waits", history.checkpointWaits());
     lines.put("checkpoint_wait_ms", history.checkpointWaitMillis());
     lines.put("overlay_limit_bytes", storage.overlayLimitBytes());

@@ -223,7 +223,7 @@ public record NodeReport(
    * @param horizonMillis the time of the oldest revision; 0 if the whole history is kept
    * @param retentionMillis how long history is kept
    * @param oldestMillis the time of the oldest write that can be read; 0 if there is none
-   * @param limitedBy a constant of {@link HistorySpace}
+   * @param limitedBy a constant of {@link SpaceStatus}
    */
   public record History(
       long revision,

@@ -7,6 +7,7 @@ import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.search.vector.VectorCopy;
+import heartwood.server.space.SpaceStatus;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -313,7 +314,7 @@ public interface NodeStatistics {
       long mergedBytes,
       long writtenBytes,
       double factor,
-      HistorySpace space,
+      SpaceStatus space,
       long authors,
       long checkpointWaits,
       long checkpointWaitMillis,

@@ -397,7 +397,7 @@ public final class NodeCounters implements NodeStatistics {
         stats.mergedBytes(),
         point.writtenBytesSince(),
         point.factor().percent() / 100.0,
-        state.diskLimiter().status(),
+        state.spaceLimiter().status(),
         state.statistics().authorCount(),
         keyspace.checkpointWaits.sum(),
         TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos.sum()),

@@ -14,7 +14,6 @@ import heartwood.server.health.VoterLinks;
 import heartwood.server.history.UndoHold;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.LogClock;
-import heartwood.server.report.HistorySpace;
 import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.DiskForecast;
@@ -25,6 +24,7 @@ import heartwood.server.report.NodeReport.Warning.Severity;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Repairs;
+import heartwood.server.space.SpaceStatus;
 import heartwood.server.version.ClusterVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ final class Warnings {
       long dataBytes,
       long maxDataBytes,
       boolean isHistoryFull,
-      HistorySpace history,
+      SpaceStatus history,
       long leaderChanges,
       long slowSyncSeconds,
       Problem problem,
@@ -180,7 +180,7 @@ final class Warnings {
     second++;
   }
 
-  private void checkSpace(NodeReport report, Upkeep upkeep, HistorySpace history) {
+  private void checkSpace(NodeReport report, Upkeep upkeep, SpaceStatus history) {
     String node = report.node();
     if (report.data().isDiskLow()) {
       warn(
@@ -213,9 +213,9 @@ final class Warnings {
     }
   }
 
-  private void checkHeldHistory(String node, HistorySpace history) {
+  private void checkHeldHistory(String node, SpaceStatus history) {
     if (!history.heldBy().isEmpty()) {
-      boolean isPin = history.heldBy().equals(HistorySpace.PIN);
+      boolean isPin = history.heldBy().equals(SpaceStatus.PIN);
       warn(
           "HistoryHeld",
           WARNING,
@@ -546,11 +546,11 @@ final class Warnings {
     checkHolds(holds, report.atMillis());
     NodeReport.History history = report.history();
     long keptMillis = report.atMillis() - history.horizonMillis();
-    boolean isOfDisk = facts.history().limitedBy().equals(HistorySpace.DISK);
-    boolean isOfQuota = facts.history().limitedBy().equals(HistorySpace.QUOTA);
+    boolean isOfDisk = facts.history().limitedBy().equals(SpaceStatus.DISK);
+    boolean isOfQuota = facts.history().limitedBy().equals(SpaceStatus.QUOTA);
     if ((isOfDisk || isOfQuota || facts.isHistoryFull())
         && keptMillis < 0.8 * history.retentionMillis()) {
-      String setting = isOfQuota ? HistorySpace.QUOTA : HistorySpace.MAX_BYTES;
+      String setting = isOfQuota ? SpaceStatus.QUOTA : SpaceStatus.MAX_BYTES;
       warn(
           "HistoryShort",
           WARNING,
@@ -582,7 +582,10 @@ final class Warnings {
     if (facts.maxDataBytes() == 0 || facts.dataBytes() <= percent / 100.0 * facts.maxDataBytes()) {
       return;
     }
-    boolean isReached = facts.dataBytes() >= facts.maxDataBytes();
+    // While something gives way, the data may exceed the quota without a refusal.
+    boolean isReached =
+        facts.dataBytes() >= facts.maxDataBytes()
+            && facts.history().shortage().step() == SpaceStatus.Step.REFUSE_WRITES;
     warn(
         "DataLimit",
         isReached ? CRITICAL : WARNING,
@@ -614,8 +617,8 @@ final class Warnings {
 
   private static String toShortenHistory(String keptBy) {
     return switch (keptBy) {
-      case HistorySpace.PIN -> "Remove old pins, which TIMELINE PINS lists.";
-      case HistorySpace.RETENTION ->
+      case SpaceStatus.PIN -> "Remove old pins, which TIMELINE PINS lists.";
+      case SpaceStatus.RETENTION ->
           "Lower history-retention. History shrinks by itself only at its default of 24h.";
       default -> "Lower history-max-bytes, or set it to auto so that history can shrink.";
     };

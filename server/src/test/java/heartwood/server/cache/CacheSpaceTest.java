@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.raft.message.NodeId;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.space.StateSpace;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -72,7 +72,7 @@ class CacheSpaceTest {
     client.run("CONFIG SET history-retention " + (isHistoryKept ? "7d" : "24h"));
     fill(90);
 
-    for (int i = 0; rig.state.diskLimiter().share().bytes() < CAP * 3 / 4 && i < 200; i++) {
+    for (int i = 0; rig.state.spaceLimiter().share().bytes() < CAP * 3 / 4 && i < 200; i++) {
       byte[] order = new byte[6000];
       new Random(i).nextBytes(order);
       client.run("SET order " + HexFormat.of().formatHex(order));
@@ -80,7 +80,7 @@ class CacheSpaceTest {
     }
 
     assertThat(peakBytes).isLessThan(CAP);
-    assertThat(rig.state.diskLimiter().share().bytes()).isGreaterThan(CAP / 4);
+    assertThat(rig.state.spaceLimiter().share().bytes()).isGreaterThan(CAP / 4);
     assertThat(status().bytes())
         .isBetween(isHistoryKept ? 1 : CAP * 3 / 8, isHistoryKept ? CAP / 5 : CAP * 5 / 8);
   }
@@ -112,6 +112,24 @@ class CacheSpaceTest {
     lastingBytes = CAP / 2;
     measure();
     assertThat(rig.ask(client, "SET c:new 1")).isEqualTo("+OK");
+  }
+
+  @Test
+  void aBurstBeyondTheQuotaRefusesNoLastingWriteWhileTheCacheCanShrink() {
+    limit("max-data-bytes");
+    fill(60);
+
+    lastingBytes = CAP / 2;
+    measure();
+    assertThat(peakBytes).isGreaterThan(CAP);
+    assertThat(rig.state.spaceLimiter().isOverQuota(CAP)).isFalse();
+
+    lastingBytes = CAP + CAP / 10;
+    for (int i = 0; i < 5; i++) {
+      measure();
+    }
+    assertThat(status().bytes()).isLessThan(CAP / 100);
+    assertThat(rig.state.spaceLimiter().isOverQuota(CAP)).isTrue();
   }
 
   @Test
@@ -204,7 +222,7 @@ class CacheSpaceTest {
     peakBytes = Math.max(peakBytes, tableBytes + rig.state.store().historySize().storedBytes());
     rig.stateSpace = new StateSpace(tableBytes, diskBytes, diskBytes / 8, hasReserve);
     Stream.of(VOTER, DispatchRig.RIVAL)
-        .forEach(each -> rig.state.diskLimiter().heard(each, rig.state.diskLimiter().offer()));
+        .forEach(each -> rig.state.spaceLimiter().heard(each, rig.state.spaceLimiter().offer()));
     rig.engine.sample();
     for (int i = 0; i < 10; i++) {
       rig.tick();

@@ -2,8 +2,9 @@ package heartwood.server.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.server.report.NodeStatistics.Disk;
+import heartwood.server.space.DiskSample;
+import heartwood.server.space.StateSpace.Dumps;
 import heartwood.storage.FileRoom;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.space.StateSpace;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -124,7 +124,7 @@ class PinOwnersTest {
 
   @Test
   void aTenantsPinGivesWayToASmallDisk() {
-    rig.stateSpace = new StateSpace(0, 0, 8 << 20, true); // It keeps the least span: 1 MB.
+    rig.stateSpace = new StateSpace(0, 0, 512 << 10, true);
     rig.ask(tenant("alice"), "TIMELINE PIN p now");
 
     for (int i = 0; i < 5; i++) {

@@ -34,7 +34,6 @@ import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.CommandObserver;
-import heartwood.server.report.HistorySpace;
 import heartwood.server.report.LeaderLink;
 import heartwood.server.report.MassDeletion;
 import heartwood.server.report.NodeStatistics;
@@ -46,6 +45,7 @@ import heartwood.server.report.SlowLog;
 import heartwood.server.report.TlsStatus;
 import heartwood.server.report.Topology;
 import heartwood.server.search.vector.VectorCopy;
+import heartwood.server.space.SpaceStatus;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.server.types.DataCommands;
 import heartwood.server.users.PasswordChange;
@@ -473,7 +473,7 @@ public final class FakeNode
         8192,
         5000,
         1.5,
-        HistorySpace.UNKNOWN,
+        SpaceStatus.UNKNOWN,
         2,
         1,
         7,

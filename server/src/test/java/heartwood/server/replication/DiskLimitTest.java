@@ -11,10 +11,12 @@ import heartwood.server.history.DiskLimit;
 import heartwood.server.history.Pins;
 import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.job.JobLimits;
-import heartwood.server.replication.apply.DiskLimiter;
-import heartwood.server.replication.apply.StateSpace;
-import heartwood.server.replication.apply.StateSpace.Dumps;
-import heartwood.server.report.HistorySpace.Offer;
+import heartwood.server.replication.apply.SpaceLimiter;
+import heartwood.server.space.Offer;
+import heartwood.server.space.SpaceStatus.Shortage;
+import heartwood.server.space.SpaceStatus.Step;
+import heartwood.server.space.StateSpace;
+import heartwood.server.space.StateSpace.Dumps;
 import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
 import java.util.List;
@@ -32,7 +34,7 @@ class DiskLimitTest {
   private static final NodeId PEER = new NodeId(2);
 
   private final Replica replica = new Replica();
-  private final DiskLimiter limiter = replica.state.diskLimiter();
+  private final SpaceLimiter limiter = replica.state.spaceLimiter();
   private int version = ClusterVersion.LATEST;
   private long nowMillis = 1_700_000_000_000L;
   private long maxBytes = DISK;
@@ -42,7 +44,7 @@ class DiskLimitTest {
   private long maxCopyBytes = -1;
   private boolean hasReserve = true;
   private boolean hasRefused;
-  private boolean isOverQuota;
+  private long quotaBytes;
   private boolean isConfigured;
   private List<NodeId> otherVoters = List.of();
 
@@ -337,12 +339,68 @@ class DiskLimitTest {
     }
     write("FLUSHALL");
     pass(10);
-    isOverQuota = isRefusing;
 
-    setQuota(historyBytes());
+    setQuota(historyBytes() * (isRefusing ? 95 : 105) / 100);
     pass(60);
 
     assertThat(historyBytes() > DISK / 2).isEqualTo(!isRefusing);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {11, ClusterVersion.LATEST})
+  void aCutIntoADeletionFreesWhatIsNeededAndKeepsLaterMoments(int clusterVersion) {
+    version = clusterVersion;
+    maxBytes = 100 * DISK;
+    write("SET small v");
+    setQuota(DISK);
+    for (int i = 0; i < 46; i++) {
+      write("SET k" + i + " " + VALUE);
+    }
+    for (int i = 0; i < 46; i++) {
+      write("DEL k" + i);
+    }
+    write("SET small w");
+    long moment = replica.store.applied().revision();
+
+    for (int i = 0; i < 46; i++) { // As an undo does.
+      liveBytes += VALUE.length();
+      write("SET k" + i + " " + VALUE);
+    }
+    pass(60);
+
+    assertThat(replica.store.horizon()).isBetween(1L, moment);
+    assertThat(liveBytes + historyBytes()).isBetween(DISK * 8 / 10, DISK * 9 / 10);
+    assertThat(limiter.status().shortage())
+        .isEqualTo(new Shortage(Step.DROP_HISTORY, "max-data-bytes"));
+  }
+
+  @Test
+  void theQuotaRefusesOnlyWhatCannotGiveWayAndItsChangeCountsAtOnce() {
+    maxBytes = 100 * DISK;
+    liveBytes = DISK / 2;
+    overwrite(30);
+    assertThat(limiter.isOverQuota(DISK / 2 + 1)).isFalse();
+    assertThat(limiter.isOverQuota(DISK / 2 - 1)).isTrue();
+
+    setQuota(DISK / 4);
+    assertThat(limiter.isOverQuota(quotaBytes)).isTrue();
+    assertThat(limiter.status().shortage())
+        .isEqualTo(new Shortage(Step.REFUSE_WRITES, "max-data-bytes"));
+    assertThat(limiter.isOverQuota(DISK)).isFalse();
+    assertThat(limiter.isOverQuota(0)).isFalse();
+  }
+
+  @Test
+  void aVotersCutStopsAtAHold() {
+    otherVoters = List.of(PEER);
+    overwrite(5);
+    long held = beginUndo();
+    overwrite(5);
+
+    limiter.heard(PEER, new Offer(DISK, 0).withCut(1L << 40));
+    pass(10);
+
+    assertThat(replica.store.horizon()).isBetween(held - 3, held);
   }
 
   @Test
@@ -351,7 +409,6 @@ class DiskLimitTest {
     setQuota(DISK / 2);
     overwrite(30);
     long held = beginUndo();
-    isOverQuota = true;
 
     overwrite(70);
     pass(600);
@@ -410,6 +467,7 @@ class DiskLimitTest {
   }
 
   private void setQuota(long bytes) {
+    quotaBytes = bytes;
     ConfigEntry entry = new ConfigEntry(0);
     entry.add(
         replica.table.get(InternalCommand.SET_LIMIT),
@@ -463,10 +521,13 @@ class DiskLimitTest {
           maxCopyBytes < 0 ? StateSpace.NO_COPY : liveBytes + historyBytes() - maxCopyBytes;
       StateSpace space =
           new StateSpace(tableBytes, maxBytes, marginBytes, hasReserve, dumps, missingBytes);
-      limiter.measure(() -> space, hasRefused, isOverQuota, MILLISECONDS.toNanos(nowMillis));
-      DiskLimit limit = limiter.wanted(otherVoters, isConfigured);
-      if (limit != null && Feature.DISK_LIMIT.isIn(version)) {
-        lead(EntryProposal.ofDiskLimit(limit, version, nowMillis, 42, fate -> {}));
+      SpaceLimiter.Disk disk = new SpaceLimiter.Disk(() -> space, hasRefused, hasRefused, 0);
+      limiter.measure(disk, new NodeId(1), MILLISECONDS.toNanos(nowMillis));
+      List<DiskLimit> limits = limiter.wanted(otherVoters, isConfigured);
+      if (!limits.isEmpty() && Feature.DISK_LIMIT.isIn(version)) {
+        for (DiskLimit limit : limits) {
+          lead(EntryProposal.ofDiskLimit(limit, version, nowMillis, 42, fate -> {}));
+        }
       } else if (replica.state.sweeper().wantsSweep()) {
         lead(new EntryProposal(List.of(), EntryFormat.SWEEP, version, nowMillis, 42, fate -> {}));
       } else {

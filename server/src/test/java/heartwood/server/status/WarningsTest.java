@@ -7,7 +7,6 @@ import heartwood.raft.node.SnapshotObstacle;
 import heartwood.server.health.Problem;
 import heartwood.server.health.VoterLinks;
 import heartwood.server.history.UndoHold;
-import heartwood.server.report.HistorySpace;
 import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.DiskForecast;
@@ -15,6 +14,9 @@ import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Percentiles;
 import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.Repairs;
+import heartwood.server.space.SpaceStatus;
+import heartwood.server.space.SpaceStatus.Shortage;
+import heartwood.server.space.SpaceStatus.Step;
 import heartwood.server.version.ClusterVersion;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class WarningsTest {
+  private static final Shortage FULL = new Shortage(Step.REFUSE_WRITES, SpaceStatus.QUOTA);
+
   private static final long MINUTE = 60_000;
   private static final long HOUR = 60 * MINUTE;
   private static final long DAY = 24 * HOUR;
@@ -59,7 +63,7 @@ class WarningsTest {
     long missingCopyBytes;
     long dataBytes = 90;
     boolean isHistoryFull;
-    HistorySpace history = HistorySpace.UNKNOWN;
+    SpaceStatus history = new SpaceStatus("history-retention", 0, 0, "", 0, "", List.of(), FULL);
     long leaderChanges = 3;
     long slowSyncSeconds = 59;
     Problem problem = Problem.NONE;
@@ -226,10 +230,10 @@ class WarningsTest {
     assertWarns("HistoryShort WARNING null", node -> node.isHistoryFull = true);
     assertWarns(
         "HistoryShort WARNING null",
-        node -> node.history = new HistorySpace("disk", 9, 9, "", 9, "", List.of()));
+        node -> node.history = new SpaceStatus("disk", 9, 9, "", 9, "", List.of(), FULL));
     assertWarns(
         "HistoryHeld WARNING n1",
-        node -> node.history = new HistorySpace("pin", 9, 0, "pin", 9, "", List.of()));
+        node -> node.history = new SpaceStatus("pin", 9, 0, "pin", 9, "", List.of(), FULL));
     assertWarns("OldClusterVersion NOTICE null", node -> node.clusterVersion--);
   }
 
@@ -260,24 +264,25 @@ class WarningsTest {
     assertThat(node.after(0)).isEmpty();
   }
 
-  private static HistorySpace heldUntil(long expiry) {
-    return new HistorySpace("pin", 999, 0, "", 1, "", List.of(new UndoHold("undo-7-db0", expiry)));
+  private static SpaceStatus heldUntil(long expiry) {
+    return new SpaceStatus(
+        "pin", 999, 0, "", 1, "", List.of(new UndoHold("undo-7-db0", expiry)), FULL);
   }
 
   @Test
   void historyThatDoesNotGiveWayToTheQuotaIsNamedEarly() {
     Node node = new Node();
     node.dataBytes = 80;
-    node.history = new HistorySpace("history-retention", 999, 60, "", 60, "", List.of());
+    node.history = new SpaceStatus("history-retention", 999, 60, "", 60, "", List.of(), FULL);
     assertThat(node.after(0)).isEmpty();
 
     node.history =
-        new HistorySpace("history-retention", 999, 60, "", 60, "history-retention", List.of());
+        new SpaceStatus("history-retention", 999, 60, "", 60, "history-retention", List.of(), FULL);
     Warning warning = node.after(0).get(0);
     assertThat(warning.text()).endsWith("75 % of max-data-bytes. History is 75 % of it.");
     assertThat(warning.remedy()).startsWith("Lower history-retention.");
 
-    node.history = new HistorySpace("max-data-bytes", 999, 60, "", 60, "", List.of());
+    node.history = new SpaceStatus("max-data-bytes", 999, 60, "", 60, "", List.of(), FULL);
     assertThat(node.after(0).get(0).text()).endsWith("only 1 h, because of max-data-bytes.");
   }
 

@@ -4,6 +4,8 @@ import heartwood.storage.Row;
 import heartwood.storage.TablesView;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,9 +59,16 @@ public final class RunReader implements AutoCloseable {
 
   /** What the runs with deaths after a revision take in the tables. */
   public long bytesAfter(long revision) {
-    return runs.subList(firstAfter(revision), runs.size()).stream()
-        .mapToLong(run -> view.byteCount(tables.slot(run.slot())).orElse(run.byteCount()))
-        .sum();
+    return runs.subList(firstAfter(revision), runs.size()).stream().mapToLong(this::bytesOf).sum();
+  }
+
+  /** What each run takes in the tables, by the revision of its last death. */
+  public Map<Long, Long> bytesByLastDeath() {
+    return runs.stream().collect(Collectors.toMap(Run::toRevision, this::bytesOf, Long::sum));
+  }
+
+  private long bytesOf(Run run) {
+    return view.byteCount(tables.slot(run.slot())).orElse(run.byteCount());
   }
 
   /** The first run with deaths after a revision. */

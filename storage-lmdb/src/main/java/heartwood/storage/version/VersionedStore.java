@@ -24,6 +24,7 @@ import heartwood.storage.history.RunTables;
 import heartwood.storage.history.StampList;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,9 @@ public final class VersionedStore implements Store {
 
   /** {@link #writtenBytes} at the last seal, and how many more ask for the next; apply thread. */
   private long sealedWrittenBytes;
+
+  /** The deleted values that the next run gets. They are not among the written bytes. */
+  private long diedBytes;
 
   private long runBytes = Long.MAX_VALUE;
 
@@ -558,7 +562,7 @@ public final class VersionedStore implements Store {
     }
     applied = now;
     isInsideEntry = false;
-    rotation.setRunShare((double) (writtenBytes - sealedWrittenBytes) / runBytes);
+    rotation.setRunShare((double) (writtenBytes - sealedWrittenBytes + diedBytes) / runBytes);
     rotation.maybeAdopt();
     if (!rotation.hasSealed() && (rotation.isRequestDue() || rotation.isSealDue())) {
       seal(now);
@@ -627,6 +631,7 @@ public final class VersionedStore implements Store {
 
   private void seal(Applied at) {
     sealedWrittenBytes = writtenBytes;
+    diedBytes = 0;
     rotation.seal(at, new HistoryMark(horizon, writtenBytes), rules);
   }
 
@@ -746,6 +751,11 @@ public final class VersionedStore implements Store {
     return HistorySize.of(layers, changeList, stampList, past, writtenBytes);
   }
 
+  /** What each run takes on disk, by the horizon that frees it. Apply thread. */
+  public Map<Long, Long> runBytes() {
+    return layers.runs().bytesByLastDeath();
+  }
+
   /** Figures about this node's runs. Any thread. */
   public HistoryStats historyStats() {
     return driver.historyStats();
@@ -814,7 +824,8 @@ public final class VersionedStore implements Store {
     return deletedBytes;
   }
 
-  void onDeleted(byte[] key, int valueBytes) {
+  void onDeleted(byte[] key, int valueBytes, boolean isKept) {
+    diedBytes += isKept && kinds.hasPast(key) ? valueBytes : 0;
     deletedBytes += WriteTxn.ROW_BYTES + key.length + valueBytes;
   }
 

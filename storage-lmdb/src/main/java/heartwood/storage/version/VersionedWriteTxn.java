@@ -122,7 +122,7 @@ final class VersionedWriteTxn implements WriteTxn {
     requireWritable(key);
     Row former = layers.get(key);
     if (former != null) {
-      onDeleted(key, former.value().remaining());
+      onDeleted(key, former.value().remaining(), isFormerKept);
       redo.delete(key, isFormerKept);
     } else if (redo.find(key, Layers.hashOf(key)) >= 0) {
       redo.cancel(key);
@@ -133,7 +133,7 @@ final class VersionedWriteTxn implements WriteTxn {
   public void deleteExisting(byte[] key, boolean isFormerKept) {
     requireWritable(key);
     if (redo.find(key, Layers.hashOf(key)) < 0) {
-      onDeleted(key, 0);
+      onDeleted(key, 0, isFormerKept);
       redo.delete(key, isFormerKept);
     } else {
       delete(key, isFormerKept); // This revision may have created it.
@@ -145,16 +145,16 @@ final class VersionedWriteTxn implements WriteTxn {
     requireWritable(key);
     Row former = layers.get(key);
     if (former != null) {
-      onDeleted(key, former.value().remaining());
+      onDeleted(key, former.value().remaining(), false);
       redo.forget(key);
     } else if (redo.find(key, Layers.hashOf(key)) >= 0) {
       redo.cancel(key);
     }
   }
 
-  private void onDeleted(byte[] key, int valueBytes) {
+  private void onDeleted(byte[] key, int valueBytes, boolean isKept) {
     if (store != null) {
-      store.onDeleted(key, valueBytes);
+      store.onDeleted(key, valueBytes, isKept);
     }
   }
 

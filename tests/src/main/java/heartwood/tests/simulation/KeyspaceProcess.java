@@ -46,12 +46,12 @@ import heartwood.server.pubsub.NotificationPublisher;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Readers.Policy;
 import heartwood.server.report.CommandObserver;
-import heartwood.server.report.HistorySpace;
 import heartwood.server.report.SlowLog;
+import heartwood.server.space.SpaceStatus;
+import heartwood.server.space.StateSpace;
 import heartwood.server.threads.Relay;
 import heartwood.server.trace.Tracer;
 import heartwood.server.types.DataCommands;
@@ -264,7 +264,7 @@ final class KeyspaceProcess {
     if (Math.floorMod(simulation.seed(), 16) < 13) {
       return null;
     }
-    if (state().diskLimiter().status().limitedBy().equals(HistorySpace.DISK)) {
+    if (state().spaceLimiter().status().limitedBy().equals(SpaceStatus.DISK)) {
       simulation.coverage().hit("history limited by a disk");
     }
     long maxBytes = (64L << 10) << Math.floorMod(seed + ticks / 300, 3);

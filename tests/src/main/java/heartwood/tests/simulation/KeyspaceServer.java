@@ -256,8 +256,8 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     if (sender.process != null) {
       engine.logClock().heardLogTime(sender.process.engine().logClock().establishedMillis());
       engine.expiryListeners().heard(sender.process.engine().expiryListeners().areLocal());
-      engine.state().diskLimiter().heard(peer, sender.process.state().diskLimiter().offer());
-      engine.onCacheReport(peer, sender.process.engine().cacheLimiter().report());
+      engine.state().spaceLimiter().heard(peer, sender.process.state().spaceLimiter().offer());
+      engine.onCacheReport(peer, sender.process.state().spaceLimiter().cacheReport());
     }
     engine.onGossip(peer, wallMillis + wrongDate.aheadMillis(), sender.limits());
     wrongDate.onHeard(running(), sender.process);

@@ -20,6 +20,15 @@ final class HistoryLines {
   private static final int SHOWN_KEYS = 5;
   private static final Pattern KEY = Pattern.compile("db=(\\d+),key=(.*),written_bytes=(\\d+)");
 
+  /** The values of space_step, the last one first, and what they mean. */
+  private static final List<Map.Entry<String, String>> STEPS =
+      List.of(
+          Map.entry("refuse-writes", "writes that add data are refused"),
+          Map.entry("refuse-cache-writes", "writes to the cache are refused"),
+          Map.entry("empty-cache", "the cache shrinks as far as it must"),
+          Map.entry("drop-history", "the oldest history is dropped"),
+          Map.entry("shrink-cache", "the cache stays below its limit"));
+
   private HistoryLines() {}
 
   /** A line from the first node that names any key. Every node applies all writes. */
@@ -53,6 +62,21 @@ final class HistoryLines {
                 + limit
                 + ").";
         return seconds == 0 ? Optional.empty() : Optional.of(line);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The last step of giving way that any node has reached. Empty while space is not short. */
+  static Optional<String> shortage(List<Map<String, String>> histories) {
+    for (Map.Entry<String, String> step : STEPS) {
+      for (Map<String, String> info : histories) {
+        if (step.getKey().equals(info.get("space_step"))) {
+          String cause = "disk".equals(info.get("space_limited_by")) ? "A disk" : "max-data-bytes";
+          return Optional.of(
+              "%s leaves too little space, so %s (%s)."
+                  .formatted(cause, step.getValue(), step.getKey()));
+        }
       }
     }
     return Optional.empty();

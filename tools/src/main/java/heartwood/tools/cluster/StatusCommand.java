@@ -183,6 +183,7 @@ public final class StatusCommand implements Callable<Integer> {
         HistoryLines.reach(histories).ifPresent(Stdio.out()::println);
       }
       cache.lines().forEach(Stdio.out()::println);
+      HistoryLines.shortage(histories).ifPresent(Stdio.out()::println);
       status.reports().warningLines().forEach(Stdio.out()::println);
       if (status.reports().warnings().stream()
           .anyMatch(each -> each.name().equals("HistoryShort"))) {

@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  *   42 │ 34   →   value 8
  * </pre>
  *
- * @param value the bytes, unless this is one of the constants
+ * @param value the bytes, unless this is one of the constants or a cut
  */
 public record DiskLimit(long value) {
   /** The state has no row yet. */
@@ -33,6 +33,19 @@ public record DiskLimit(long value) {
    * {@link UndoHold} ends.
    */
   public static final DiskLimit FULL = new DiskLimit(-2);
+
+  /** Logged from cluster version 12 on, and never stored: the horizon moves to this revision. */
+  public static DiskLimit cutAt(long revision) {
+    return new DiskLimit(FULL.value - revision);
+  }
+
+  public boolean isCut() {
+    return value < FULL.value;
+  }
+
+  public long cutRevision() {
+    return FULL.value - value;
+  }
 
   public static DiskLimit read(ReadTxn txn) {
     if (HistorySettings.read(txn).maxBytes() != HistorySettings.DEFAULT.maxBytes()) {

@@ -36,6 +36,7 @@ public final class GarbageQueue {
   private final IntConsumer namespaceGone;
   private final Runnable floorGone;
   private int budgetRows;
+  private long releasedBytes;
 
   /**
    * @param countsRemains whether the cluster version has {@link UncountedRows}
@@ -97,21 +98,22 @@ public final class GarbageQueue {
 
   /**
    * Deletes up to {@code rows} rows of values that were deleted before the revision {@code
-   * horizon}.
+   * horizon}. Returns how much that takes out of the {@link GarbageSize}.
    */
-  void sweep(int rows, long horizon) {
+  long sweep(int rows, long horizon) {
     budgetRows = rows;
     byte[] from = {KeyLayout.DEAD};
     byte[] to = KeyLayout.deadKey(horizon, (byte) 0, 0);
     while (budgetRows > 0) {
       byte[] first = firstKey(from, to);
       if (first == null || !sweepOne(first, horizon)) {
-        return;
+        break;
       }
       txn.delete(first);
-      GarbageSize.release(txn, first);
+      releasedBytes += GarbageSize.release(txn, first);
       budgetRows--;
     }
+    return releasedBytes;
   }
 
   private boolean sweepOne(byte[] deadKey, long horizon) {
@@ -166,8 +168,9 @@ public final class GarbageQueue {
       if (sweepRange(range.from(), range.to())) {
         txn.delete(range.rawKey());
         // A purge sweeps a range before its own item is due.
-        GarbageSize.release(
-            txn, KeyLayout.deadKey(range.revision(), KeyLayout.DEAD_RANGES, objectId));
+        releasedBytes +=
+            GarbageSize.release(
+                txn, KeyLayout.deadKey(range.revision(), KeyLayout.DEAD_RANGES, objectId));
         budgetRows--;
       }
     }

@@ -50,6 +50,19 @@ public final class GarbageSize {
     }
   }
 
+  /** A sum ends after so many items, or once it has reached so many bytes. */
+  public record Bound(int items, long bytes) {}
+
+  /**
+   * @param isComplete false if a {@link Bound} has ended the sum
+   */
+  public record Sum(long bytes, boolean isComplete) {}
+
+  /** Gets the size of each item, and the revision that deleted it. */
+  public interface Visitor {
+    void visit(long revision, long bytes);
+  }
+
   private final WriteTxn txn;
 
   /** For each level, the raw key from which the walk goes on. */
@@ -72,14 +85,27 @@ public final class GarbageSize {
 
   /** The part of that which was deleted after a revision; less if that was very many items. */
   public static long bytesAfter(ReadTxn txn, long revision) {
+    Bound bound = new Bound(MAX_SUMMED_ITEMS, Long.MAX_VALUE);
+    return sum(txn, revision + 1, Long.MAX_VALUE, bound, (deleted, bytes) -> {}).bytes;
+  }
+
+  /** Adds up what was deleted from a first revision to a last one, the oldest items first. */
+  public static Sum sum(ReadTxn txn, long first, long last, Bound bound, Visitor visitor) {
+    byte[] from = sizeKey(KeyLayout.deadKey(first, (byte) 0, 0));
+    byte[] end = last == Long.MAX_VALUE ? QUEUE_END : KeyLayout.deadKey(last + 1, (byte) 0, 0);
+    int revisionOffset = sizeKey(QUEUE_END).length;
     long sum = 0;
-    byte[] from = sizeKey(KeyLayout.deadKey(revision + 1, (byte) 0, 0));
-    try (Cursor sizes = txn.scan(from, sizeKey(QUEUE_END))) {
-      for (int count = 0; count < MAX_SUMMED_ITEMS && sizes.next(); count++) {
-        sum += sizes.value().slice().getLong();
+    try (Cursor sizes = txn.scan(from, sizeKey(end))) {
+      for (int count = 0; sizes.next(); count++) {
+        if (count == bound.items || sum >= bound.bytes) {
+          return new Sum(sum, false);
+        }
+        long bytes = sizes.value().slice().getLong();
+        visitor.visit(sizes.key().slice().getLong(revisionOffset), bytes);
+        sum += bytes;
       }
     }
-    return sum;
+    return new Sum(sum, true);
   }
 
   /** Whether {@link #bytes} includes all that was deleted at or after the revision. */
@@ -89,14 +115,15 @@ public final class GarbageSize {
     }
   }
 
-  /** Takes an item that leaves the queue out of the sum. */
-  static void release(WriteTxn txn, byte[] item) {
+  /** Takes an item that leaves the queue out of the sum, and returns its size. */
+  static long release(WriteTxn txn, byte[] item) {
     byte[] sizeKey = sizeKey(item);
     long bytes = number(txn, sizeKey);
     if (bytes > 0) {
       txn.delete(sizeKey);
       add(txn, SUM, -bytes);
     }
+    return bytes;
   }
 
   /** Whether the last slice ended inside an item. */

@@ -386,22 +386,26 @@ public final class Keyspace {
    * Writes the counts that the revisions of an entry have changed, and deletes up to {@code
    * sweepRows} rows of values that were deleted before {@code horizon}. Called once per entry,
    * after its last revision. The caller commits the transaction before it uses this keyspace again.
+   *
+   * @return how much the sweep has taken out of the {@link GarbageSize}
    */
-  public void endEntry(WriteTxn txn, int sweepRows, long horizon) {
+  public long endEntry(WriteTxn txn, int sweepRows, long horizon) {
     meter.endEntry();
     steps.write(txn);
     scriptClock.write(txn);
     KeyspaceState ended = state();
     ended.nextObjectId().write(txn, KeyLayout.COUNTER_NEXT_OBJECT);
     ended.namespaces().writeCounts(txn);
-    new GarbageQueue(
-            txn,
-            ended.history().exclusions(),
-            has(Feature.COUNTED_REMAINS),
-            ended.namespaces()::forget,
-            ended.history()::onFloorGone)
-        .sweep(sweepRows, horizon);
+    long releasedBytes =
+        new GarbageQueue(
+                txn,
+                ended.history().exclusions(),
+                has(Feature.COUNTED_REMAINS),
+                ended.namespaces()::forget,
+                ended.history()::onFloorGone)
+            .sweep(sweepRows, horizon);
     ended.history().writeFloorCount(txn);
+    return releasedBytes;
   }
 
   /**

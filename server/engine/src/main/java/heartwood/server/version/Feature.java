@@ -320,7 +320,9 @@ public enum Feature {
    * History records all commands that a revision ran on a key. An undo can select parts, deletions
    * and listed keys, can requeue, and writes only the members that differ.
    */
-  UNDO_PARTS(12);
+  UNDO_PARTS(12),
+  /** A leader can move the horizon to a revision, to free a known amount of space. */
+  HISTORY_CUTS(12);
 
   private final int since;
 

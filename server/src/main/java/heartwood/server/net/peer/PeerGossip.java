@@ -5,11 +5,11 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.health.Vitals;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
-import heartwood.server.report.HistorySpace;
 import heartwood.server.report.NamedMaster;
 import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.UserProgress;
+import heartwood.server.space.Offer;
 import heartwood.server.users.PasswordChange;
 import heartwood.server.users.PasswordHash;
 import heartwood.server.version.NodeLimits;
@@ -57,12 +57,13 @@ import org.jspecify.annotations.Nullable;
  *   type 40 VITALS    see {@link Vitals}
  *   type 41 PRIORITY  number(2)  the sender's leader-priority; missing: 0
  *   type 42 HEARS     node(4)...  the peers whose gossip reaches the sender
- *   type 43 HISTORY   spanBytes(8) writtenBytes(8)  see {@link HistorySpace.Offer}
+ *   type 43 HISTORY   spanBytes(8) writtenBytes(8)  see {@link Offer}
  *   type 44 LISTENERS (empty)  a client of the sender listens for expiries; missing: none does
  *   type 47 HELD      (empty)  the hold of an undo keeps the sender's disk full; missing: none does
  *   type 45 CACHE     bytes(8)  the size of the cache that the sender's disk allows; missing: any
  *   type 48 LIMITS    affordableBytes(8) raises(1)  see {@link NodeLimits}; missing: release 0.11.0
  *   type 49 FAILOVER  term(8) node(4)  like MASTER: a client of the sender wants it replaced
+ *   type 50 CUT       revision(8)  the horizon that the sender needs; missing: the present one
  *   type 60 REMOVABLE fingerprint(8)...  see {@link UserProgress}; missing if there is none
  * </pre>
  *
@@ -94,7 +95,7 @@ public record PeerGossip(
     Vitals vitals,
     int leaderPriority,
     Set<NodeId> hears,
-    HistorySpace.@Nullable Offer history,
+    @Nullable Offer history,
     boolean hasExpiryListeners,
     long cacheBytes) {
   private static final short CLOCK = 1;
@@ -117,6 +118,7 @@ public record PeerGossip(
   private static final short HISTORY = 43;
   private static final short LISTENERS = 44;
   private static final short HELD = 47;
+  private static final short CUT = 50;
   private static final short CACHE = 45;
   private static final short LIMITS = 48;
   private static final short FAILOVER = 49;
@@ -147,6 +149,7 @@ public record PeerGossip(
                 + (cacheBytes == 0 ? 0 : HEAD_BYTES + Long.BYTES)
                 + (history == null ? 0 : HEAD_BYTES + 2 * Long.BYTES)
                 + (history != null && history.isBlockedByHold() ? HEAD_BYTES : 0)
+                + (history != null && history.cutRevision() > 0 ? HEAD_BYTES + Long.BYTES : 0)
                 + (hasExpiryListeners ? HEAD_BYTES : 0)
                 + (logMillis == 0 ? 0 : HEAD_BYTES + Long.BYTES)
                 + (backups.equals(BackupStatus.NONE) ? 0 : HEAD_BYTES + BACKUP_BYTES)
@@ -180,6 +183,9 @@ public record PeerGossip(
       body.putLong(history.spanBytes()).putLong(history.writtenBytes());
       if (history.isBlockedByHold()) {
         body.putShort(HELD).putShort((short) 0);
+      }
+      if (history.cutRevision() > 0) {
+        body.putShort(CUT).putShort((short) Long.BYTES).putLong(history.cutRevision());
       }
     }
     if (hasExpiryListeners) {
@@ -252,7 +258,7 @@ public record PeerGossip(
     ReplicationProgress progress = null;
     Vitals vitals = null;
     Set<NodeId> hears = Set.of();
-    HistorySpace.Offer history = null;
+    Offer history = null;
     boolean hasExpiryListeners = false;
     int sentinelPort = 0;
     int replicaPort = 0;
@@ -285,9 +291,11 @@ public record PeerGossip(
         } else if (type == HEARS) {
           hears = decodeNodes(value);
         } else if (type == HISTORY) {
-          history = new HistorySpace.Offer(Math.max(1, value.getLong()), value.getLong());
+          history = new Offer(Math.max(1, value.getLong()), value.getLong());
         } else if (type == HELD && history != null) {
           history = history.blockedByHold();
+        } else if (type == CUT && history != null) {
+          history = history.withCut(value.getLong());
         } else if (type == CACHE) {
           cacheBytes = value.getLong();
         } else if (type == LISTENERS) {

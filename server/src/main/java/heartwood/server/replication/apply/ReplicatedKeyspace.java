@@ -103,7 +103,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final RecentScripts recentScripts;
   private final Reads reads;
   private final Sweeper sweeper;
-  private final DiskLimiter diskLimiter;
+  private final SpaceLimiter spaceLimiter;
   private final Cache cache = new Cache();
   private final KeyspaceStatistics statistics;
   private final BlockedExecution blocking;
@@ -179,7 +179,7 @@ public final class ReplicatedKeyspace implements StateMachine {
         new Reads(state, table, this.replies, counters, clockMillis, timeIsWanted, readers);
     this.forwardOutcomes = new ForwardOutcomes(state, reads);
     this.sweeper = new Sweeper(state, clockMillis);
-    this.diskLimiter = new DiskLimiter(state, sweeper, cache);
+    this.spaceLimiter = new SpaceLimiter(state, sweeper, cache);
     this.statistics = new KeyspaceStatistics(state, clockMillis);
     this.blocking = new BlockedExecution(state, reads, this.replies, clockMillis);
     this.feeds = new FeedReaders(state, this.replies, table, clockMillis);
@@ -195,7 +195,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     state.keyspace().writer().countIn(counters.busiestKeys());
     listeners.onLoaded();
     sweeper.onLoaded();
-    diskLimiter.onLoaded();
+    spaceLimiter.onLoaded();
     cache.attachTo(state.keyspace());
     configuration = stored.configuration();
     digests.put(stored.index(), stored.digest());
@@ -284,8 +284,8 @@ public final class ReplicatedKeyspace implements StateMachine {
     return cache;
   }
 
-  public DiskLimiter diskLimiter() {
-    return diskLimiter;
+  public SpaceLimiter spaceLimiter() {
+    return spaceLimiter;
   }
 
   public KeyspaceStatistics statistics() {

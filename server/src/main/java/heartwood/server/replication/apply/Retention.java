@@ -5,8 +5,9 @@ import heartwood.server.history.Pins;
 import heartwood.server.history.UndoHold;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
-import heartwood.server.keyspace.settings.SharedLimit;
-import heartwood.server.report.HistorySpace;
+import heartwood.server.space.Measurement.Control;
+import heartwood.server.space.Measurement.Keeping;
+import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.Store;
 import java.util.List;
@@ -54,81 +55,48 @@ final class Retention {
     return past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon());
   }
 
-  /**
-   * What limits a history that takes this much of its capacity on this node's disk.
-   *
-   * @param isQuotaTighter whether max-data-bytes leaves history less space than that
-   */
-  HistorySpace status(long storedBytes, long capacityBytes, boolean isQuotaTighter) {
+  /** What keeps history now, under the rules of a cluster version. */
+  Keeping keeping(int version) {
     HistorySettings settings = settings();
+    Past past = store.past();
     long stampMillis = store.applied().stamp();
-    long spanBytes = spanBytes(settings);
-    String limitedBy = HistorySpace.RETENTION;
-    long unpinned = keeping(stampMillis - settings.retentionMillis(), spanBytes);
-    if (unpinned > Math.max(store.past().horizon(), horizonAt(settings, stampMillis))) {
-      limitedBy = HistorySpace.PIN;
-    } else if (spanBytes > 0
-        && store.past().horizon()
-            > store.past().revisionAt(stampMillis - settings.retentionMillis())
-        && keptBytes() >= spanBytes - spanBytes / 4 - 1) {
-      String space = isQuotaTighter ? HistorySpace.QUOTA : HistorySpace.DISK;
-      limitedBy = spanBytes == diskSpanBytes() ? space : HistorySpace.MAX_BYTES;
+    long sinceMillis = stampMillis - settings.retentionMillis();
+    long held = lowestHeld(stampMillis);
+    long pinned = held;
+    for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
+      pinned = pin.revision() >= past.horizon() ? Math.min(pinned, pin.revision()) : pinned;
     }
-    boolean isForbidden = DiskLimit.read(store.read()).isForbidden();
-    long pinnedBytes = (long) (storedBytes * pinnedShare(stampMillis));
-    String heldBy = "";
-    if (pinnedBytes > capacityBytes / 2) {
-      heldBy = HistorySpace.PIN;
-    } else if (isForbidden
-        && !settings.isOff()
-        && storedBytes > capacityBytes / 2
-        && (settings.maxBytes() == 0 || settings.maxBytes() > capacityBytes)) {
-      heldBy = HistorySpace.MAX_BYTES;
-    }
-    String keptBy = keptInQuotaBy();
-    return new HistorySpace(
-        limitedBy,
-        capacityBytes,
-        isForbidden ? 0 : storedBytes - pinnedBytes,
-        heldBy,
-        storedBytes,
-        keptBy.isEmpty() && pinnedBytes > storedBytes / 2 ? HistorySpace.PIN : keptBy,
+    long keptBytes = settings.maxBytes() == 0 ? Long.MAX_VALUE : settings.maxBytes();
+    return new Keeping(
+        controlOf(version),
+        diskSpanBytes(),
+        settingSpanBytes(settings),
+        DiskLimit.read(store.read()).isForbidden(),
+        settings.isOff() ? 0 : keptBytes,
+        settings.retentionMillis() != HistorySettings.DEFAULT.retentionMillis(),
+        past.horizon() > past.revisionAt(sinceMillis),
+        horizonKeeping(sinceMillis, spanBytes(settings))
+            > Math.max(past.horizon(), horizonAt(settings, stampMillis)),
+        endOfEntry(past, held),
+        endOfEntry(past, pinned),
+        isOnlyHeldByUndo(),
         UndoHold.allOf(store.read(), stampMillis));
   }
 
-  /** The value of max-data-bytes if history gives way to it, or else Long.MAX_VALUE. */
-  long quotaBytes() {
-    long bytes = SharedLimit.MAX_DATA_BYTES.read(store.read());
-    return bytes > 0 && keptInQuotaBy().isEmpty() ? bytes : Long.MAX_VALUE;
-  }
-
-  /** An operator who has chosen how much history to keep prefers refused writes to less of it. */
-  private String keptInQuotaBy() {
-    if (settings().retentionMillis() != HistorySettings.DEFAULT.retentionMillis()) {
-      return HistorySpace.RETENTION;
-    } else if (DiskLimit.read(store.read()).isForbidden()) {
-      return HistorySpace.MAX_BYTES;
+  private static Control controlOf(int version) {
+    if (Feature.HISTORY_CUTS.isIn(version)) {
+      return Control.CUTS;
     }
-    return isUsersPinNearHorizon() ? HistorySpace.PIN : "";
+    return Feature.DISK_LIMIT.isIn(version) ? Control.LIMIT : Control.NONE;
   }
 
-  /**
-   * The {@link DiskLimit} passes the pin of a user that is no administrator. Only a full disk may
-   * do that. So the quota stops limiting history once such a pin is in its older half.
-   */
-  private boolean isUsersPinNearHorizon() {
-    return bytesSinceUsersPin() > keptBytes() - keptBytes() / 2;
-  }
-
-  /** The written bytes since the oldest pin of a user that is no administrator; 0 if none. */
-  long bytesSinceUsersPin() {
+  /** Moves the horizon to the end of a revision's millisecond, but not beyond what is held. */
+  void cut(long revision) {
     Past past = store.past();
-    long lastBytes = past.writtenBytes(store.applied().revision());
-    return Pins.all(store.read(), store.applied().stamp()).stream()
-        .filter(pin -> !pin.isUnbounded() && pin.revision() >= past.horizon())
-        .mapToLong(pin -> lastBytes - past.writtenBytes(pin.revision()))
-        .max()
-        .orElse(0);
+    if (revision > past.horizon()) {
+      long end = past.revisionAt(past.stampOf(Math.min(revision, store.applied().revision())));
+      store.raiseHorizon(Math.min(end, endOfEntry(past, lowestHeld(store.applied().stamp()))));
+    }
   }
 
   /** Whether the horizon has reached the hold of an undo, and nothing else keeps it there. */
@@ -145,7 +113,7 @@ final class Retention {
   }
 
   /** Whether a job, a hold or an administrator's pin is at the horizon. Other pins give way. */
-  boolean isHeld() {
+  private boolean isHeld() {
     return endOfEntry(store.past(), lowestHeld(store.applied().stamp())) <= store.past().horizon();
   }
 
@@ -155,15 +123,6 @@ final class Retention {
       pinned = pin.isUnbounded() ? Math.min(pinned, pin.revision()) : pinned;
     }
     return pinned;
-  }
-
-  /** The share of history's written bytes that jobs, holds and administrators' pins keep. */
-  private double pinnedShare(long stampMillis) {
-    long last = store.applied().revision();
-    long pinned = Math.min(last, lowestHeld(stampMillis));
-    Past past = store.past();
-    double bytes = past.writtenBytes(last) - past.writtenBytes(Math.max(pinned, past.horizon()));
-    return bytes / Math.max(1, keptBytes());
   }
 
   /**
@@ -178,14 +137,14 @@ final class Retention {
       return Long.MAX_VALUE;
     }
     Past past = store.past();
-    long horizon = keeping(stampMillis - settings.retentionMillis(), spanBytes(settings));
+    long horizon = horizonKeeping(stampMillis - settings.retentionMillis(), spanBytes(settings));
     long pinned =
         Math.min(lowestPinned(settings, stampMillis), Jobs.lowestPinned(store.read(), stampMillis));
     return Math.min(horizon, endOfEntry(past, pinned));
   }
 
   /** The horizon that keeps the versions since a time, but at most some bytes; 0 is no limit. */
-  private long keeping(long sinceMillis, long maxBytes) {
+  private long horizonKeeping(long sinceMillis, long maxBytes) {
     long horizon = store.past().revisionAt(sinceMillis);
     return maxBytes > 0 ? Math.max(horizon, store.past().revisionKeeping(maxBytes)) : horizon;
   }
@@ -210,7 +169,7 @@ final class Retention {
       return ofAdmins;
     }
     long bound =
-        keeping(
+        horizonKeeping(
             stampMillis - settings.retentionMillis() - Pins.MAX_EXTRA_MILLIS,
             Math.min(
                 diskSpanBytes(), 2 * Math.min(settingSpanBytes(settings), Long.MAX_VALUE / 2)));

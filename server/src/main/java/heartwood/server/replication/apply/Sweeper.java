@@ -86,6 +86,7 @@ public final class Sweeper {
 
   private long sweepCount;
   private long sweptBytes;
+  private long releasedBytes;
 
   Sweeper(CurrentState state, LongSupplier clockMillis) {
     this.state = state;
@@ -148,7 +149,7 @@ public final class Sweeper {
       state.keyspace().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);
     }
     int rows = Math.max(share, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS);
-    state.keyspace().endEntry(txn, rows, forgotten());
+    releasedBytes += state.keyspace().endEntry(txn, rows, forgotten());
     measureGarbage(txn, isSweep ? MEASURED_ROWS : rows, isSweep || share > 0);
     txn.commit();
     txn.close();
@@ -214,7 +215,11 @@ public final class Sweeper {
       }
     } else if (!DiskLimit.read(state.store().read()).isForbidden()) {
       // An operator's setting may have been logged after the leader chose this limit.
-      write(limit::write);
+      if (limit.isCut()) {
+        retention.cut(limit.cutRevision());
+      } else {
+        write(limit::write);
+      }
     }
   }
 
@@ -308,6 +313,11 @@ public final class Sweeper {
   /** About how large the rows were that they have removed. */
   public long sweptBytes() {
     return sweptBytes;
+  }
+
+  /** How much the sweeps of this process have taken out of the {@link GarbageSize}. */
+  long releasedBytes() {
+    return releasedBytes;
   }
 
   /** Whether keys or fields have expired by the clock. */

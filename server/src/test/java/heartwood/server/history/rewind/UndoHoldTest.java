@@ -8,7 +8,7 @@ import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.history.Pins;
 import heartwood.server.keyspace.job.JobLimits;
-import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.space.StateSpace;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,11 +10,11 @@ import heartwood.server.health.Problem;
 import heartwood.server.health.Vitals;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
-import heartwood.server.report.HistorySpace;
 import heartwood.server.report.NamedMaster;
 import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.UserProgress;
+import heartwood.server.space.Offer;
 import heartwood.server.users.PasswordChange;
 import heartwood.server.version.NodeLimits;
 import heartwood.server.version.NodeLimits.OldData;
@@ -94,7 +94,7 @@ class PeerGossipTest {
               VITALS,
               1000,
               Set.of(new NodeId(2), new NodeId(5)),
-              new HistorySpace.Offer(1L << 33, 1L << 40, true),
+              new Offer(1L << 33, 1L << 40, 77, true),
               true,
               1L << 35);
 

@@ -1,4 +1,4 @@
-package heartwood.server.replication.apply;
+package heartwood.server.space;
 
 /**
  * The disk space for a node's state. Immutable.

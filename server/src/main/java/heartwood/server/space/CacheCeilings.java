@@ -1,7 +1,6 @@
-package heartwood.server.dispatch.consensus;
+package heartwood.server.space;
 
 import heartwood.server.cache.SpaceLimit;
-import heartwood.server.replication.apply.StateSpace;
 
 /**
  * How large the cache may be under one cap on the state: a disk or max-data-bytes. Immutable.
@@ -22,7 +21,7 @@ import heartwood.server.replication.apply.StateSpace;
  * next checkpoint corrects it. Voters gossip what their disks allow, and the leader evicts down to
  * the least.
  */
-record CacheFit(long sharedBytes, long hardBytes, long refusalBytes) {
+record CacheCeilings(long sharedBytes, long hardBytes, long refusalBytes) {
   /** The most bytes of pages that a growing cache is expected to take for each counted one. */
   private static final double MAX_EXPANSION = 3;
 
@@ -35,8 +34,13 @@ record CacheFit(long sharedBytes, long hardBytes, long refusalBytes) {
    * @param usedBytes all pages in use
    * @param historyBytes the part of them that history takes
    * @param cacheBytes the counted size of the cache
+   * @param freedBytes the part of history that is freed, or about to be
    */
-  record Use(long usedBytes, long historyBytes, long cacheBytes) {
+  record Use(long usedBytes, long historyBytes, long cacheBytes, long freedBytes) {
+    private Use afterFreeing() {
+      return new Use(usedBytes - freedBytes, historyBytes - freedBytes, cacheBytes, 0);
+    }
+
     /**
      * The pages for each counted byte. Lasting data makes this too high, which is the safe side.
      */
@@ -45,31 +49,42 @@ record CacheFit(long sharedBytes, long hardBytes, long refusalBytes) {
     }
   }
 
-  static CacheFit ofQuota(long quotaBytes) {
+  static CacheCeilings ofQuota(long quotaBytes) {
     return between(StateSpace.targetOfQuota(quotaBytes), quotaBytes);
   }
 
   /**
    * Exports evict nothing: neither the space that history leaves for them, nor an unfinished one.
    */
-  static CacheFit ofDisk(StateSpace space, long draftBytes) {
+  static CacheCeilings ofDisk(StateSpace space, long draftBytes) {
     return between(space.targetBytes() + draftBytes, space.maxBytes() + draftBytes);
   }
 
-  private static CacheFit between(long targetBytes, long maxBytes) {
+  private static CacheCeilings between(long targetBytes, long maxBytes) {
     long marginBytes = maxBytes - targetBytes;
-    return new CacheFit(
+    return new CacheCeilings(
         targetBytes - Math.abs(targetBytes) / GAP_SHARE,
         targetBytes + marginBytes / 4,
         targetBytes + marginBytes / 2);
   }
 
   /**
-   * The size above which keys are evicted; at least 1.
+   * The size above which keys are evicted; at least 1. Pages that are being freed cost no key, but
+   * the cache grows into them only once they show as free.
    *
    * @param boost multiplies a step down from the hard ceiling, which is at least twice the excess
    */
   long limitBytes(Use use, int boost) {
+    long keptBytes = Math.min(use.cacheBytes, sizeFor(use.afterFreeing(), boost));
+    return Math.max(keptBytes, sizeFor(use, boost));
+  }
+
+  /** Whether the cache must give up even its half of the space. */
+  boolean isEmptying(Use use) {
+    return use.usedBytes - use.freedBytes > hardBytes;
+  }
+
+  private long sizeFor(Use use, int boost) {
     long spareBytes = sharedBytes - use.usedBytes;
     // The counted size understates the cache's pages, so the cache keeps at least half.
     long halfBytes = (use.cacheBytes + use.historyBytes + spareBytes) / 2;

@@ -1,8 +1,7 @@
-package heartwood.server.directory;
+package heartwood.server.space;
 
 import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.replication.apply.StateSpace;
-import heartwood.server.replication.apply.StateSpace.Dumps;
+import heartwood.server.space.StateSpace.Dumps;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +32,11 @@ public record DiskSample(
 
   private static final long MAX_HISTORY_MARGIN_BYTES = 2L << 30;
 
-  long freeBytes() {
+  public long freeBytes() {
     return Math.min(freeDiskBytes, mapBytes);
   }
 
-  long roomBytes() {
+  public long roomBytes() {
     return freeBytes() + reusableBytes - unwrittenBytes;
   }
 
@@ -50,7 +49,7 @@ public record DiskSample(
   }
 
   /** What must stay free on the disk, so that writes are accepted. */
-  long keptBytes() {
+  public long keptBytes() {
     return Math.max(reserveBytes(), markBytes - reusableBytes + unwrittenBytes);
   }
 
@@ -89,7 +88,7 @@ public record DiskSample(
     return markBytes + markBytes / 8;
   }
 
-  boolean isLow(boolean wasLow) {
+  public boolean isLow(boolean wasLow) {
     return markBytes > 0 && (freeBytes() < keptBytes() || (wasLow && roomBytes() < resumeBytes()));
   }
 
@@ -116,7 +115,7 @@ public record DiskSample(
     return new StateSpace(tableBytes, maxBytes, margin, hasReserve, dumps, missingBytes);
   }
 
-  String describe() {
+  public String describe() {
     String left =
         mapBytes < freeDiskBytes
             ? "left in the map of its files (a restart of the node enlarges the map; see state-map-size)"

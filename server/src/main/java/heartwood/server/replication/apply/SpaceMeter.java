@@ -1,0 +1,117 @@
+package heartwood.server.replication.apply;
+
+import heartwood.server.cache.Cache;
+import heartwood.server.cache.CacheStatus;
+import heartwood.server.keyspace.GarbageSize;
+import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.space.Measurement;
+import heartwood.server.space.StateSpace;
+import heartwood.storage.version.HistorySize;
+import heartwood.storage.version.VersionedStore;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the {@link Measurement} of one store. Confined to the apply thread. */
+final class SpaceMeter {
+  /** A change of the cache by this part of its size gets a sample. */
+  private static final int SAMPLE_SHARE = 256;
+
+  /** To add up so many deleted values takes about a millisecond. */
+  private static final GarbageSize.Bound PASSED_VALUES =
+      new GarbageSize.Bound(4096, Long.MAX_VALUE);
+
+  private final CurrentState state;
+  private final Sweeper sweeper;
+  private final Cache cache;
+  private final CheckpointSamples swept;
+
+  /** Null unless the cache is counted and has a limit. */
+  private @Nullable CheckpointSamples cacheSizes;
+
+  private CacheSettings sampledSettings = CacheSettings.NONE;
+
+  /** The last checkpoint that was measured, and the store's deleted bytes at that time. */
+  private long checkpointIndex;
+
+  private long deletedBytes;
+
+  SpaceMeter(CurrentState state, Sweeper sweeper, Cache cache) {
+    this.state = state;
+    this.sweeper = sweeper;
+    this.cache = cache;
+    swept = new CheckpointSamples(state.appliedIndex(), sweeper.releasedBytes());
+  }
+
+  /** To be called after each entry. Returns whether the cache that was measured last is gone. */
+  boolean sample() {
+    long index = state.appliedIndex();
+    swept.add(index, sweeper.releasedBytes(), 0);
+    CacheStatus status = cache.status();
+    CacheSettings settings = status.settings();
+    boolean hasLimit = settings.allowsEviction() && status.isCounted();
+    boolean isGone = cacheSizes != null && !(hasLimit && settings.keepsKeysOf(sampledSettings));
+    if (cacheSizes != null && !isGone) {
+      cacheSizes.add(index, status.bytes(), status.bytes() / SAMPLE_SHARE);
+    } else {
+      cacheSizes = hasLimit ? new CheckpointSamples(index, status.bytes()) : null;
+      sampledSettings = settings;
+    }
+    return isGone;
+  }
+
+  /** Null while the space is unknown. */
+  @Nullable Measurement measure(SpaceLimiter.Disk disk, long nowNanos) {
+    VersionedStore store = state.store();
+    long durableIndex = store.durable().index(); // The sizes must not be older than this.
+    StateSpace space = state.isInitialized() ? disk.space().get() : null;
+    if (space == null) {
+      return null;
+    }
+    store.refresh();
+    long quotaBytes = SharedLimit.MAX_DATA_BYTES.read(store.read());
+    return new Measurement(
+        nowNanos,
+        quotaBytes > 0 ? Math.min(quotaBytes, Measurement.NO_QUOTA) : Measurement.NO_QUOTA,
+        space,
+        disk.isLow(),
+        disk.hasRefused(),
+        disk.draftBytes(),
+        durableIndex < state.appliedIndex() ? store.overlayBytes() : 0,
+        history(store, durableIndex),
+        sweeper.retention().keeping(store.rules()),
+        cache(store, durableIndex));
+  }
+
+  private Measurement.History history(VersionedStore store, long durableIndex) {
+    HistorySize size = store.historySize();
+    long horizon = store.horizon();
+    GarbageSize.Sum passed =
+        GarbageSize.sum(store.read(), 0, horizon, PASSED_VALUES, (revision, bytes) -> {});
+    return new Measurement.History(
+        size.storedBytes(),
+        GarbageSize.bytes(store.read()),
+        size.storedBytes() - size.keptBytes() + passed.bytes(),
+        !passed.isComplete(),
+        sweeper.releasedBytes() - swept.at(durableIndex),
+        size.pendingBytes(),
+        store.past().writtenBytes(store.applied().revision()),
+        horizon,
+        new StoredPieces(store, size.keptBytes()));
+  }
+
+  private Measurement.@Nullable Cache cache(VersionedStore store, long durableIndex) {
+    if (durableIndex != checkpointIndex) {
+      checkpointIndex = durableIndex;
+      deletedBytes = store.deletedBytes();
+    }
+    return cacheSizes == null
+        ? null
+        : new Measurement.Cache(
+            cache.status(),
+            cacheSizes.at(durableIndex),
+            durableIndex,
+            store.deletedBytes() - deletedBytes,
+            state.keyspace().importMode().isOn());
+  }
+}

@@ -1,0 +1,60 @@
+package heartwood.server.space;
+
+import heartwood.server.space.HistoryPieces.Piece;
+
+/**
+ * Finds the shortest cut of history that lets the state fit. Valid within one measurement.
+ *
+ * @param dueBytes the size of the state with some of its pending writes
+ * @param leastBytes the written bytes that every cut leaves
+ * @param toleratedBytes an excess that is not worth a large piece
+ */
+record Cutter(Measurement now, long dueBytes, long leastBytes, long toleratedBytes) {
+  /** A cut that frees less than a page is not worth an entry. */
+  private static final int LEAST_CUT_BYTES = 4096;
+
+  /**
+   * @param revision the horizon after the cut; 0 for no cut
+   * @param bytes what it frees
+   */
+  record Cut(long revision, long bytes) {
+    static final Cut NONE = new Cut(0, 0);
+
+    Cut deeper(Cut other) {
+      return other.revision > revision ? other : this;
+    }
+  }
+
+  /**
+   * @param pinned the highest horizon that the pins allow
+   */
+  Cut toFit(long ceilingBytes, long pinned) {
+    Measurement.History history = now.history();
+    long wantedBytes = dueBytes - ceilingBytes;
+    if (wantedBytes <= 0 || pinned <= history.horizon()) {
+      return Cut.NONE;
+    }
+    // A large piece goes only for an excess that the pages show.
+    long certainBytes = now.usedBytes() - ceilingBytes - toleratedBytes;
+    long last = Math.min(pinned, history.pieces().revisionKeeping(leastBytes));
+    HistoryPieces.Oldest oldest = history.pieces().oldest(wantedBytes);
+    boolean isAtEnd = oldest.isAll();
+    Cut cut = Cut.NONE;
+    for (Piece piece : oldest.pieces()) {
+      boolean isLarge = cut.bytes + piece.bytes() > wantedBytes + 2 * toleratedBytes;
+      if (piece.revision() > last) {
+        isAtEnd = true;
+        break;
+      } else if (piece.revision() > cut.revision
+          && (cut.bytes >= wantedBytes || (isLarge && cut.bytes >= certainBytes))) {
+        isAtEnd = false;
+        break;
+      }
+      cut = new Cut(piece.revision(), cut.bytes + piece.bytes());
+    }
+    if (cut.bytes < wantedBytes && isAtEnd && last == pinned) {
+      return new Cut(pinned, cut.bytes); // Only a hold that the horizon has reached can end.
+    }
+    return cut.bytes < Math.min(wantedBytes, LEAST_CUT_BYTES) ? Cut.NONE : cut;
+  }
+}

@@ -1,0 +1,155 @@
+package heartwood.server.space;
+
+import heartwood.server.cache.CacheStatus;
+import heartwood.server.history.UndoHold;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that a node knows about its space at one moment. Immutable.
+ *
+ * <p>Pages show only the last checkpoint. So they lack the latest writes, and still hold what was
+ * freed since.
+ *
+ * @param quotaBytes max-data-bytes, or {@link #NO_QUOTA}
+ * @param isDiskLow whether the disk is below its mark
+ * @param hasRefused whether a client's write was refused for that
+ * @param draftBytes what an unfinished export takes of the disk
+ * @param unwrittenBytes the memory of the writes since the last checkpoint
+ * @param cache null unless the cache is counted and has a limit
+ */
+public record Measurement(
+    long nowNanos,
+    long quotaBytes,
+    StateSpace disk,
+    boolean isDiskLow,
+    boolean hasRefused,
+    long draftBytes,
+    long unwrittenBytes,
+    History history,
+    Keeping keeping,
+    @Nullable Cache cache) {
+  /** A quota that no state reaches, and whose sums do not overflow. */
+  public static final long NO_QUOTA = Long.MAX_VALUE / 4;
+
+  /**
+   * The size of history.
+   *
+   * @param storedBytes the pages of old versions and of the lists of changes
+   * @param garbageBytes the deleted values among the current rows
+   * @param passedBytes the part of those two that the horizon has passed
+   * @param isSweeping whether the horizon has passed more values than were added up for that
+   * @param sweptBytes the deleted values that were swept since the last checkpoint
+   * @param pendingBytes the written bytes since the last checkpoint
+   * @param writtenBytes all written bytes since the cluster began
+   */
+  public record History(
+      long storedBytes,
+      long garbageBytes,
+      long passedBytes,
+      boolean isSweeping,
+      long sweptBytes,
+      long pendingBytes,
+      long writtenBytes,
+      long horizon,
+      HistoryPieces pieces) {
+    /** The written bytes since the horizon. */
+    long spanBytes() {
+      return pieces.spanAfter(horizon);
+    }
+  }
+
+  /**
+   * What keeps history, or limits it without regard to space.
+   *
+   * @param limitBytes the logged limit for space, in written bytes; Long.MAX_VALUE if there is none
+   * @param settingBytes what history-max-bytes allows, in written bytes; 0 if there is no limit
+   * @param isSizeSet whether an operator has chosen history-max-bytes
+   * @param keptBytes how much history that choice can keep; 0 while history is off
+   * @param isRetentionSet whether an operator has chosen history-retention
+   * @param isShort whether history is shorter than its retention
+   * @param isPinned whether a pin keeps more than the settings and the logged limit allow
+   * @param heldRevision the highest horizon that jobs, holds and the pins of administrators allow;
+   *     Long.MAX_VALUE if there are none
+   * @param pinnedRevision the same with the pins of all users
+   * @param isOnlyHeldByUndo whether the horizon has reached a hold, and nothing else keeps it there
+   * @param holds those of unfinished undos, the oldest moment first
+   */
+  public record Keeping(
+      Control control,
+      long limitBytes,
+      long settingBytes,
+      boolean isSizeSet,
+      long keptBytes,
+      boolean isRetentionSet,
+      boolean isShort,
+      boolean isPinned,
+      long heldRevision,
+      long pinnedRevision,
+      boolean isOnlyHeldByUndo,
+      List<UndoHold> holds) {}
+
+  /** How the cluster version lets a leader shorten history. */
+  public enum Control {
+    NONE,
+    /** By a limit on the written bytes, which moves the horizon with each later write. */
+    LIMIT,
+    /** Also by a cut at a revision. */
+    CUTS
+  }
+
+  /**
+   * @param storedBytes the cache's counted size at the last checkpoint
+   * @param checkpointIndex the last entry of that checkpoint
+   * @param deletedBytes the rows that were deleted since it was first measured
+   * @param isImporting whether an import runs, which stops all eviction
+   */
+  public record Cache(
+      CacheStatus status,
+      long storedBytes,
+      long checkpointIndex,
+      long deletedBytes,
+      boolean isImporting) {}
+
+  /** The pages of the current rows and of history. */
+  long pageBytes() {
+    return disk.tableBytes() + history.storedBytes;
+  }
+
+  /** What was freed, but still shows in the pages. */
+  long freedBytes() {
+    return Math.min(pageBytes(), history.passedBytes + history.sweptBytes);
+  }
+
+  /** The pages without what was freed. */
+  long usedBytes() {
+    return pageBytes() - freedBytes();
+  }
+
+  /** The part of the used bytes that history takes. */
+  long historyBytes() {
+    return Math.max(0, history.storedBytes + history.garbageBytes - history.passedBytes);
+  }
+
+  /** The part of the used bytes that current keys take, also those of the cache. */
+  long liveBytes() {
+    return Math.max(0, usedBytes() - historyBytes());
+  }
+
+  /**
+   * What the cache can give up, or has given up since the checkpoint, in counted bytes. Evicted
+   * keys still take their pages until the next one.
+   */
+  long yieldingCacheBytes() {
+    if (cache == null || cache.isImporting || cache.status.settings().isMisread()) {
+      return 0;
+    }
+    long evictedBytes = Math.max(0, cache.storedBytes - cache.status.bytes());
+    return Math.min(liveBytes(), cache.status.evictableBytes() + evictedBytes);
+  }
+
+  /** What the cache could evict, in counted bytes. Its pages take at least as much. */
+  long evictableBytes() {
+    return cache == null ? 0 : Math.min(liveBytes(), cache.status.evictableBytes());
+  }
+}

@@ -1,0 +1,89 @@
+package heartwood.server.space;
+
+import heartwood.server.history.SpaceUse;
+import heartwood.server.space.Decision.Memory;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one function that decides what gives way: first the larger of cache and history, then the
+ * other one, then writes to the cache, and lasting writes last. It is pure.
+ */
+public final class SpacePolicy {
+  /** A cache below this part of the quota has nothing left to give. */
+  private static final int LEAST_CACHE = 256;
+
+  /**
+   * While something gives way, the data may exceed the quota by a quarter, and at least by this
+   * much. The bound is for scripts, which can fill the cache although its own writes are refused.
+   */
+  private static final long LEAST_SLACK_BYTES = 64 << 20;
+
+  private static final long CHECKPOINT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private SpacePolicy() {}
+
+  /**
+   * @param last null for the first measurement of a state
+   */
+  public static Decision decide(Measurement now, @Nullable Decision last) {
+    Memory memory =
+        last != null
+            ? last.memory()
+            : new Memory(
+                DiskCeiling.before(now), CacheFit.NONE, now.nowNanos() - CHECKPOINT_PAUSE_NANOS);
+    DiskCeiling ceiling = memory.ceiling.next(now);
+    boolean isOverQuota = now.usedBytes() > now.quotaBytes() && !canCacheGiveWay(now);
+    long lastSpanBytes = last == null ? Long.MAX_VALUE : last.offer().spanBytes();
+    HistoryFit history = HistoryFit.of(now, ceiling, isOverQuota, lastSpanBytes);
+    CacheFit cache = memory.cache.next(now, history.cutBytes());
+    long fixedBytes = fixedBytes(now, history);
+
+    // Writes in memory take more space than they will on disk, so only a checkpoint can judge them.
+    boolean mayExceedQuota = now.pageBytes() + now.unwrittenBytes() > now.quotaBytes();
+    boolean needsPages =
+        ((mayExceedQuota && now.unwrittenBytes() > 0) || history.awaitsCheckpoint())
+            && now.disk().hasReserve()
+            && now.nowNanos() - memory.checkpointNanos >= CHECKPOINT_PAUSE_NANOS;
+    return new Decision(
+        new Offer(
+            history.spanBytes(),
+            now.history().writtenBytes(),
+            history.cutRevision(),
+            ceiling.isHoldDue() && now.keeping().isOnlyHeldByUndo()),
+        cache.limits(),
+        now.usedBytes(),
+        fixedBytes,
+        needsPages || cache.wantsCheckpoint(),
+        HistoryFit.freeableBytes(now),
+        useForUndos(now),
+        SpaceReport.of(now, history, cache, fixedBytes > now.quotaBytes()),
+        new Memory(ceiling, cache, needsPages ? now.nowNanos() : memory.checkpointNanos));
+  }
+
+  private static boolean canCacheGiveWay(Measurement now) {
+    return now.yieldingCacheBytes() > now.quotaBytes() / LEAST_CACHE;
+  }
+
+  private static long fixedBytes(Measurement now, HistoryFit history) {
+    long usedBytes = now.usedBytes();
+    long quotaBytes = now.quotaBytes();
+    if (usedBytes > quotaBytes + Math.max(quotaBytes / 4, LEAST_SLACK_BYTES)) {
+      return usedBytes;
+    } else if (canCacheGiveWay(now)) {
+      return Math.min(quotaBytes, now.liveBytes() - now.evictableBytes());
+    } else if (usedBytes > quotaBytes) {
+      return history.isCutting() ? Math.min(quotaBytes, now.liveBytes()) : usedBytes;
+    }
+    // This matters only if the quota is lowered before the next measurement.
+    return HistoryFit.quotaBytes(now) == quotaBytes ? now.liveBytes() : usedBytes;
+  }
+
+  /** The cache gives way before a write is refused, so it takes no space from an undo. */
+  private static SpaceUse useForUndos(Measurement now) {
+    long lastingBytes = now.usedBytes() + now.history().pendingBytes() - now.evictableBytes();
+    long historyBytes = now.historyBytes();
+    return new SpaceUse(
+        Math.max(historyBytes, lastingBytes), historyBytes, now.disk().maxBytes(), false);
+  }
+}

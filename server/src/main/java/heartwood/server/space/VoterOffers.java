@@ -1,0 +1,104 @@
+package heartwood.server.space;
+
+import heartwood.raft.message.NodeId;
+import heartwood.server.cache.SpaceLimit;
+import heartwood.server.history.DiskLimit;
+import heartwood.server.space.Measurement.Control;
+import heartwood.server.space.Measurement.Keeping;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Combines what all voters allow into the least of it. Every node collects the gossip, so a new
+ * leader has it. Thread-safe.
+ *
+ * <p>The last offer of a dead voter still limits history, because the state must fit on its disk
+ * when it returns. But it evicts no key and ends no hold.
+ */
+public final class VoterOffers {
+  /** A change by less than this part of the limit is not worth an entry. */
+  static final int LEAST_CHANGE = 64;
+
+  /** No limit is logged until history has used this part of it. */
+  private static final int LEAST_USE = 4;
+
+  private static final long MAX_CACHE_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MAX_HOLD_AGE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * @param lagBytes the written bytes that the peer had not applied when it measured
+   */
+  private record HeardOffer(Offer offer, long lagBytes, long nanos) {}
+
+  private record HeardCache(long limitBytes, long nanos) {}
+
+  private final Map<NodeId, HeardOffer> offers = new ConcurrentHashMap<>();
+  private final Map<NodeId, HeardCache> caches = new ConcurrentHashMap<>();
+
+  /** Takes a peer's offer, beside this node's last measurement. */
+  public void heard(NodeId peer, Offer theirs, Offer own, long nowNanos) {
+    long lagBytes = Math.max(0, own.writtenBytes() - theirs.writtenBytes());
+    offers.put(peer, new HeardOffer(theirs, lagBytes, nowNanos));
+  }
+
+  /**
+   * Takes the size of the cache that a voter's disk allows.
+   *
+   * @param limitBytes 0 for any size
+   */
+  public void heardOfCache(NodeId voter, long limitBytes, long nowNanos) {
+    if (limitBytes > 0) {
+      caches.put(voter, new HeardCache(limitBytes, nowNanos));
+    } else {
+      caches.remove(voter);
+    }
+  }
+
+  /** The size above which the leader evicts keys. */
+  public SpaceLimit cacheLimit(CacheLimits own, NodeId self, long nowNanos) {
+    caches.values().removeIf(each -> nowNanos - each.nanos > MAX_CACHE_AGE_NANOS);
+    return caches.entrySet().stream()
+        .map(each -> new SpaceLimit(each.getValue().limitBytes, each.getKey().toString()))
+        .reduce(
+            new SpaceLimit(own.quotaBytes(), "")
+                .min(new SpaceLimit(own.diskBytes(), self.toString())),
+            SpaceLimit::min);
+  }
+
+  /** What this node would log as the leader, in that order. */
+  public List<DiskLimit> toLog(Measurement now, Offer own, Collection<NodeId> otherVoters) {
+    Keeping keeping = now.keeping();
+    long limit = keeping.limitBytes();
+    long least = own.spanBytes();
+    long cutRevision = own.cutRevision();
+    boolean isBlocked = own.isBlockedByHold();
+    for (NodeId voter : otherVoters) {
+      HeardOffer heard = offers.getOrDefault(voter, new HeardOffer(new Offer(limit, 0), 0, 0));
+      Offer theirs = heard.offer;
+      // A voter that lags, or has lost its state, cannot judge the history that it lacks.
+      long excused = Math.min(limit, theirs.spanBytes() + heard.lagBytes);
+      least = Math.min(least, Math.max(theirs.spanBytes(), excused));
+      cutRevision = Math.max(cutRevision, theirs.cutRevision());
+      isBlocked |= theirs.isBlockedByHold() && now.nowNanos() - heard.nanos <= MAX_HOLD_AGE_NANOS;
+    }
+    if (isBlocked && keeping.isOnlyHeldByUndo()) {
+      return List.of(DiskLimit.FULL);
+    } else if (keeping.isSizeSet() || keeping.control() == Control.NONE) {
+      return List.of();
+    }
+    List<DiskLimit> entries = new ArrayList<>();
+    boolean isCut = Math.min(cutRevision, keeping.heldRevision()) > now.history().horizon();
+    boolean isNear = isCut || now.history().spanBytes() >= Math.min(least, limit) / LEAST_USE;
+    if (isNear && Math.abs(least - limit) > limit / LEAST_CHANGE) {
+      entries.add(new DiskLimit(least));
+    }
+    if (isCut && keeping.control() == Control.CUTS) {
+      entries.add(DiskLimit.cutAt(cutRevision));
+    }
+    return entries;
+  }
+}
