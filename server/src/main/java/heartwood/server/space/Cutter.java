@@ -5,6 +5,9 @@ import heartwood.server.space.HistoryPieces.Piece;
 /**
  * Finds the shortest cut of history that lets the state fit. Valid within one measurement.
  *
+ * <p>A deleted value counts with the most that it can take, also while it is being freed. If that
+ * was too much, a later cut goes on.
+ *
  * @param dueBytes the size of the state with some of its pending writes
  * @param leastBytes the written bytes that every cut leaves
  * @param toleratedBytes an excess that is not worth a large piece
@@ -15,7 +18,7 @@ record Cutter(Measurement now, long dueBytes, long leastBytes, long toleratedByt
 
   /**
    * @param revision the horizon after the cut; 0 for no cut
-   * @param bytes what it frees
+   * @param bytes the most that it frees
    */
   record Cut(long revision, long bytes) {
     static final Cut NONE = new Cut(0, 0);
@@ -30,18 +33,21 @@ record Cutter(Measurement now, long dueBytes, long leastBytes, long toleratedByt
    */
   Cut toFit(long ceilingBytes, long pinned) {
     Measurement.History history = now.history();
-    long wantedBytes = dueBytes - ceilingBytes;
+    long hiddenBytes =
+        (HistoryFit.EXPANSION - 1) * (history.passedGarbageBytes() + history.sweptBytes());
+    long wantedBytes = dueBytes - hiddenBytes - ceilingBytes;
     if (wantedBytes <= 0 || pinned <= history.horizon()) {
       return Cut.NONE;
     }
     // A large piece goes only for an excess that the pages show.
-    long certainBytes = now.usedBytes() - ceilingBytes - toleratedBytes;
+    long certainBytes = now.usedBytes() - hiddenBytes - ceilingBytes - toleratedBytes;
     long last = Math.min(pinned, history.pieces().revisionKeeping(leastBytes));
     HistoryPieces.Oldest oldest = history.pieces().oldest(wantedBytes);
     boolean isAtEnd = oldest.isAll();
     Cut cut = Cut.NONE;
     for (Piece piece : oldest.pieces()) {
-      boolean isLarge = cut.bytes + piece.bytes() > wantedBytes + 2 * toleratedBytes;
+      long bytes = piece.bytes() * (piece.isGarbage() ? HistoryFit.EXPANSION : 1);
+      boolean isLarge = cut.bytes + bytes > wantedBytes + 2 * toleratedBytes;
       if (piece.revision() > last) {
         isAtEnd = true;
         break;
@@ -50,7 +56,7 @@ record Cutter(Measurement now, long dueBytes, long leastBytes, long toleratedByt
         isAtEnd = false;
         break;
       }
-      cut = new Cut(piece.revision(), cut.bytes + piece.bytes());
+      cut = new Cut(piece.revision(), cut.bytes + bytes);
     }
     if (cut.bytes < wantedBytes && isAtEnd && last == pinned) {
       return new Cut(pinned, cut.bytes); // Only a hold that the horizon has reached can end.

@@ -34,8 +34,8 @@ record HistoryFit(
   /** This part of the margin stays for feeds and undos, unless writes would be refused. */
   private static final int LEAST_SPAN = 8;
 
-  /** A written byte can take this many on disk, because pages may be half empty. */
-  private static final int EXPANSION = 2;
+  /** A byte of a row can take this many on disk, because pages may be half empty. */
+  static final int EXPANSION = 2;
 
   /** Freed pages below this part of the state are not worth a checkpoint. */
   private static final int LEAST_FREED = 1024;
@@ -81,7 +81,8 @@ record HistoryFit(
         isForCopy && disk.missingBytes() > 0
             ? 0
             : Math.min(ceiling.marginBytes(disk), quotaMarginBytes / 2) / TOLERANCE;
-    long leastBytes = isUrgent ? 1 : Math.min(disk.marginBytes(), quotaMarginBytes) / LEAST_SPAN;
+    long marginBytes = Math.min(disk.marginBytes(), quotaMarginBytes);
+    long leastBytes = isUrgent ? 1 : marginBytes / LEAST_SPAN;
 
     // Pending writes may compress well, so only a few of them count before their checkpoint.
     long dueBytes = now.usedBytes() + Math.min(history.pendingBytes(), 2 * toleratedBytes);
@@ -113,9 +114,11 @@ record HistoryFit(
         cut.revision(),
         cut.bytes(),
         Math.max(1, isWaiting ? Math.min(spanBytes, lastSpanBytes) : spanBytes),
-        cut.revision() > 0 || isWaiting,
+        cut.revision() > 0
+            || isWaiting
+            || (isOver && history.passedGarbageBytes() + history.sweptBytes() > leastFreedBytes),
         isOver && !isWaiting && dueBytes - cut.bytes() > allowedBytes && isAtPin(now, cut),
-        4 * (allowedBytes - dueBytes) <= now.historyBytes(),
+        allowedBytes - dueBytes <= Math.max(now.historyBytes() / 4, marginBytes),
         now.pageBytes() > allowedBytes + toleratedBytes && now.freedBytes() > leastFreedBytes);
   }
 

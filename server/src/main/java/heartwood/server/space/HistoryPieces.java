@@ -7,8 +7,12 @@ import java.util.List;
  * holds all that it has deleted. Valid within one {@link Measurement}.
  */
 public interface HistoryPieces {
-  /** Space that is freed as a whole, when the horizon reaches a revision. */
-  record Piece(long revision, long bytes) {}
+  /**
+   * Space that is freed as a whole, when the horizon reaches a revision.
+   *
+   * @param isGarbage whether it is a deleted value, whose size is only the least that it takes
+   */
+  record Piece(long revision, long bytes, boolean isGarbage) {}
 
   /**
    * @param pieces in the order of their revisions, which are above the horizon

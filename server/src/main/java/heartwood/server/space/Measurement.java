@@ -36,8 +36,10 @@ public record Measurement(
    * The size of history.
    *
    * @param storedBytes the pages of old versions and of the lists of changes
-   * @param garbageBytes the deleted values among the current rows
+   * @param garbageBytes the deleted values among the current rows. Their pages may be half empty,
+   *     and then take twice as much
    * @param passedBytes the part of those two that the horizon has passed
+   * @param passedGarbageBytes the deleted values among that part
    * @param isSweeping whether the horizon has passed more values than were added up for that
    * @param sweptBytes the deleted values that were swept since the last checkpoint
    * @param pendingBytes the written bytes since the last checkpoint
@@ -47,6 +49,7 @@ public record Measurement(
       long storedBytes,
       long garbageBytes,
       long passedBytes,
+      long passedGarbageBytes,
       boolean isSweeping,
       long sweptBytes,
       long pendingBytes,

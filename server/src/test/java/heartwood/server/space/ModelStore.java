@@ -5,7 +5,9 @@ import heartwood.server.cache.SpaceLimit;
 import heartwood.server.history.DiskLimit;
 import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.space.HistoryPieces.Piece;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -31,6 +33,7 @@ final class ModelStore implements HistoryPieces {
   private final long runLimitBytes;
   private final long sweepBytes;
   private final int checkpointTicks;
+  private final double pageFill;
   private final CacheSettings cacheSettings;
 
   /** The pages that a counted byte of the cache takes. */
@@ -76,6 +79,7 @@ final class ModelStore implements HistoryPieces {
     sweepBytes = (10L << 20) * (1 + random.nextInt(4));
     checkpointTicks = 1 + random.nextInt(5);
     expansion = 1 + 1.8 * random.nextDouble();
+    pageFill = 0.5 + 0.5 * random.nextDouble();
   }
 
   /**
@@ -187,13 +191,15 @@ final class ModelStore implements HistoryPieces {
 
   Measurement measure(
       long nowNanos, long quotaBytes, long diskBytes, long marginBytes, boolean hasRefused) {
+    long passedBytes = counted(sum(garbage.headMap(horizon, true)));
     Measurement.History history =
         new Measurement.History(
             sum(runs),
-            sum(garbage),
-            sum(runs.headMap(horizon, true)) + sum(garbage.headMap(horizon, true)),
+            counted(sum(garbage)),
+            sum(runs.headMap(horizon, true)) + passedBytes,
+            passedBytes,
             false,
-            sweptBytes - durable.sweptBytes,
+            counted(sweptBytes - durable.sweptBytes),
             pendingBytes(),
             written[(int) revision],
             horizon,
@@ -232,11 +238,18 @@ final class ModelStore implements HistoryPieces {
 
   @Override
   public Oldest oldest(long bytes) {
-    TreeMap<Long, Long> stored = new TreeMap<>(runs.tailMap(horizon, false));
-    stored.putAll(garbage.tailMap(horizon, false));
-    return new Oldest(
-        stored.entrySet().stream().map(each -> new Piece(each.getKey(), each.getValue())).toList(),
-        true);
+    List<Piece> pieces = new ArrayList<>();
+    runs.tailMap(horizon, false).forEach((at, size) -> pieces.add(new Piece(at, size, false)));
+    garbage
+        .tailMap(horizon, false)
+        .forEach((at, size) -> pieces.add(new Piece(at, counted(size), true)));
+    pieces.sort(Comparator.comparingLong(Piece::revision));
+    return new Oldest(pieces, true);
+  }
+
+  /** What the store knows of the size of deleted values: their rows, without the gaps in pages. */
+  private long counted(long pageBytes) {
+    return (long) (pageBytes * pageFill);
   }
 
   @Override

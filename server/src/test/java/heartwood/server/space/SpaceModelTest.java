@@ -103,6 +103,7 @@ class SpaceModelTest {
         h.storedBytes(),
         h.garbageBytes(),
         passedBytes,
+        Math.min(passedBytes, h.passedGarbageBytes()),
         false,
         sweptBytes,
         h.pendingBytes(),
@@ -134,7 +135,9 @@ class SpaceModelTest {
       return new Oldest(
           LongStream.rangeClosed(1, COUNT)
               .mapToObj(
-                  i -> new Piece(revisionKeeping(history.spanBytes() * (COUNT - i) / COUNT), size))
+                  i ->
+                      new Piece(
+                          revisionKeeping(history.spanBytes() * (COUNT - i) / COUNT), size, false))
               .toList(),
           true);
     }

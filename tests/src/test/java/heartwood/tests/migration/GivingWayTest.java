@@ -32,7 +32,7 @@ class GivingWayTest {
 
   /** Values of 1,000 bytes are stored in their keys' rows, and those of 2,000 in objects. */
   @ParameterizedTest
-  @CsvSource({"2000, 7250, 64", "1000, 12000, 36"})
+  @CsvSource({"2000, 7250, 64", "1000, 12000, 42"})
   void anUndoNearTheQuotaKeepsLaterMomentsAndItsWayBack(int valueBytes, int keyCount, int megabytes)
       throws IOException {
     try (LocalCluster cluster = LocalCluster.of(3)) {

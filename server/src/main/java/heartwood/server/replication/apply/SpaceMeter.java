@@ -92,6 +92,7 @@ final class SpaceMeter {
         size.storedBytes(),
         GarbageSize.bytes(store.read()),
         size.storedBytes() - size.keptBytes() + passed.bytes(),
+        passed.bytes(),
         !passed.isComplete(),
         sweeper.releasedBytes() - swept.at(durableIndex),
         size.pendingBytes(),

@@ -32,19 +32,19 @@ record StoredPieces(VersionedStore store, long keptBytes) implements HistoryPiec
             horizon + 1,
             Long.MAX_VALUE,
             new GarbageSize.Bound(MAX_VALUES, bytes),
-            (revision, size) -> pieces.add(new Piece(revision, size)));
+            (revision, size) -> pieces.add(new Piece(revision, size, true)));
     long last = deleted.isComplete() ? Long.MAX_VALUE : pieces.get(pieces.size() - 1).revision();
     long listBytes = keptBytes;
     for (Map.Entry<Long, Long> run : store.runBytes().entrySet()) {
       if (run.getKey() > horizon) {
-        pieces.add(new Piece(run.getKey(), run.getValue()));
+        pieces.add(new Piece(run.getKey(), run.getValue(), false));
         listBytes -= run.getValue();
       }
     }
     long spanBytes = spanAfter(horizon);
     for (int i = 1; i <= LIST_PIECES && listBytes > 0; i++) {
       long revision = revisionKeeping(Math.max(1, spanBytes / LIST_PIECES * (LIST_PIECES - i)));
-      pieces.add(new Piece(Math.max(horizon + 1, revision), listBytes / LIST_PIECES));
+      pieces.add(new Piece(Math.max(horizon + 1, revision), listBytes / LIST_PIECES, false));
     }
     pieces.removeIf(piece -> piece.revision() > last);
     pieces.sort(Comparator.comparingLong(Piece::revision));

@@ -11,7 +11,6 @@ import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
-import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.usage.Orphan;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.search.index.Backfill;
@@ -78,8 +77,10 @@ public final class Sweeper {
   /** The {@link DiskLimit} at the last sweep. It only sizes this node's runs. */
   private long diskSpanBytes;
 
-  /** The value of max-data-bytes at the last sweep, or 0. It too only sizes the runs. */
-  private long quotaBytes;
+  /** The quota and the disk's target at the last measurement. They too only size the runs. */
+  private long quotaBytes = Long.MAX_VALUE;
+
+  private long diskTargetBytes = Long.MAX_VALUE;
 
   /** A horizon at which all authors were in use, or -1. They stay so until it moves. */
   private long horizonOfAuthors = -1;
@@ -97,7 +98,7 @@ public final class Sweeper {
   void onLoaded() {
     retention = new Retention(state.store());
     diskSpanBytes = retention.diskSpanBytes();
-    quotaBytes = SharedLimit.MAX_DATA_BYTES.read(state.store().read());
+
     follow(retention.settings());
     isSweepUnfinished = false;
     horizonOfAuthors = -1;
@@ -107,11 +108,18 @@ public final class Sweeper {
     historySettings = settings;
     // Runs are dropped whole, and a merge copies them. Both must fit into the disk's margin,
     // and into the quota's.
-    long diskBytes = Math.max(MIN_EXPECTED_BYTES, diskSpanBytes / 4);
-    if (quotaBytes > 0) {
-      diskBytes = Math.min(diskBytes, quotaBytes / 4);
-    }
-    state.store().expectHistory(settings.isOff() ? 0 : Math.min(settings.maxBytes(), diskBytes));
+    long spanBytes = diskSpanBytes == Long.MAX_VALUE ? diskTargetBytes : diskSpanBytes;
+    long bytes = Math.min(Math.max(MIN_EXPECTED_BYTES, spanBytes / 4), quotaBytes / 4);
+    state
+        .store()
+        .expectHistory(settings.isOff() ? 0 : Math.min(settings.maxBytes(), Math.max(1, bytes)));
+  }
+
+  /** Sizes the runs for the space that was measured. */
+  void expectSpace(long quota, long diskTarget) {
+    quotaBytes = quota;
+    diskTargetBytes = diskTarget;
+    follow(historySettings);
   }
 
   Retention retention() {
@@ -143,7 +151,7 @@ public final class Sweeper {
     WriteTxn txn = state.store().write(state.nextRevision());
     if (isSweep) {
       diskSpanBytes = DiskLimit.read(txn).spanBytes();
-      quotaBytes = SharedLimit.MAX_DATA_BYTES.read(txn);
+
       Jobs.sweep(txn, timestampMillis);
       OnceTokens.sweep(txn, timestampMillis);
       state.keyspace().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);
