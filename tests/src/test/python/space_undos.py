@@ -20,7 +20,7 @@ PAGES_A_BATCH = 40
 CACHE_REFUSALS = "on cache keys", "write to the cache"
 
 # The size of a value, and how many of them take about 40 MB of pages.
-CATALOGS = (700, 36_000), (2000, 10_000), (20_000, 2000)
+CATALOGS = (1000, 24_000), (2000, 10_000), (20_000, 2000)
 
 
 def delete_and_undo(rig: Rig, node: Node, options: argparse.Namespace) -> None:
@@ -35,7 +35,7 @@ def delete_and_undo(rig: Rig, node: Node, options: argparse.Namespace) -> None:
         keys = [f"item:{i}" for i in range(count)]
         if number % 2 == 0:
             delete(node, [f"item:{i}" for i in range(CATALOGS[0][1])], 1000)
-            send_all(node, (["SET", key, os.urandom(size)] for key in keys))
+            send_all(node, (["SET", key, os.urandom(size // 2).hex()] for key in keys))
         before = node.info("history_revision")
         delete(node, keys, random.Random(number).choice([10, 1000, count]))
         after = node.info("history_revision")

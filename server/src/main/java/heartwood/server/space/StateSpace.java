@@ -37,6 +37,10 @@ public record StateSpace(
     this(tableBytes, maxBytes, marginBytes, hasReserve, Dumps.NONE, NO_COPY);
   }
 
+  public StateSpace withTableBytes(long bytes) {
+    return new StateSpace(bytes, maxBytes, marginBytes, hasReserve, dumps, missingBytes);
+  }
+
   /** The size of the state above which history gives way to max-data-bytes. */
   public static long targetOfQuota(long quotaBytes) {
     return quotaBytes - quotaBytes / QUOTA_MARGIN;

@@ -12,6 +12,7 @@ import heartwood.storage.history.HistoryStats;
 import heartwood.storage.history.HistoryWriter;
 import heartwood.storage.history.RunTables;
 import heartwood.storage.history.StampList;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -70,6 +71,9 @@ final class CheckpointDriver {
   private @Nullable CheckpointWriter slices;
 
   private volatile Applied durable;
+
+  /** The pages of the current rows before the first of those slices; empty without slices. */
+  private volatile OptionalLong bytesBeforeSlices = OptionalLong.empty();
 
   /**
    * The horizon in the tables. Merges may drop versions that died at or before it. Checkpoint
@@ -182,6 +186,9 @@ final class CheckpointDriver {
       if (history.mustMerge()) {
         return maybeMerge(); // Only one step, so that the store can close in between.
       }
+      try (TablesReader reader = tables.read()) {
+        bytesBeforeSlices = reader.byteCount(target.current());
+      }
       present = new CheckpointWriter(next, durableHorizon, shortensKeys, target, sliceSize, pace);
       slices = present;
     }
@@ -219,6 +226,7 @@ final class CheckpointDriver {
   }
 
   private void finish(Checkpoint written) {
+    bytesBeforeSlices = OptionalLong.empty();
     durable = written.applied();
     durableHorizon = written.history().horizon();
     onDurableRules(written.rules());
@@ -290,6 +298,10 @@ final class CheckpointDriver {
   /** Whether merging should continue without pauses. Checkpoint thread. */
   boolean isMergeUrgent() {
     return history.isMergeUrgent();
+  }
+
+  OptionalLong bytesBeforeSlices() {
+    return bytesBeforeSlices;
   }
 
   /** How far the log has been applied in the tables. */

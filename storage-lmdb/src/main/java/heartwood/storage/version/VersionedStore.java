@@ -25,6 +25,7 @@ import heartwood.storage.history.StampList;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -749,6 +750,14 @@ public final class VersionedStore implements Store {
   /** What this node's history takes on disk. Apply thread. */
   public HistorySize historySize() {
     return HistorySize.of(layers, changeList, stampList, past, writtenBytes);
+  }
+
+  /**
+   * While a checkpoint is half written, the pages of the current rows before it; otherwise empty.
+   * Its slices go by key, so they may have all of its deletes and none of its puts. Any thread.
+   */
+  public OptionalLong bytesBeforeSlices() {
+    return driver.bytesBeforeSlices();
   }
 
   /** What each run takes on disk, by the horizon that frees it. Apply thread. */

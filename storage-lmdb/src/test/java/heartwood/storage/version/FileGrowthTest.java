@@ -60,6 +60,20 @@ class FileGrowthTest {
   }
 
   @Test
+  void aHalfWrittenCheckpointReportsTheSizeBeforeIt() {
+    writeAllRows(1);
+    store.maybeCheckpoint();
+    assertThat(store.bytesBeforeSlices().orElseThrow())
+        .isLessThan(tables.bytesOf(VersionedStore.CURRENT_TABLE));
+
+    while (store.maybeCheckpoint()) {
+      store.refresh();
+    }
+
+    assertThat(store.bytesBeforeSlices()).isEmpty();
+  }
+
+  @Test
   void aRollbackDoesNotCopyTheWholeTable() {
     writeAllRows(1);
     store.checkpoint();

@@ -87,7 +87,7 @@ class GivingWayTest {
   }
 
   @Test
-  void aBurstOfLastingWritesIsNotRefusedBesideAFullCache() throws IOException {
+  void lastingWritesAreNotRefusedWhileTheCacheCanShrink() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(1)) {
       cluster.awaitVersion();
       cluster.call(1, "CONFIG", "SET", "max-data-bytes", "32mb");
@@ -98,17 +98,20 @@ class GivingWayTest {
             "a full cache",
             () -> {
               Unchecked.get(() -> errorsOfSets(client, "page:" + random.nextLong(), 50, 20_000));
-              return number(cluster, 1, "cache_evicted_keys") > 0;
+              return number(cluster, 1, "cache_evicted_keys") > 0
+                  && number(cluster, 1, "data_bytes") > 24 * MB;
             });
 
-        List<String> errors = new ArrayList<>(errorsOfSets(client, "order:", 1000, 20_000));
+        // A lower quota is exceeded for certain, and a burst only if it outruns the eviction.
+        client.call("CONFIG", "SET", "max-data-bytes", "20mb");
+        List<String> errors = new ArrayList<>(errorsOfSets(client, "order:", 600, 20_000));
         for (int i = 0; i < CUT_TICKS; i++) {
           errors.addAll(errorsOfSets(client, "job:", 1, 10));
           cluster.awaitTicks(1, 1);
         }
 
         assertThat(errors).isEmpty();
-        assertThat(number(cluster, 1, "data_bytes")).isLessThan(32 * MB);
+        assertThat(number(cluster, 1, "data_bytes")).isLessThan(20 * MB);
       }
     }
   }

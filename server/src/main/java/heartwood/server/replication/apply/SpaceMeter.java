@@ -10,6 +10,7 @@ import heartwood.server.space.Measurement;
 import heartwood.server.space.StateSpace;
 import heartwood.storage.version.HistorySize;
 import heartwood.storage.version.VersionedStore;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the {@link Measurement} of one store. Confined to the apply thread. */
@@ -64,6 +65,7 @@ final class SpaceMeter {
   @Nullable Measurement measure(SpaceLimiter.Disk disk, long nowNanos) {
     VersionedStore store = state.store();
     long durableIndex = store.durable().index(); // The sizes must not be older than this.
+    OptionalLong tableBytes = store.bytesBeforeSlices();
     StateSpace space = state.isInitialized() ? disk.space().get() : null;
     if (space == null) {
       return null;
@@ -73,7 +75,7 @@ final class SpaceMeter {
     return new Measurement(
         nowNanos,
         quotaBytes > 0 ? Math.min(quotaBytes, Measurement.NO_QUOTA) : Measurement.NO_QUOTA,
-        space,
+        space.withTableBytes(tableBytes.orElse(space.tableBytes())),
         disk.isLow(),
         disk.hasRefused(),
         disk.draftBytes(),
