@@ -75,12 +75,14 @@ class Repair:
             return self.diff((since, until), "product:1", "tax", *addresses)
         price = FIELD if name.endswith("field") else MEMBER
         key = f"{price.prefix}:1"
+        # After a deletion, the keys may only have come or gone. Such rows show a part if the user asks for it.
+        options = ["--field" if price == FIELD else "--path", price.part] if self.undone & {*NOTICED} else []
         if not name.startswith("half"):
-            return self.diff(span, key, price.part)
-        if suspected := self.diff(span, key, price.part, column="undo_suspects"):
+            return self.diff(span, key, price.part, *options)
+        if suspected := self.diff(span, key, price.part, *options, column="undo_suspects"):
             self.totals["deploys whose hosts diff has suspected"] += 1
             return suspected
-        return self.diff(span, key, price.part, *addresses)
+        return self.diff(span, key, price.part, *options, *addresses)
 
     def diff(self, span: tuple[int, int], key: str, field: str | None, *options: str, column: str = "undo") -> Commands:
         rows = self.user.rows("diff", "--from", f"@{span[0]}", "--to", f"@{span[1]}", *options)
@@ -90,8 +92,9 @@ class Repair:
     def undo(self, names: Collection[str], commands: Commands) -> list[Undo]:
         """Runs the commands as they were printed, and then those that they advise. Returns all runs."""
         step, after = " and ".join(names), self.undone | {*names}
-        if not commands:
-            self.user.faults.append(f"{step}: no tool has printed an undo")
+        if not commands:  # That is right only if each bad write has failed for a missing key.
+            self.judge(f"{step}, for which no tool has printed an undo", after, [])
+            self.undone = after
             return []
         runs = last = [self.user.undo(words) for words in commands]
         if any(each.advised() for each in runs):

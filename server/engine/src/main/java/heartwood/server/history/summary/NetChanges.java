@@ -210,8 +210,17 @@ public final class NetChanges implements ChangeSource {
                 new PartChange(type.redisName(), part, kind, was, is, address, command, start));
           };
       ValueDiff diff = new ValueDiff(present, NetChanges.this::isWanted, each);
-      diff.compare(before, after);
+      if (scope.hasParts() && !hasExpired(run, after)) {
+        diff.compareAllParts(before, after);
+      } else {
+        diff.compare(before, after);
+      }
       isComplete &= diff.isComplete();
+    }
+
+    private boolean hasExpired(Run run, KeyVersion after) {
+      return after.type() == null
+          && (run.after.type() != null || kindOfRemoval(after.revision) == Kind.EXPIRED);
     }
 
     /** Puts an older change of a part before the newer ones. */

@@ -42,6 +42,21 @@ class SummaryCommandTest {
   }
 
   @Test
+  void aChosenPartIsAlsoShownInKeysThatCameOrWent() {
+    rig.writeEach(
+        3, GOOD, "HSET old:# price 1 stock 2; JSON.SET doc:# $ '{\"price\":{\"net\":1}}'");
+    String from = rig.now();
+    rig.writeEach(3, BAD, "DEL old:# doc:#; HSET new:# price 100 stock 2");
+
+    Fields summary = rig.since(from, "FIELD price PATH $.price.net");
+
+    assertThat(summary.lines())
+        .containsExactlyInAnyOrder(
+            "new:* price added 3", "old:* price removed 3", "doc:* $.price.net removed 3");
+    assertThat(summary.row("new:* price").undo()).startsWith("MATCH \"new:*\" FIELD \"price\"");
+  }
+
+  @Test
   void fewNamesThatAreNoIdsShareTheRowOfTheirPattern() {
     List<String> keys = List.of("room:1", "room:2", "room:3", "room:lobby", "room:a*[b]");
     keys.forEach(key -> rig.write("HSET " + key + " rate 1"));

@@ -50,6 +50,10 @@ class SummaryModelTest {
     String from = rig.now();
     writeSome(200, true);
     Set<String> expected = differences(before, copy());
+    List<String> expectedPrices = // Also in the keys that came or went.
+        differences(withKeysOf(copy(), before), withKeysOf(before, copy())).stream()
+            .filter(each -> each.contains(" price "))
+            .toList();
     Map<String, String> lastWriters = Map.copyOf(writers);
     String to = rig.now();
     writeSome(20, true);
@@ -69,8 +73,7 @@ class SummaryModelTest {
     }
     assertThat(list(from, to, paging + " FIELD price PATH $.price"))
         .extracting(this::line)
-        .containsExactlyInAnyOrderElementsOf(
-            expected.stream().filter(each -> each.contains(" price ")).toList());
+        .containsExactlyInAnyOrderElementsOf(expectedPrices);
   }
 
   @ParameterizedTest
@@ -164,6 +167,13 @@ class SummaryModelTest {
       }
     }
     return lines;
+  }
+
+  private static Map<String, Map<String, Long>> withKeysOf(
+      Map<String, Map<String, Long>> other, Map<String, Map<String, Long>> own) {
+    Map<String, Map<String, Long>> all = new TreeMap<>(own);
+    other.keySet().forEach(key -> all.putIfAbsent(key, Map.of()));
+    return all;
   }
 
   private static List<String> rowsOf(Set<String> differences) {
