@@ -1,6 +1,7 @@
 package heartwood.tests.cluster;
 
 import static heartwood.testsupport.Await.BOUND;
+import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.Reply;
 import heartwood.server.AdjustableClock;
@@ -16,6 +17,7 @@ import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -419,6 +421,22 @@ public final class LocalCluster implements AutoCloseable {
   /** The node's wall clock. On processes, this skips the test. */
   public AdjustableClock clock(int node) {
     return inThisJvm(node).clock;
+  }
+
+  /**
+   * Sets all clocks forward, by less than a day. The log's time follows only when a majority has
+   * gossiped its clocks, so this waits for that.
+   */
+  public void passTime(Duration time) {
+    members().forEach(node -> clock(node).advance(time));
+    for (int node : members()) {
+      await(
+          node,
+          "the new time",
+          () ->
+              Long.parseLong(requireNonNull(info(node, "raft").get("raft_clock_offset_ms")))
+                  < 1000);
+    }
   }
 
   /** On processes, this skips the test. */

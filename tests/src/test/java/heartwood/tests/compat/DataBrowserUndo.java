@@ -235,9 +235,9 @@ abstract class DataBrowserUndo extends DataBrowserJob {
     Path cookies = directory.resolve("cookies.json");
     assertThat(visit(cookies, "shop-v1", "/login", 0, 1100)).isEqualTo("1100 welcome");
     String before = now();
-    pass(Duration.ofMinutes(20));
+    cluster.passTime(Duration.ofMinutes(20));
     visit(cookies, "shop-v2", "/cart", 0, 1100);
-    pass(Duration.ofMinutes(20)); // The TTL is 30 minutes.
+    cluster.passTime(Duration.ofMinutes(20)); // The TTL is 30 minutes.
     assertThat(visit(cookies, "shop-v1", "/cart", 0, 500)).isEqualTo("500 broken cart");
     assertThat(visit(cookies, "shop-v1", "/logout", 1000, 1100)).isEqualTo("100 bye");
     load("");
@@ -272,10 +272,6 @@ abstract class DataBrowserUndo extends DataBrowserJob {
   private String visit(Path cookies, String release, String path, int firstUser, int endUser) {
     int port = cluster.address(home).proxyPort();
     return NodeScript.run("sessions.js", port, release, cookies, path, firstUser, endUser).strip();
-  }
-
-  private void pass(Duration time) {
-    IntStream.rangeClosed(1, 3).forEach(node -> cluster.clock(node).advance(time));
   }
 
   @Test
