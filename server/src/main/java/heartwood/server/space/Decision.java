@@ -28,10 +28,14 @@ public record Decision(
     /** When a checkpoint was last wanted for the quota or for history. */
     final long checkpointNanos;
 
-    Memory(DiskCeiling ceiling, CacheFit cache, long checkpointNanos) {
+    /** See {@link SpaceReport#filledBytes}. */
+    final long filledBytes;
+
+    Memory(DiskCeiling ceiling, CacheFit cache, long checkpointNanos, long filledBytes) {
       this.ceiling = ceiling;
       this.cache = cache;
       this.checkpointNanos = checkpointNanos;
+      this.filledBytes = filledBytes;
     }
   }
 

@@ -48,10 +48,12 @@ record HistoryFit(
   /**
    * The quota, if history gives way to it. An operator who has chosen how much history to keep
    * prefers refused writes to less of it. And no cut helps if the current data exceeds the quota.
+   * Without keys, it only seems to, because the pages of deleted values are half empty.
    */
   static long quotaBytes(Measurement now) {
     boolean isChosen = now.keeping().isRetentionSet() || now.keeping().isSizeSet();
-    return isChosen || now.liveBytes() >= now.quotaBytes()
+
+    return isChosen || (now.hasKeys() && now.liveBytes() >= now.quotaBytes())
         ? Measurement.NO_QUOTA
         : now.quotaBytes();
   }
@@ -100,12 +102,13 @@ record HistoryFit(
     long keptBytes = history.pieces().spanAfter(Math.max(cut.revision(), history.horizon()));
     long spanBytes = keptBytes;
     if (cut.revision() == 0 || keeping.control() == Control.CUTS) {
-      // Writes may take half of the disk's margin before the next offer. The quota can wait for it.
+      // Writes may take half of the disk's margin before the next offer.
       long expectedBytes = expectedBytes(now);
-      long headroomBytes =
-          Math.min(
-              Math.max(0, onDisk - expectedBytes) + disk.marginBytes() / 2,
-              Math.max(0, inQuota - expectedBytes) + quotaBytes);
+      long headroomBytes = Math.max(0, onDisk - expectedBytes) + disk.marginBytes() / 2;
+      if (keeping.control() != Control.CUTS) {
+        // With cuts, the quota stays out of the span, which would outlast it on a dead voter.
+        headroomBytes = Math.min(headroomBytes, Math.max(0, inQuota - expectedBytes) + quotaBytes);
+      }
       spanBytes += Math.max(headroomBytes, keptBytes / VoterOffers.LEAST_CHANGE * 2);
     }
     boolean isWaiting = isOver && history.isSweeping();

@@ -26,6 +26,7 @@ public record Measurement(
     boolean hasRefused,
     long draftBytes,
     long unwrittenBytes,
+    boolean hasKeys,
     History history,
     Keeping keeping,
     @Nullable Cache cache) {

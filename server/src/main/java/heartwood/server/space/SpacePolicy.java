@@ -31,13 +31,14 @@ public final class SpacePolicy {
         last != null
             ? last.memory()
             : new Memory(
-                DiskCeiling.before(now), CacheFit.NONE, now.nowNanos() - CHECKPOINT_PAUSE_NANOS);
+                DiskCeiling.before(now), CacheFit.NONE, now.nowNanos() - CHECKPOINT_PAUSE_NANOS, 0);
     DiskCeiling ceiling = memory.ceiling.next(now);
     boolean isOverQuota = now.usedBytes() > now.quotaBytes() && !canCacheGiveWay(now);
     long lastSpanBytes = last == null ? Long.MAX_VALUE : last.offer().spanBytes();
     HistoryFit history = HistoryFit.of(now, ceiling, isOverQuota, lastSpanBytes);
     CacheFit cache = memory.cache.next(now, history.cutBytes());
     long fixedBytes = fixedBytes(now, history);
+    long filledBytes = SpaceReport.filledBytes(now, history, memory.filledBytes);
 
     // Writes in memory take more space than they will on disk, so only a checkpoint can judge them.
     boolean mayExceedQuota = now.pageBytes() + now.unwrittenBytes() > now.quotaBytes();
@@ -57,8 +58,9 @@ public final class SpacePolicy {
         needsPages || cache.wantsCheckpoint(),
         HistoryFit.freeableBytes(now),
         useForUndos(now),
-        SpaceReport.of(now, history, cache, fixedBytes > now.quotaBytes()),
-        new Memory(ceiling, cache, needsPages ? now.nowNanos() : memory.checkpointNanos));
+        SpaceReport.of(now, history, cache, fixedBytes > now.quotaBytes(), filledBytes > 0),
+        new Memory(
+            ceiling, cache, needsPages ? now.nowNanos() : memory.checkpointNanos, filledBytes));
   }
 
   private static boolean canCacheGiveWay(Measurement now) {

@@ -14,16 +14,34 @@ import heartwood.server.space.SpaceStatus.Step;
 final class SpaceReport {
   private SpaceReport() {}
 
-  static SpaceStatus of(Measurement now, HistoryFit history, CacheFit cache, boolean isOverQuota) {
+  /**
+   * The space that history has last filled, or 0. A cut can free much more than was needed, and the
+   * space is still the cause of the short history. That ends when it has grown by a quarter.
+   */
+  static long filledBytes(Measurement now, HistoryFit history, long lastBytes) {
+    long bytes =
+        Math.min(DiskCeiling.roomyBytes(now), StateSpace.targetOfQuota(HistoryFit.quotaBytes(now)));
+    if (now.keeping().isSizeSet()) {
+      return 0;
+    } else if (history.isFull()) {
+      return Math.max(1, bytes);
+    }
+    return now.keeping().isShort() && bytes <= lastBytes + lastBytes / 4 ? lastBytes : 0;
+  }
+
+  static SpaceStatus of(
+      Measurement now, HistoryFit history, CacheFit cache, boolean isOverQuota, boolean wasFull) {
     StateSpace disk = now.disk();
     long roomyBytes = DiskCeiling.roomyBytes(now);
     long capacityBytes = Math.max(0, roomyBytes - now.liveBytes());
     boolean isOfDisk = roomyBytes <= StateSpace.targetOfQuota(HistoryFit.quotaBytes(now));
-    String limitedBy = limitedBy(now, history, isOfDisk);
+    String ofSpace = isOfDisk ? DISK : QUOTA;
+    String limitedBy = limitedBy(now, history, ofSpace);
+    boolean wasCut = wasFull && now.keeping().isShort() && limitedBy.equals(RETENTION);
     // History has not given way to another program, or on a learner, so it must hide no warning.
     boolean isStuck = now.usedBytes() > disk.maxBytes() - disk.marginBytes() / 2;
     return new SpaceStatus(
-        limitedBy,
+        wasCut ? ofSpace : limitedBy,
         capacityBytes,
         isStuck ? 0 : HistoryFit.freeableBytes(now),
         heldBy(now, capacityBytes),
@@ -33,7 +51,7 @@ final class SpaceReport {
         shortage(now, cache, limitedBy, isOverQuota));
   }
 
-  private static String limitedBy(Measurement now, HistoryFit history, boolean isOfDisk) {
+  private static String limitedBy(Measurement now, HistoryFit history, String ofSpace) {
     Keeping keeping = now.keeping();
     long spanBytes = now.history().spanBytes();
     long settingBytes = keeping.settingBytes();
@@ -46,7 +64,7 @@ final class SpaceReport {
         && spanBytes >= settingBytes - settingBytes / 4 - 1) {
       return MAX_BYTES;
     } else if (history.isFull() && !keeping.isSizeSet()) {
-      return isOfDisk ? DISK : QUOTA;
+      return ofSpace;
     }
     // The logged limit may be that of another voter's disk.
     return spanBytes >= keeping.limitBytes() / 2 ? DISK : RETENTION;

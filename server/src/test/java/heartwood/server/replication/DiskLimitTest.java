@@ -40,6 +40,7 @@ class DiskLimitTest {
   private long maxBytes = DISK;
   private long marginBytes = DISK / 8;
   private long liveBytes;
+  private double garbageExpansion = 1;
   private Dumps dumps = Dumps.NONE;
   private long maxCopyBytes = -1;
   private boolean hasReserve = true;
@@ -391,6 +392,52 @@ class DiskLimitTest {
   }
 
   @Test
+  void theOfferOfADeadVoterKeepsNoOldQuota() {
+    maxBytes = 100 * DISK;
+    setQuota(DISK / 5);
+    overwrite(5);
+    otherVoters = List.of(PEER);
+    limiter.heard(PEER, limiter.offer());
+
+    setQuota(0);
+    overwrite(80);
+
+    assertThat(replica.store.horizon()).isZero();
+  }
+
+  @Test
+  void theHalfEmptyPagesOfFlushedKeysAreNoCurrentData() {
+    maxBytes = 100 * DISK;
+    for (int i = 0; i < 95; i++) {
+      write("SET k" + i + " " + VALUE);
+    }
+    write("FLUSHALL");
+    pass(10);
+    garbageExpansion = 1.5;
+
+    setQuota(DISK / 4);
+    pass(60);
+
+    assertThat(limiter.isOverQuota(quotaBytes)).isFalse();
+  }
+
+  @Test
+  void theQuotaStaysTheCauseOfAShortHistoryAfterACutThatLeavesSpace() {
+    maxBytes = 100 * DISK;
+    for (int i = 0; i < 95; i++) {
+      write("SET k" + i + " " + VALUE);
+    }
+    write("FLUSHALL");
+    setQuota(DISK / 2);
+    overwrite(2);
+
+    assertThat(limiter.status().limitedBy()).isEqualTo("max-data-bytes");
+    assertThat(limiter.status().shortage()).isEqualTo(Shortage.NONE);
+    setQuota(0);
+    assertThat(limiter.status().limitedBy()).isEqualTo("history-retention");
+  }
+
+  @Test
   void aVotersCutStopsAtAHold() {
     otherVoters = List.of(PEER);
     overwrite(5);
@@ -516,7 +563,8 @@ class DiskLimitTest {
   private void sweep() {
     for (int count = 0; count < 100; count++) {
       replica.clockMillis = ++nowMillis;
-      long tableBytes = liveBytes + GarbageSize.bytes(replica.store.read());
+      long tableBytes =
+          liveBytes + (long) (garbageExpansion * GarbageSize.bytes(replica.store.read()));
       long missingBytes =
           maxCopyBytes < 0 ? StateSpace.NO_COPY : liveBytes + historyBytes() - maxCopyBytes;
       StateSpace space =

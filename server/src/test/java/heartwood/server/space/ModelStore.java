@@ -228,6 +228,7 @@ final class ModelStore implements HistoryPieces {
         hasRefused,
         0,
         unwrittenBytes(),
+        lastingBytes + cacheBytes > 0,
         history,
         keeping,
         cacheSettings.allowsEviction()

@@ -92,6 +92,7 @@ class SpaceModelTest {
                 now.hasRefused(),
                 now.draftBytes(),
                 now.unwrittenBytes(),
+                now.hasKeys(),
                 mistake.apply(now.history()),
                 now.keeping(),
                 now.cache()),

@@ -169,12 +169,14 @@ public final class Timeline {
     if (!present.has(Feature.MEASURED_HISTORY) || keptMillis >= settings.retentionMillis()) {
       return "history-retention";
     }
-    if (present.has(Feature.DISK_LIMIT)
-        && DiskLimit.read(present.reads()).spanBytes() < settings.maxBytes()) {
-      boolean mayBeQuota =
-          present.has(Feature.QUOTA_LIMIT)
-              && settings.retentionMillis() == HistorySettings.DEFAULT.retentionMillis()
-              && SharedLimit.MAX_DATA_BYTES.read(present.reads()) > 0;
+    DiskLimit limit = DiskLimit.read(present.reads());
+    boolean mayBeQuota =
+        present.has(Feature.QUOTA_LIMIT)
+            && settings.retentionMillis() == HistorySettings.DEFAULT.retentionMillis()
+            && SharedLimit.MAX_DATA_BYTES.read(present.reads()) > 0;
+    // A cut for the quota leaves no trace in the logged limit.
+    boolean mayBeCut = mayBeQuota && present.has(Feature.HISTORY_CUTS) && !limit.isForbidden();
+    if (mayBeCut || (present.has(Feature.DISK_LIMIT) && limit.spanBytes() < settings.maxBytes())) {
       return (mayBeQuota ? "max-data-bytes" : "history-max-bytes") + " and the free disk space";
     }
     // The horizon may be that of earlier settings, such as a shorter retention.

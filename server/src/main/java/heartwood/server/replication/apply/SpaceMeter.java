@@ -2,6 +2,7 @@ package heartwood.server.replication.apply;
 
 import heartwood.server.cache.Cache;
 import heartwood.server.cache.CacheStatus;
+import heartwood.server.keyspace.Databases;
 import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.keyspace.settings.SharedLimit;
@@ -11,6 +12,7 @@ import heartwood.server.space.StateSpace;
 import heartwood.storage.version.HistorySize;
 import heartwood.storage.version.VersionedStore;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the {@link Measurement} of one store. Confined to the apply thread. */
@@ -80,9 +82,16 @@ final class SpaceMeter {
         disk.hasRefused(),
         disk.draftBytes(),
         durableIndex < state.appliedIndex() ? store.overlayBytes() : 0,
+        hasKeys(store),
         history(store, durableIndex),
         sweeper.retention().keeping(store.rules()),
         cache(store, durableIndex));
+  }
+
+  private boolean hasKeys(VersionedStore store) {
+    Databases databases = state.keyspace().databases();
+    return IntStream.range(0, databases.count())
+        .anyMatch(each -> databases.rowCount(each, store.read()) > 0);
   }
 
   private Measurement.History history(VersionedStore store, long durableIndex) {
