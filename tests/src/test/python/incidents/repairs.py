@@ -77,6 +77,9 @@ class Repair:
         key = f"{price.prefix}:1"
         # After a deletion, the keys may only have come or gone. Such rows show a part if the user asks for it.
         options = ["--field" if price == FIELD else "--path", price.part] if self.undone & {*NOTICED} else []
+        if not self.undone and (narrowed := self.diff((since, self.shop.revision()), key, price.part, column="undo_interval")):
+            self.totals["deploys whose time diff has found"] += 1
+            return narrowed
         if not name.startswith("half"):
             return self.diff(span, key, price.part, *options)
         if suspected := self.diff(span, key, price.part, *options, column="undo_suspects"):

@@ -163,6 +163,25 @@ class WhatChangedTest {
   }
 
   @Test
+  void rowOffersTheUndoOfOnlyTheTimeOfTheFactor() {
+    start();
+    forProducts(i -> "HSET product:%d price %d".formatted(i, 10 + i));
+    pass(Duration.ofHours(2));
+    run("HSET product:0 price 7");
+    IntStream.range(2, PRODUCTS)
+        .forEach(i -> run("HSET product:%d price %d00".formatted(i, 10 + i)));
+    run("HSET product:1 price 8");
+    load("list=changes");
+
+    page.click("#changes .undo button + button");
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 38 keys.");
+    assertThat(IntStream.range(0, 3).mapToObj(i -> shop.hget("product:" + i, "price")))
+        .containsExactly("7", "8", "12");
+  }
+
+  @Test
   void rowOfAJsonMemberLeavesTheOtherMembers() {
     start();
     run("JSON.SET doc:1 $ {\"offer\":{\"price\":5},\"views\":1}");

@@ -9,6 +9,7 @@ import heartwood.tests.cluster.Replied;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +42,29 @@ class DiffToolTest extends MigrationRig {
     assertThat(lines.get(2))
         .contains("heartwood rewind", "--match 'product:*' --field price", "--to " + from);
     assertThat(lines.get(3)).matches("product:\\* +stock +1 +changed +product:7  70 -> 69 .*");
+  }
+
+  @Test
+  void undoOfTheFactorsTimeKeepsTheGoodPricesAroundIt() throws IOException {
+    heartwood.call("EVAL", SET_ALL, "0", "item:", "price", "10");
+    String from = "@" + now();
+    heartwood.run("HSET item:1 price 11", "HSET item:2 price 22", "HSET item:2 price 2200");
+    for (int i = 3; i < 30; i++) {
+      heartwood.run("HSET item:" + i + " price " + 1000 * i);
+    }
+    heartwood.run("HSET item:30 price 303");
+
+    List<String> undo = new ArrayList<>();
+    rows("--from " + from).get(0).get("undo_interval").forEach(word -> undo.add(word.asText()));
+    assertThat(diff("--from " + from).expect(0))
+        .contains("before or after", String.join(" ", undo.subList(undo.size() - 4, undo.size())));
+    undo.add("--yes");
+    new ToolRun(undo.toArray()).expect(0);
+
+    assertThat(
+            Stream.of(1, 2, 3, 29, 30)
+                .map(i -> Replied.text(heartwood.call("HGET", "item:" + i, "price"))))
+        .containsExactly("11", "22", "30", "290", "303");
   }
 
   @Test

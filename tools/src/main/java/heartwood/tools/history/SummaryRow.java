@@ -99,6 +99,11 @@ record SummaryRow(SummaryEntry entry) {
    */
   List<String> undoOptions(Map<String, List<String>> selectors) {
     Reply undo = field("undo");
+    return undoOptions(selectors, List.of(Words.field(undo, "to"), Words.field(undo, "until")));
+  }
+
+  private List<String> undoOptions(Map<String, List<String>> selectors, List<Reply> interval) {
+    Reply undo = field("undo");
     Map<String, List<byte[]>> globs = new LinkedHashMap<>();
     globs.put("--match", List.of(Words.bytes(Words.field(undo, "match"))));
     globs.put("--exclude", undoList("exclude"));
@@ -125,16 +130,32 @@ record SummaryRow(SummaryEntry entry) {
     if (!(Words.field(undo, "on-conflict") instanceof Reply.Null)) {
       add(words, "--on-conflict", Words.text(Words.field(undo, "on-conflict")));
     }
-    add(words, "--to", "@" + Words.number(Words.field(undo, "to")));
-    add(words, "--until", "@" + Words.number(Words.field(undo, "until")));
+    add(words, "--to", "@" + Words.number(interval.get(0)));
+    add(words, "--until", "@" + Words.number(interval.get(1)));
     return words;
   }
 
   /** The same for only the writes of the {@link #suspects}. */
   List<String> suspectsUndoOptions(Map<String, List<String>> selectors) {
+    return undoOptions(withSuspects(selectors));
+  }
+
+  /** Whether it has an undo, and values that were written before or after those of its factor. */
+  boolean hasIntervalUndo() {
+    return hasUndo() && !(field("interval") instanceof Reply.Null);
+  }
+
+  /** The undo of only the time of the factor, and of only its suspects if it has any. */
+  List<String> intervalUndoOptions(Map<String, List<String>> selectors) {
+    return undoOptions(withSuspects(selectors), Words.list(field("interval")));
+  }
+
+  private Map<String, List<String>> withSuspects(Map<String, List<String>> selectors) {
     Map<String, List<String>> narrower = new LinkedHashMap<>(selectors);
-    narrower.put("--address", suspects());
-    return undoOptions(narrower);
+    if (!suspects().isEmpty()) {
+      narrower.put("--address", suspects());
+    }
+    return narrower;
   }
 
   private static boolean needsEscapes(byte[] glob) {
@@ -172,6 +193,9 @@ record SummaryRow(SummaryEntry entry) {
     members.put("undo", hasUndo() ? join(program, undoOptions(selectors)) : List.of());
     members.put(
         "undo_suspects", hasSuspects ? join(program, suspectsUndoOptions(selectors)) : List.of());
+    members.put(
+        "undo_interval",
+        hasIntervalUndo() ? join(program, intervalUndoOptions(selectors)) : List.of());
     members.put("undo_wider", isUndoWider());
     return members;
   }

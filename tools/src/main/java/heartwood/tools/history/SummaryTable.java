@@ -124,6 +124,11 @@ record SummaryTable(Reply reply) {
     if (!row.suspects().isEmpty() && row.hasUndo()) {
       lines.add(command(program, row.suspectsUndoOptions(selectors)));
     }
+    if (row.hasIntervalUndo()) {
+      lines.add(
+          "Other values were written before or after those with " + row.rule() + ". To keep them:");
+      lines.add(command(program, row.intervalUndoOptions(selectors)));
+    }
     return lines;
   }
 

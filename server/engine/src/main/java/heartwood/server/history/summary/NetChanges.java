@@ -159,6 +159,7 @@ public final class NetChanges implements ChangeSource {
                 last.shown(),
                 facts.addressOf(deletion.revision),
                 facts.commandOf(deletion.revision, key),
+                WriteSpan.of(deletion.revision),
                 scope.toRevision()));
       }
     }
@@ -204,10 +205,16 @@ public final class NetChanges implements ChangeSource {
             if (kind == Kind.EXPIRED && run.after.type() == null && run.hasOneWrite()) {
               return; // Only the sweep has touched it.
             }
-            String address = facts.addressOf(run.lastWriteOf(part));
+            long revision = run.lastWriteOf(part);
+            String address = facts.addressOf(revision);
+            WriteSpan writes =
+                NumberRules.isJump(was, is)
+                    ? run.sinceJumpOf(part, revision)
+                    : WriteSpan.of(revision);
             long start = beginsAtFirstValues ? after.revision - 1 : scope.toRevision();
             consumer.accept(
-                new PartChange(type.redisName(), part, kind, was, is, address, command, start));
+                new PartChange(
+                    type.redisName(), part, kind, was, is, address, command, writes, start));
           };
       ValueDiff diff = new ValueDiff(present, NetChanges.this::isWanted, each);
       if (scope.hasParts() && !hasExpired(run, after)) {
@@ -256,6 +263,9 @@ public final class NetChanges implements ChangeSource {
               after,
               newer.address(),
               newer.command(),
+              NumberRules.isJump(older.before(), older.after())
+                  ? older.writes().with(newer.writes())
+                  : newer.writes(),
               older.startRevision()));
     }
 

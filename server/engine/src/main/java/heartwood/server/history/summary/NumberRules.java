@@ -43,6 +43,7 @@ public final class NumberRules {
     private final boolean isPowerOfTen;
     private final Map<String, Long> countsByAddress = new HashMap<>(2);
     private long count;
+    private WriteSpan span = WriteSpan.EMPTY;
 
     /** Whether it may have lost votes. */
     private boolean isEstimate;
@@ -107,6 +108,11 @@ public final class NumberRules {
         : (first == 1 ? -digits : digits) / Math.max(1, scale);
   }
 
+  /** Whether a number has changed by about a power of ten. */
+  static boolean isJump(byte @Nullable [] before, byte @Nullable [] after) {
+    return !Double.isNaN(amountOf(Kind.ABOUT, numberOf(before), numberOf(after)));
+  }
+
   /** NaN if no rule of this kind leads from one number to the other. */
   private static double amountOf(Kind kind, double before, double after) {
     if (kind == Kind.DIFFERENCE) {
@@ -144,12 +150,13 @@ public final class NumberRules {
     return Math.rint(number * scale) / scale;
   }
 
-  void add(double before, double after, @Nullable String address) {
+  void add(double before, double after, @Nullable String address, WriteSpan writes) {
     for (Kind kind : Kind.values()) {
       double amount = amountOf(kind, before, after);
       if (Double.isFinite(amount)) {
         Rule rule = candidate(kind, amount);
         rule.count++;
+        rule.span = rule.span.with(writes);
         if (address != null) {
           rule.countsByAddress.merge(address, 1L, Long::sum);
         }
@@ -182,6 +189,7 @@ public final class NumberRules {
     for (Rule each : other.candidates) {
       Rule rule = candidate(each.kind, each.amount);
       rule.count += each.count;
+      rule.span = rule.span.with(each.span);
       each.countsByAddress.forEach((at, count) -> rule.countsByAddress.merge(at, count, Long::sum));
     }
     hasDropped |= other.hasDropped;
@@ -195,6 +203,14 @@ public final class NumberRules {
       best = best == null || weightOf(each) > weightOf(best) ? each : best;
     }
     return best;
+  }
+
+  /** A value that had a good change before its bad one fits a power of ten only roughly. */
+  WriteSpan spanOf(Rule rule) {
+    return candidates.stream()
+        .filter(each -> each.kind == Kind.ABOUT && each.amount == rule.amount)
+        .map(each -> each.span)
+        .reduce(rule.span, WriteSpan::with);
   }
 
   /** A rough rule must explain clearly more than an exact one. A power of ten wins a tie. */
@@ -228,6 +244,7 @@ public final class NumberRules {
         rule -> {
           out.text(rule.kind.name()).number(Long.reverse(Double.doubleToLongBits(rule.amount)));
           out.number(rule.count).flag(rule.isEstimate);
+          rule.span.save(out);
           SummaryRow.saveCounts(rule.countsByAddress, out);
         });
   }
@@ -243,6 +260,7 @@ public final class NumberRules {
           Rule rule = candidate(kind, amount);
           rule.count = in.number();
           rule.isEstimate = in.flag();
+          rule.span = WriteSpan.load(in);
           SummaryRow.loadCounts(rule.countsByAddress, in);
         });
     hasDropped = hadDropped;

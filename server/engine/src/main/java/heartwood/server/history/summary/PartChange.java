@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param before null if the part was absent. A whole value that is no string has only its size
  * @param address that of the last writer; null if it is unknown, or the user may not see it
  * @param command the id of the command that removed the key; otherwise 0
+ * @param writes the last write, or all since the one that made a number jump
  * @param startRevision an undo of the change must go back to this revision
  */
 public record PartChange(
@@ -21,6 +22,7 @@ public record PartChange(
     byte @Nullable [] after,
     @Nullable String address,
     int command,
+    WriteSpan writes,
     long startRevision) {
   /** What has happened to a part. The first three concern the parts of a key that stays. */
   public enum Kind {
@@ -68,6 +70,7 @@ public record PartChange(
         cut(after, maxBytes),
         address,
         command,
+        writes,
         startRevision);
   }
 

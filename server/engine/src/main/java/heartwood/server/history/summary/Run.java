@@ -76,6 +76,24 @@ final class Run {
     return writes.getOrDefault(part, 0L);
   }
 
+  /** The writes of a number, from the first that made it jump to the last one. */
+  WriteSpan sinceJumpOf(Part part, long lastWrite) {
+    List<Long> jumps = new ArrayList<>();
+    for (int i = versions.size() - 2;
+        i >= 0 && jumps.isEmpty() && versions.get(i).revision < lastWrite;
+        i--) {
+      KeyVersion newer = versions.get(i);
+      ValueDiff.Visitor remember =
+          (type, each, was, is) -> {
+            if (NumberRules.isJump(was, is)) {
+              jumps.add(newer.revision);
+            }
+          };
+      new ValueDiff(present, part::equals, remember).compare(versions.get(i + 1), newer);
+    }
+    return jumps.isEmpty() ? WriteSpan.of(lastWrite) : new WriteSpan(jumps.get(0), lastWrite);
+  }
+
   /** A member that exists knows its last write. Otherwise this is 0. */
   private long bornOf(byte[] name) {
     PackedElements packed = after.packed();

@@ -47,6 +47,7 @@ public final class SummaryRow {
   /** Those that have removed its keys. */
   final Set<Integer> commands = new TreeSet<>();
 
+  private WriteSpan span = WriteSpan.EMPTY;
   private long keyCount;
   private long valueCount;
   private boolean isEstimate;
@@ -72,6 +73,7 @@ public final class SummaryRow {
     lastKeyNumber = keyNumber;
     valueCount++;
     startRevision = Math.min(startRevision, change.startRevision());
+    span = span.with(change.writes());
     addName(change.part().names());
     if (change.command() != 0 && commands.size() < WriteSelector.MAX_VALUES) {
       commands.add(change.command());
@@ -84,7 +86,7 @@ public final class SummaryRow {
     double after = isTime ? Double.NaN : NumberRules.numberOf(change.after());
     hasOnlyIntegers &= before == Math.rint(before) && after == Math.rint(after);
     if (!Double.isNaN(before) && !Double.isNaN(after)) {
-      rules.add(before, after, isListed ? address : null);
+      rules.add(before, after, isListed ? address : null, change.writes());
       NumberRules.Rule leader = rules.leader();
       if (leader != null && !isExampleOf(leader) && leader.explains(before, after)) {
         exampleKey = NameFolder.cut(key);
@@ -149,6 +151,7 @@ public final class SummaryRow {
     hasDigitAtStar &= other.hasDigitAtStar;
     hasOnlyIntegers &= other.hasOnlyIntegers;
     startRevision = Math.min(startRevision, other.startRevision);
+    span = span.with(other.span);
     commands.addAll(other.commands);
     other.countsByAddress.forEach(this::addWrites);
     rules.addAll(other.rules);
@@ -233,6 +236,16 @@ public final class SummaryRow {
     return suspects.size() == countsByAddress.size() ? List.of() : suspects;
   }
 
+  /** The time in which the values of a factor were written, if others lie outside it; or null. */
+  public @Nullable WriteSpan spanOfFactor() {
+    NumberRules.Rule rule = rule();
+    if (rule == null || rule.kind == NumberRules.Kind.DIFFERENCE || rule.isEstimate()) {
+      return null;
+    }
+    WriteSpan own = rules.spanOf(rule);
+    return own.isBounded() && !own.equals(span) ? own : null;
+  }
+
   void save(CursorWriter out) {
     out.text(id.type).text(id.kind.name()).text(id.globs.kind().name()).texts(id.globs.names());
     out.text(exampleKey).texts(example.part().names());
@@ -241,6 +254,7 @@ public final class SummaryRow {
     out.number(keyCount).number(valueCount).flag(isEstimate).flag(hasOnlyIntegers);
     out.each(commands, each -> out.number(each));
     saveCounts(countsByAddress, out);
+    span.save(out);
     rules.save(out);
   }
 
@@ -252,7 +266,16 @@ public final class SummaryRow {
     String key = in.text();
     Part part = new Part(globs.kind(), namesLike(globs, in));
     PartChange example =
-        new PartChange(type, part, kind, in.bytesOrNull(), in.bytesOrNull(), null, 0, in.number());
+        new PartChange(
+            type,
+            part,
+            kind,
+            in.bytesOrNull(),
+            in.bytesOrNull(),
+            null,
+            0,
+            WriteSpan.of(0),
+            in.number());
     SummaryRow row = new SummaryRow(group, new Id(type, globs, kind), key, example);
     in.repeat(MAX_NAMES, () -> row.names.add(namesLike(globs, in)));
     row.hasMoreNames = in.flag();
@@ -264,6 +287,7 @@ public final class SummaryRow {
     row.hasOnlyIntegers = in.flag();
     in.repeat(2 * WriteSelector.MAX_VALUES, () -> row.commands.add(in.upTo(Short.MAX_VALUE)));
     loadCounts(row.countsByAddress, in);
+    row.span = WriteSpan.load(in);
     row.rules.load(in);
     return row;
   }

@@ -58,7 +58,9 @@ public final class UndoPreview implements ChangeSource {
         (type, part, before, after) -> {
           PartChange.Kind kind = PartChange.Kind.of(part, before, after);
           tally.add(type, part, kind);
-          visitor.accept(new PartChange(type.redisName(), part, kind, before, after, null, 0, 0));
+          visitor.accept(
+              new PartChange(
+                  type.redisName(), part, kind, before, after, null, 0, WriteSpan.of(0), 0));
         };
     ValueDiff diff = new ValueDiff(present, part -> true, parts);
     byte[] cursor = {};

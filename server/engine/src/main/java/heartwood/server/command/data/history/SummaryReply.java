@@ -14,6 +14,7 @@ import heartwood.server.history.summary.PartChange;
 import heartwood.server.history.summary.RowUndo;
 import heartwood.server.history.summary.Summary;
 import heartwood.server.history.summary.SummaryRow;
+import heartwood.server.history.summary.WriteSpan;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +33,7 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
     reply.array(rows.size());
     RowUndo.Finder undos = new RowUndo.Finder(summary, scope);
     for (SummaryRow row : rows) {
-      reply.map(17);
+      reply.map(18);
       field(reply, "db", row.database());
       field(reply, "pattern", row.pattern());
       part(row.example(), row.field());
@@ -46,6 +47,7 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
       rule(row, rule);
       writers(row, rule);
       texts("suspects", row.suspects());
+      interval(row.spanOfFactor());
       undo(getsUndo.test(row) ? undos.of(row) : null);
     }
   }
@@ -87,6 +89,17 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
               reply.integer(each.getValue());
               reply.integer(rule == null ? 0 : rule.countOf(each.getKey()));
             });
+  }
+
+  private void interval(@Nullable WriteSpan span) {
+    reply.bulk("interval");
+    if (span == null) {
+      reply.nullArray();
+      return;
+    }
+    reply.array(2);
+    reply.integer(span.first() - 1);
+    reply.integer(span.last());
   }
 
   private void undo(@Nullable RowUndo undo) {

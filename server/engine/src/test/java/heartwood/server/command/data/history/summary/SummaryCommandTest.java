@@ -90,6 +90,24 @@ class SummaryCommandTest {
   }
 
   @Test
+  void intervalOfAFactorIsTheSameOnPagesOfAnySize() {
+    rig.writeEach(30, GOOD, "HSET p:# price #");
+    String from = rig.now();
+    rig.write("HSET p:30 price 31");
+    String to = rig.now();
+    rig.writeEach(29, GOOD, "HSET p:# price #00");
+    rig.write("HSET p:1 price 101"); // The first bad write is no longer the last of its key.
+    String until = rig.now();
+    long lastWrite = Long.parseLong(until.substring(1)) - 1;
+
+    for (String paging : List.of("", "COUNT 1")) {
+      assertThat(rig.summary(from, until, paging).row("p:* price").get("interval"))
+          .hasToString("[" + to.substring(1) + ", " + lastWrite + "]");
+    }
+    assertThat(rig.summary(to, until, "").row("p:* price").get("interval")).hasToString("nil");
+  }
+
+  @Test
   void newPricesInTheWrongUnitAreRoughlyExplained() {
     rig.writeEach(30, GOOD, "SET price:# 1#0");
     String from = rig.now();
