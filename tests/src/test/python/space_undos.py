@@ -52,9 +52,9 @@ def delete_and_undo(rig: Rig, node: Node, options: argparse.Namespace) -> None:
     assert all(any(text in error for text in CACHE_REFUSALS) for error in cache.errors), set(cache.errors)
     batches = len(cache.acknowledged) + len(cache.errors)
     rate = batches * PAGES_A_BATCH * PAGE_BYTES / MB / (time.monotonic() - cache.began)
-    print(f"  {number + 1} undos; 0 of {len(jobs.acknowledged)} lasting writes refused; the cache got {rate:.1f} MB a second, and"
+    print(f"  {number + 1} undos; 0 of {len(jobs.acknowledged)} lasting writes refused; the cache was sent {rate:.1f} MB a second, and"
           f" refused {len(cache.errors)} of {batches} batches; at least {least_history / MB:.0f} MB of history; steps: {' '.join(sorted(steps))}")
-    rig.verdict.target(rate >= 0.9 * options.rate, f"the cache got only {rate:.1f} MB a second")
+    rig.verdict.target(rate >= 0.9 * options.rate, f"the cache was sent only {rate:.1f} MB a second")
 
 
 def fill_cache(rig: Rig, node: Node, megabytes_a_second: int) -> Writer:
