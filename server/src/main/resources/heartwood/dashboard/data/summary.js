@@ -112,9 +112,9 @@ function makeUndos(row, actions) {
   const subject = `${shown(row.pattern)} ${row.field === null ? row.change : shown(row.field)}`;
   const offer = (text, offered) => button({ 'aria-label': `${text} ${clipped(subject)}` }, () => actions.onUndo(offered), text);
   const ofSuspects = row.suspects.length > 0 ? { ...plan, addresses: row.suspects, onConflict: plan.onConflict ?? 'merge' } : plan;
-  return [offer('Undo…', plan),
+  return [row.interval ? offer(`Undo only the time of ${ruleText(fieldsOf(row.rule))}…`, { ...ofSuspects, to: row.interval[0], until: row.interval[1] }) : '',
+    offer('Undo…', plan),
     row.suspects.length > 0 ? offer('Undo only those…', ofSuspects) : '',
-    row.interval ? offer(`Undo only the time of ${ruleText(fieldsOf(row.rule))}…`, { ...ofSuspects, to: row.interval[0], until: row.interval[1] }) : '',
     undo.wider ? html('small', {}, 'This restores whole keys, so it also takes back the pattern’s other rows.') : ''];
 }
 

@@ -154,7 +154,7 @@ class WhatChangedTest {
     browser.awaitText("#changes .from", "× 100 came only from 127.0.0.2");
     save("suspects");
 
-    page.click("#changes .undo button + button");
+    page.click("#changes .undo button:last-of-type");
     page.click("#restore-run");
 
     browser.awaitText("#restore-status", "Changed 35 keys.");
@@ -173,7 +173,7 @@ class WhatChangedTest {
     run("HSET product:1 price 8");
     load("list=changes");
 
-    page.click("#changes .undo button + button");
+    page.click("#changes .undo button");
     page.click("#restore-run");
 
     browser.awaitText("#restore-status", "Changed 38 keys.");

@@ -48,7 +48,11 @@ class DiffToolTest extends MigrationRig {
   void undoOfTheFactorsTimeKeepsTheGoodPricesAroundIt() throws IOException {
     heartwood.call("EVAL", SET_ALL, "0", "item:", "price", "10");
     String from = "@" + now();
-    heartwood.run("HSET item:1 price 11", "HSET item:2 price 22", "HSET item:2 price 2200");
+    heartwood.run(
+        "HSET item:1 price 11",
+        "HSET item:2 price 22",
+        "HSET item:2 price 2200",
+        "HSET item:2 price 220000");
     for (int i = 3; i < 30; i++) {
       heartwood.run("HSET item:" + i + " price " + 1000 * i);
     }
@@ -57,7 +61,9 @@ class DiffToolTest extends MigrationRig {
     List<String> undo = new ArrayList<>();
     rows("--from " + from).get(0).get("undo_interval").forEach(word -> undo.add(word.asText()));
     assertThat(diff("--from " + from).expect(0))
-        .contains("before or after", String.join(" ", undo.subList(undo.size() - 4, undo.size())));
+        .containsSubsequence(
+            String.join(" ", undo.subList(undo.size() - 4, undo.size())),
+            "To undo those values too");
     undo.add("--yes");
     new ToolRun(undo.toArray()).expect(0);
 

@@ -107,6 +107,12 @@ record SummaryTable(Reply reply) {
   private static List<String> undoLines(
       SummaryRow row, String program, Map<String, List<String>> selectors) {
     List<String> lines = new ArrayList<>();
+    if (row.hasIntervalUndo()) {
+      lines.add(
+          "To undo only the time of " + row.rule() + ", and keep the values before and after it:");
+      lines.add(command(program, row.intervalUndoOptions(selectors)));
+      lines.add("To undo those values too:");
+    }
     if (row.hasUndo()) {
       lines.add(command(program, row.undoOptions(selectors)));
     }
@@ -124,11 +130,7 @@ record SummaryTable(Reply reply) {
     if (!row.suspects().isEmpty() && row.hasUndo()) {
       lines.add(command(program, row.suspectsUndoOptions(selectors)));
     }
-    if (row.hasIntervalUndo()) {
-      lines.add(
-          "Other values were written before or after those with " + row.rule() + ". To keep them:");
-      lines.add(command(program, row.intervalUndoOptions(selectors)));
-    }
+
     return lines;
   }
 

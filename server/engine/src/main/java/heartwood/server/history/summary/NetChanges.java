@@ -217,7 +217,7 @@ public final class NetChanges implements ChangeSource {
                     type.redisName(), part, kind, was, is, address, command, writes, start));
           };
       ValueDiff diff = new ValueDiff(present, NetChanges.this::isWanted, each);
-      if (scope.hasParts() && !hasExpired(run, after)) {
+      if (scope.hasParts() && !beginsAtFirstValues && !hasExpired(run, after)) {
         diff.compareAllParts(before, after);
       } else {
         diff.compare(before, after);

@@ -20,6 +20,7 @@ public final class NumberRules {
   private static final int MAX_OTHER_CANDIDATES = 24;
   private static final int MAX_EXPONENT = 9;
   private static final int MAX_NUMBER_BYTES = 40;
+  private static final int MIN_JUMP = 5;
 
   /** A rule that explains less than half of a row needs so many values as evidence. */
   private static final int MIN_EVIDENCE = 5;
@@ -43,7 +44,6 @@ public final class NumberRules {
     private final boolean isPowerOfTen;
     private final Map<String, Long> countsByAddress = new HashMap<>(2);
     private long count;
-    private WriteSpan span = WriteSpan.EMPTY;
 
     /** Whether it may have lost votes. */
     private boolean isEstimate;
@@ -68,6 +68,10 @@ public final class NumberRules {
 
     public boolean isEstimate() {
       return isEstimate;
+    }
+
+    boolean isPowerOfTen() {
+      return isPowerOfTen;
     }
 
     boolean explains(double before, double after) {
@@ -108,9 +112,13 @@ public final class NumberRules {
         : (first == 1 ? -digits : digits) / Math.max(1, scale);
   }
 
-  /** Whether a number has changed by about a power of ten. */
+  /** Whether a number has grown or shrunk so much that it may be in the wrong unit. */
+  static boolean isJump(double before, double after) {
+    return Math.max(after / before, before / after) >= MIN_JUMP && before * after > 0;
+  }
+
   static boolean isJump(byte @Nullable [] before, byte @Nullable [] after) {
-    return !Double.isNaN(amountOf(Kind.ABOUT, numberOf(before), numberOf(after)));
+    return isJump(numberOf(before), numberOf(after));
   }
 
   /** NaN if no rule of this kind leads from one number to the other. */
@@ -150,13 +158,12 @@ public final class NumberRules {
     return Math.rint(number * scale) / scale;
   }
 
-  void add(double before, double after, @Nullable String address, WriteSpan writes) {
+  void add(double before, double after, @Nullable String address) {
     for (Kind kind : Kind.values()) {
       double amount = amountOf(kind, before, after);
       if (Double.isFinite(amount)) {
         Rule rule = candidate(kind, amount);
         rule.count++;
-        rule.span = rule.span.with(writes);
         if (address != null) {
           rule.countsByAddress.merge(address, 1L, Long::sum);
         }
@@ -189,7 +196,6 @@ public final class NumberRules {
     for (Rule each : other.candidates) {
       Rule rule = candidate(each.kind, each.amount);
       rule.count += each.count;
-      rule.span = rule.span.with(each.span);
       each.countsByAddress.forEach((at, count) -> rule.countsByAddress.merge(at, count, Long::sum));
     }
     hasDropped |= other.hasDropped;
@@ -203,14 +209,6 @@ public final class NumberRules {
       best = best == null || weightOf(each) > weightOf(best) ? each : best;
     }
     return best;
-  }
-
-  /** A value that had a good change before its bad one fits a power of ten only roughly. */
-  WriteSpan spanOf(Rule rule) {
-    return candidates.stream()
-        .filter(each -> each.kind == Kind.ABOUT && each.amount == rule.amount)
-        .map(each -> each.span)
-        .reduce(rule.span, WriteSpan::with);
   }
 
   /** A rough rule must explain clearly more than an exact one. A power of ten wins a tie. */
@@ -244,7 +242,6 @@ public final class NumberRules {
         rule -> {
           out.text(rule.kind.name()).number(Long.reverse(Double.doubleToLongBits(rule.amount)));
           out.number(rule.count).flag(rule.isEstimate);
-          rule.span.save(out);
           SummaryRow.saveCounts(rule.countsByAddress, out);
         });
   }
@@ -260,7 +257,6 @@ public final class NumberRules {
           Rule rule = candidate(kind, amount);
           rule.count = in.number();
           rule.isEstimate = in.flag();
-          rule.span = WriteSpan.load(in);
           SummaryRow.loadCounts(rule.countsByAddress, in);
         });
     hasDropped = hadDropped;

@@ -78,6 +78,9 @@ final class Run {
 
   /** The writes of a number, from the first that made it jump to the last one. */
   WriteSpan sinceJumpOf(Part part, long lastWrite) {
+    if (versions.size() == MAX_VERSIONS) {
+      return WriteSpan.of(0);
+    }
     List<Long> jumps = new ArrayList<>();
     for (int i = versions.size() - 2;
         i >= 0 && jumps.isEmpty() && versions.get(i).revision < lastWrite;

@@ -48,6 +48,7 @@ public final class SummaryRow {
   final Set<Integer> commands = new TreeSet<>();
 
   private WriteSpan span = WriteSpan.EMPTY;
+  private WriteSpan jumps = WriteSpan.EMPTY;
   private long keyCount;
   private long valueCount;
   private boolean isEstimate;
@@ -86,7 +87,8 @@ public final class SummaryRow {
     double after = isTime ? Double.NaN : NumberRules.numberOf(change.after());
     hasOnlyIntegers &= before == Math.rint(before) && after == Math.rint(after);
     if (!Double.isNaN(before) && !Double.isNaN(after)) {
-      rules.add(before, after, isListed ? address : null, change.writes());
+      jumps = NumberRules.isJump(before, after) ? jumps.with(change.writes()) : jumps;
+      rules.add(before, after, isListed ? address : null);
       NumberRules.Rule leader = rules.leader();
       if (leader != null && !isExampleOf(leader) && leader.explains(before, after)) {
         exampleKey = NameFolder.cut(key);
@@ -152,6 +154,7 @@ public final class SummaryRow {
     hasOnlyIntegers &= other.hasOnlyIntegers;
     startRevision = Math.min(startRevision, other.startRevision);
     span = span.with(other.span);
+    jumps = jumps.with(other.jumps);
     commands.addAll(other.commands);
     other.countsByAddress.forEach(this::addWrites);
     rules.addAll(other.rules);
@@ -236,14 +239,14 @@ public final class SummaryRow {
     return suspects.size() == countsByAddress.size() ? List.of() : suspects;
   }
 
-  /** The time in which the values of a factor were written, if others lie outside it; or null. */
+  /**
+   * The time in which numbers jumped, if a power of ten explains them and other values lie outside
+   * it; or null. Every jump counts, because a value may have got the factor twice.
+   */
   public @Nullable WriteSpan spanOfFactor() {
     NumberRules.Rule rule = rule();
-    if (rule == null || rule.kind == NumberRules.Kind.DIFFERENCE || rule.isEstimate()) {
-      return null;
-    }
-    WriteSpan own = rules.spanOf(rule);
-    return own.isBounded() && !own.equals(span) ? own : null;
+    boolean isOfUnit = rule != null && rule.isPowerOfTen();
+    return isOfUnit && jumps.isBounded() && !jumps.equals(span) ? jumps : null;
   }
 
   void save(CursorWriter out) {
@@ -255,6 +258,7 @@ public final class SummaryRow {
     out.each(commands, each -> out.number(each));
     saveCounts(countsByAddress, out);
     span.save(out);
+    jumps.save(out);
     rules.save(out);
   }
 
@@ -288,6 +292,7 @@ public final class SummaryRow {
     in.repeat(2 * WriteSelector.MAX_VALUES, () -> row.commands.add(in.upTo(Short.MAX_VALUE)));
     loadCounts(row.countsByAddress, in);
     row.span = WriteSpan.load(in);
+    row.jumps = WriteSpan.load(in);
     row.rules.load(in);
     return row;
   }

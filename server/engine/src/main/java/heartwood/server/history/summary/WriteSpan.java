@@ -20,7 +20,7 @@ public record WriteSpan(long first, long last) {
   }
 
   boolean isBounded() {
-    return first > 0;
+    return first > 0 && first <= last;
   }
 
   void save(CursorWriter out) {
