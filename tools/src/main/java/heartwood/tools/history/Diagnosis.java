@@ -53,8 +53,9 @@ record Diagnosis(
     boolean keeps = rewind.onConflict() == OnConflict.KEEP;
     Rewind merge = keeps ? rewind.with(OnConflict.MERGE) : rewind;
     IntPredicate stays = i -> staysInConflict(rewind, keys.get(i));
-    List<Rewind.Page> merged = pages(merge, keys, false, stays);
+    // A client's write turns an untouched part into a conflict. In this order, one read sees it.
     List<Rewind.Page> untouched = pages(merge, keys, true, stays.and(i -> keeps));
+    List<Rewind.Page> merged = pages(merge, keys, false, stays);
     List<Rewind.Page> subtracted =
         pages(
             rewind.with(OnConflict.SUBTRACT),
