@@ -13,6 +13,7 @@ import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.apply.AppliedView;
+import heartwood.server.version.Feature;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
@@ -37,6 +38,9 @@ final class VersionPlan {
 
   /** The version at which an old release has founded the cluster. */
   private int oldVersion = NEW_CLUSTER;
+
+  /** The highest that any node has applied. */
+  private int highestVersion;
 
   VersionPlan(Simulation simulation) {
     this.simulation = simulation;
@@ -68,6 +72,11 @@ final class VersionPlan {
     if (version < FLOOR) {
       onceBelowFloor.add(node);
     }
+  }
+
+  /** Whether later entries have the feature. */
+  boolean has(Feature feature) {
+    return feature.isIn(highestVersion);
   }
 
   void release(NodeId node) {
@@ -102,6 +111,7 @@ final class VersionPlan {
    */
   void onApplied(NodeId node, LogEntry entry, int versionBefore, AppliedView applied) {
     int version = applied.clusterVersion();
+    highestVersion = Math.max(highestVersion, version);
     require(
         version <= Math.max(FLOOR, maxVersionOf(node)),
         () -> node + " is held back, but has got version " + version);
