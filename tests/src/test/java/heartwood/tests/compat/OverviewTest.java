@@ -267,7 +267,10 @@ class OverviewTest {
               'v1/status': { node: 'n1', members: [], warnings: [{ name: 'BelowFloor', text: 'Too old.', remedy: 'Upgrade.' }] },
               'v1/commands': { results: [{ error: 'LOADING not yet' }] }
             };
-            window.fetch = async (url, options) => (answers[url] ? Response.json(answers[url]) : send(url, options));
+            window.fetch = async (url, options) => {
+              const answer = answers[url.match(/v1.*/)?.[0]]; // The page may have turned to another node.
+              return answer ? Response.json(answer) : send(url, options);
+            };
             return import('/nodes.js').then(nodes => nodes.status().then(() => module.call(['GET', 'k'])).finally(() => {
               window.fetch = send;
               return nodes.status();
