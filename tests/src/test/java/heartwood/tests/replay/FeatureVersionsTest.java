@@ -64,7 +64,8 @@ class FeatureVersionsTest {
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED = "DATA_TRAITS CONDITIONAL_DELUSER UNDO_PARTS";
+  private static final String UNRELEASED =
+      "DATA_TRAITS CONDITIONAL_DELUSER UNDO_PARTS HISTORY_CUTS";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {
