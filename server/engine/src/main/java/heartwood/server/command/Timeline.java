@@ -169,15 +169,18 @@ public final class Timeline {
     if (!present.has(Feature.MEASURED_HISTORY) || keptMillis >= settings.retentionMillis()) {
       return "history-retention";
     }
-    DiskLimit limit = DiskLimit.read(present.reads());
-    boolean mayBeQuota =
-        present.has(Feature.QUOTA_LIMIT)
-            && settings.retentionMillis() == HistorySettings.DEFAULT.retentionMillis()
-            && SharedLimit.MAX_DATA_BYTES.read(present.reads()) > 0;
+    DiskLimit limit =
+        present.has(Feature.DISK_LIMIT) ? DiskLimit.read(present.reads()) : DiskLimit.UNSET;
+    boolean isLimited = limit.spanBytes() < settings.maxBytes();
     // A cut for the quota leaves no trace in the logged limit.
-    boolean mayBeCut = mayBeQuota && present.has(Feature.HISTORY_CUTS) && !limit.isForbidden();
-    if (mayBeCut || (present.has(Feature.DISK_LIMIT) && limit.spanBytes() < settings.maxBytes())) {
-      return (mayBeQuota ? "max-data-bytes" : "history-max-bytes") + " and the free disk space";
+    boolean mayBeCut = present.has(Feature.HISTORY_CUTS) && !limit.isForbidden();
+    if ((isLimited || mayBeCut)
+        && present.has(Feature.QUOTA_LIMIT)
+        && settings.retentionMillis() == HistorySettings.DEFAULT.retentionMillis()
+        && SharedLimit.MAX_DATA_BYTES.read(present.reads()) > 0) {
+      return "max-data-bytes and the free disk space";
+    } else if (isLimited) {
+      return "history-max-bytes and the free disk space";
     }
     // The horizon may be that of earlier settings, such as a shorter retention.
     Row row = present.reads().get(SettingRow.HISTORY.rawKey());
