@@ -159,6 +159,13 @@ export function divideWords(words) {
  */
 export const call = async (words, options = {}) => replyOf((await callAll([words], options))[0]);
 
+/**
+ * Whether the user may run all these commands. Ask this before offering a button or a link. A refusal is not logged.
+ *
+ * @param {Words[]} commands each with the arguments that it needs
+ */
+export const mayRun = async (...commands) => (await callAll(commands.map(words => ['ACL', 'CHECK', ...words]))).every(({ reply }) => reply === 'OK');
+
 /** @param {Result} result */
 export function replyOf({ reply, error }) {
   if (error !== undefined) {
