@@ -59,8 +59,8 @@ export function makeRow({ left, right, differs }, types, { format, search }, dec
     }
     const found = search && marks[side].length === 0 ? rangesOf(readable(search), texts[side]) : [];
     return [
-      html('th', { ...(name === '' ? { role: 'cell' } : { scope: 'row' }), class: kind }, ...inTree(cell, clipped(name, [], 'mark')), makeNote(cell?.date ?? decodings.get(nameBytes)?.note)),
-      html('td', { class: cell?.isContainer ? `${kind} quiet` : kind }, ...(found.length ? clipped(texts[side], found, 'mark') : clipped(texts[side], marks[side], side === 0 ? 'del' : 'ins')),
+      html('th', { ...(name === '' ? { role: 'cell' } : { scope: 'row' }), class: kind }, ...inTree(cell, clipped(name, [], 'mark')), makeNote([cell?.note, decodings.get(nameBytes)?.note].filter(Boolean).join(' · '))),
+      html('td', { class: cell?.isContainer || cell?.isTooLarge ? `${kind} quiet` : kind }, ...(found.length ? clipped(texts[side], found, 'mark') : clipped(texts[side], marks[side], side === 0 ? 'del' : 'ins')),
         makeNote([...notes].join(' · ')))
     ];
   }));

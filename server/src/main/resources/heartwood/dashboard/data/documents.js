@@ -24,6 +24,7 @@ const KINDS = { '{': 'object', '[': 'array' };
  * @property {string} path
  * @property {string} kind object, array or scalar
  * @property {string | null} text null if it is too large for one reply
+ * @property {Part} [element] the outermost element of an array that is this part, or has it
  * @property {Part[]} [children] once they have been read
  */
 
@@ -31,8 +32,10 @@ const KINDS = { '{': 'object', '[': 'array' };
 const quotedName = bytes => `"${bytes.replace(/["\\]/g, '\\$&')}"`;
 
 /** @returns {Part} */
-const partOf = (parent, name, text, kind = KINDS[text[0]] ?? 'scalar') =>
-  ({ name, path: parent ? `${parent.path}[${name}]` : '$', kind, text });
+function partOf(parent, name, text, kind = KINDS[text[0]] ?? 'scalar') {
+  const part = { name, path: parent ? `${parent.path}[${name}]` : '$', kind, text };
+  return Object.assign(part, { element: parent?.element ?? (parent?.kind === 'array' ? part : undefined) });
+}
 
 /** The texts between the commas and colons of an array or object. */
 function itemsOf(text) {

@@ -1,12 +1,12 @@
-// Edits the open key, and adds keys. A change runs only if the key still has the revision that is shown, unless the user insists.
+// Edits the open key, and adds keys. saving.js decides whether a change may run.
 
 import { bytesOf, isText, quoted, textOf, wordsOf } from '../bytes.js';
 import { call } from '../commands.js';
-import { NoAnswer, ReplyLost } from '../nodes.js';
 import { html, say } from '../svg.js';
-import { ELEMENTS, KeyChanged, creatableTypes, targetOf, write } from './edits.js';
-import { button, byId } from './elements.js';
+import { ELEMENTS, creatableTypes, targetOf } from './edits.js';
+import { button, byId, timeOf } from './elements.js';
 import { keyCommand } from './plan.js';
+import { KeyChanged, OutcomeUnknown, Saving } from './saving.js';
 import { TYPES } from './types.js';
 
 const MAX_BYTES = 1024 * 1024;
@@ -18,8 +18,16 @@ const SEARCHED_VERSIONS = 1000;
 /**
  * @typedef {import('../commands.js').Words} Words
  * @typedef {import('./edits.js').Target} Target
- * @typedef {{title: string, bytes?: string, set?: (bytes: string) => Words[], remove?: Words[], hint?: string, isByIndex?: boolean,
- *   addsTo?: string, target: Target | null}} Edit `addsTo` is the type that gets an element. A new key has no target
+ * @typedef {object} Edit
+ * @property {string} title
+ * @property {string} [bytes] the text at the beginning
+ * @property {(bytes: string) => Words[]} [set] no commands if there is nothing to change
+ * @property {Words[]} [remove]
+ * @property {string} [hint]
+ * @property {import('./saving.js').Subject} [subject]
+ * @property {string} [addsTo] the type that gets an element
+ * @property {Target | null} target null for a new key
+ * @property {Saving | null} saving likewise
  */
 
 export class Editor {
@@ -48,10 +56,7 @@ export class Editor {
     this.#onWritten = onWritten;
     const onClick = (id, action) => byId(id).addEventListener('click', action);
     onClick('edit-value', () => this.#openString());
-    onClick('edit-expiry', () => this.#open(key => ({
-      title: 'TTL', hint: 'Seconds from now, or a time such as 2h. Leave it empty for no TTL.', set: text => expiryCommands(key, text.trim()),
-      bytes: this.#value.expiry < 0 ? '' : String(Math.ceil((this.#value.expiry - this.#value.moment.millis) / 1000))
-    })));
+    onClick('edit-expiry', () => this.#openExpiry());
     onClick('delete-key', () => this.#open(key => ({ title: 'Delete all', remove: [['DEL', key]] })));
     onClick('add-element', () => this.#open(() => ({ title: 'New element', addsTo: this.#value.type })));
     onClick('add-key', () => this.#open(() => ({ title: 'New key', addsTo: byId('edit-type').value }), null));
@@ -60,13 +65,7 @@ export class Editor {
     onClick('edit-remove', () => this.#run('edit-remove', () => this.#change('Deleted from', this.#edit.remove, 'edit-remove')));
     onClick('edit-cancel', () => byId('edit').close());
     onClick('edit-undo', () => this.#undo());
-    byId('edit-fields').addEventListener('keydown', event => {
-      const isOneLine = !byId('edit-text').value.includes('\n');
-      if (event.key === 'Enter' && !event.shiftKey && !event.isComposing && (isOneLine || event.ctrlKey || event.metaKey)) {
-        event.preventDefault();
-        byId('edit-save').click();
-      }
-    });
+    byId('edit-fields').addEventListener('keydown', event => event.key === 'Enter' && !event.isComposing && this.#onEnter(event));
     onClick('edit-escapes', () => {
       const hasEscapes = byId('edit-escapes').checked;
       try {
@@ -106,35 +105,67 @@ export class Editor {
   buttonOf(cell) {
     const type = this.#value?.type;
     const commands = this.#target && type !== 'string' && ELEMENTS[type];
-    if (!commands || (type === 'stream' && !cell.fields)) {
+    if (!commands || (type === 'stream' && !cell.fields) || (type === 'zset' && cell.isTooLarge)) {
       return '';
     }
     const target = this.#target;
     const { key, rights } = target;
     const allowed = all => (all?.every(([name]) => rights.has(name)) ? all : undefined);
-    const bytes = type === 'set' ? cell.name : cell.part ? cell.part.text : cell.value;
+    const bytes = type === 'set' ? cell.name : cell.part ? cell.part.text : cell.isTooLarge ? null : cell.value;
     const maySet = typeof bytes === 'string' && allowed(commands.set?.(key, cell, bytes === '0' ? '1' : '0'));
     const edit = {
-      title: quoted(cell.name), bytes, isByIndex: type === 'list' || cell.part?.path.includes('['), remove: allowed(commands.remove(key, cell)),
+      title: quoted(cell.name), bytes, subject: commands.subject(key, cell), remove: allowed(commands.remove(key, cell)),
       set: maySet && bytes.length <= MAX_BYTES ? typed => commands.set(key, cell, typed) : undefined,
       hint: maySet && bytes.length > MAX_BYTES ? TOO_LARGE : ''
     };
-    return maySet || edit.remove ? button({ class: 'edit', 'aria-label': `Edit ${edit.title}` }, () => this.#open(() => edit, target)) : '';
+    return maySet || edit.remove ? button({ class: 'edit', 'aria-label': `Edit ${edit.title}` }, () => this.#open(() => edit, target, type)) : '';
   }
 
   async #openString() {
     const [target, value] = [this.#target, this.#value];
     try {
       const bytes = value.head.length < value.size ? await value.call('GET') ?? '' : value.head;
-      this.#open(key => ({ title: 'Value', bytes, set: typed => [['SET', key, typed, 'KEEPTTL']] }), target);
+      this.#open(key => ({ title: 'Value', bytes, set: typed => [['SET', key, typed, 'KEEPTTL']], subject: { words: ['GET', key], seen: bytes } }), target, value.type);
     } catch (error) {
       report(error.message, false);
     }
   }
 
-  /** @param {(key: string) => Omit<Edit, 'target'>} editOf */
-  #open(editOf, target = this.#target) {
-    const edit = this.#edit = { ...editOf(target?.key), target };
+  /** The TTL is read again, because the key may have been shown long ago. */
+  async #openExpiry() {
+    const [target, value] = [this.#target, this.#value];
+    try {
+      const millis = await value.call('PTTL');
+      const bytes = millis < 0 ? '' : String(Math.ceil(millis / 1000));
+      this.#open(key => ({
+        title: 'TTL', hint: 'Seconds from now, or a time such as 2h. Leave it empty for no TTL.', bytes,
+        set: text => (text.trim() === bytes ? [] : expiryCommands(key, text.trim())), // The same number would extend the TTL.
+        subject: { words: ['PEXPIRETIME', key], seen: String(value.expiry), contentOf: String,
+          textOf: expiry => (Number(expiry) < 0 ? 'without a TTL' : `set to expire at ${timeOf(Number(expiry))}`) }
+      }), target, value.type);
+    } catch (error) {
+      report(error.message, false);
+    }
+  }
+
+  /** Enter leads from a name to the value, and saves a value of one line. Only the button adds an empty value. */
+  #onEnter(event) {
+    const text = byId('edit-text');
+    if (event.target !== text) {
+      event.preventDefault();
+      (event.target.closest('#edit-new') && !byId('edit-name').hidden ? byId('edit-name') : text).focus();
+    } else if (!event.shiftKey && (!text.value.includes('\n') || event.ctrlKey || event.metaKey)) {
+      event.preventDefault();
+      if (!byId('edit-save').hidden && (text.value !== '' || !this.#edit.addsTo)) {
+        byId('edit-save').click();
+      }
+    }
+  }
+
+  /** @param {(key: string) => Omit<Edit, 'target' | 'saving'>} editOf */
+  #open(editOf, target = this.#target, type = this.#value?.type) {
+    const chosen = editOf(target?.key);
+    const edit = this.#edit = { ...chosen, target, saving: target && new Saving(target, type, chosen.subject) };
     const hasText = Boolean(edit.set || edit.addsTo);
     this.#insist(null);
     say(byId('edit-title'), target ? `${edit.title} of ${quoted(target.key)}` : edit.title);
@@ -142,6 +173,7 @@ export class Editor {
       !edit.addsTo && `Nothing is written if the key has changed since revision @${target.revision}.`].filter(Boolean).join(' '));
     say(byId('edit-warning'), this.#warning = target?.noUndo ?? '');
     say(byId('edit-error'), '');
+    say(byId('edit-cancel'), 'Cancel');
     showBytes(edit.set ? edit.bytes : '', false);
     showFields(edit.addsTo);
     byId('edit-key').value = byId('edit-name').value = '';
@@ -159,20 +191,36 @@ export class Editor {
 
   /** @param {() => Promise<string | void>} action resolves to the name of a new key */
   async #run(id, action) {
+    const edit = this.#edit;
+    const isShown = () => edit === this.#edit && byId('edit').open;
     let newKey;
     byId('edit-save').disabled = byId('edit-remove').disabled = true;
+    say(byId('edit-error'), '');
     try {
       newKey = await action() || undefined;
-      byId('edit').close();
+      if (isShown()) {
+        byId('edit').close();
+      }
     } catch (error) {
-      // After another write, an index may stand for another element.
-      const mayInsist = error instanceof KeyChanged && !this.#edit.isByIndex;
-      this.#insist(mayInsist ? id : null);
-      say(byId('edit-error'), error.message + (error instanceof NoAnswer || error instanceof ReplyLost ? ' The write may have run.'
-        : error instanceof KeyChanged ? ` Cancel, and look at its new value${mayInsist ? ', or go on anyway' : ''}.` : ''));
+      if (isShown()) {
+        this.#refuse(id, error);
+      }
+      if (!isShown() || error instanceof OutcomeUnknown) {
+        report(`${edit.target ? `${quoted(edit.target.key)}: ` : ''}${error.message}`, false);
+      }
     }
     byId('edit-save').disabled = byId('edit-remove').disabled = false;
     this.#onWritten(newKey);
+  }
+
+  #refuse(id, error) {
+    this.#insist(error instanceof KeyChanged && error.mayInsist ? id : null);
+    say(byId('edit-error'), error.message);
+    if (error instanceof OutcomeUnknown) {
+      byId('edit-save').hidden = byId('edit-remove').hidden = true;
+      say(byId('edit-cancel'), 'Close');
+      byId('edit-cancel').focus();
+    }
   }
 
   async #save() {
@@ -184,19 +232,23 @@ export class Editor {
   }
 
   async #change(verb, commands, id) {
-    const { target } = this.#edit;
-    this.#onDone(verb, target, await write(target, commands, this.#insisting !== id));
+    const { target, saving } = this.#edit;
+    if (commands.length > 0) {
+      this.#onDone(verb, target, await saving.write(commands, this.#insisting === id, sayWaiting));
+    }
   }
 
+  /** An addition overwrites nothing, so it needs only a key that still has its type. */
   async #add(bytes) {
-    const isNewKey = this.#edit.target === null;
+    const { addsTo, saving } = this.#edit;
+    const name = typedName('edit-name');
     const target = this.#edit.target ?? await this.#newTarget(typedName('edit-key'));
-    const result = await write(target, ELEMENTS[this.#edit.addsTo].add(target.key, typedName('edit-name'), bytes), false);
+    const result = await (saving ?? new Saving(target, 'none')).write(ELEMENTS[addsTo].add(target.key, name, bytes), true, sayWaiting);
     if (!result.reply) {
-      throw new Error(`Not written: it exists already${this.#edit.addsTo.includes('JSON') ? ', or its parent does not' : ''}.`);
+      throw new Error(`Not written: it exists already${addsTo.includes('JSON') ? ', or its parent does not' : ''}.`);
     }
-    this.#onDone(isNewKey ? 'Added' : 'Added to', target, result);
-    return isNewKey ? target.key : undefined;
+    this.#onDone(saving ? 'Added to' : 'Added', target, result);
+    return saving ? undefined : target.key;
   }
 
   async #newTarget(key) {
@@ -229,6 +281,11 @@ export class Editor {
     }
     this.#onWritten();
   }
+}
+
+function sayWaiting() {
+  say(byId('edit-error'), 'The cluster has not confirmed this yet. The page keeps asking, and writes it at most once.');
+  say(byId('edit-cancel'), 'Close');
 }
 
 /** The first revision of a key after the one that was shown. */

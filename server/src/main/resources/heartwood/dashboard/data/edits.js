@@ -1,38 +1,54 @@
 // The commands that editor.js writes with, and which of them the user may run.
 
-import { callAll, replyOf, send } from '../commands.js';
+import { callAll } from '../commands.js';
+import { UNREAD } from './saving.js';
 import { DOCUMENT } from './types.js';
 
-/** For each type, the commands that set, remove and add an element. An addition replies with nil or 0 if it exists. */
+const seenOf = cell => (cell.isTooLarge ? UNREAD : cell.value);
+
+/**
+ * For each type, the commands that set, remove and add an element, and the subject (saving.js) of an element's edit.
+ * An addition replies with nil or 0 if it exists.
+ */
 export const ELEMENTS = {
   string: { add: (key, _, value) => [['SET', key, value, 'NX']], fields: [null, 'Value'] },
   hash: {
+    subject: (key, cell) => ({ words: ['HGET', key, cell.name], seen: seenOf(cell) }),
     set: (key, { name }, value) => [['HSETEX', key, 'KEEPTTL', 'FIELDS', 1, name, value]],
     remove: (key, { name }) => [['HDEL', key, name]],
     add: (key, name, value) => [['HSETNX', key, name, value]], fields: ['Field', 'Value']
   },
   set: {
+    subject: (key, { name }) => ({ words: ['SISMEMBER', key, name], seen: name, contentOf: isMember => (isMember ? name : null) }),
     // The new member comes first, because an empty set loses its TTL.
     set: (key, { name }, member) => [['SADD', key, member], ...(member === name ? [] : [['SREM', key, name]])],
     remove: (key, { name }) => [['SREM', key, name]],
     add: (key, _, member) => [['SADD', key, member]], fields: [null, 'Member']
   },
   zset: {
+    subject: (key, { name, value }) => ({ words: ['ZSCORE', key, name], seen: value }),
     set: (key, { name }, score) => [['ZADD', key, score, name]],
     remove: (key, { name }) => [['ZREM', key, name]],
     add: (key, name, score) => [['ZADD', key, 'NX', score, name]], fields: ['Member', 'Score']
   },
   list: {
+    subject: (key, cell) => ({ words: ['LINDEX', key, cell.name], seen: seenOf(cell), isByIndex: true }),
     set: (key, { name }, value) => [['LSET', key, name, value]],
     // No command removes an element by its index.
     remove: (key, { name }, mark = crypto.getRandomValues(new Uint32Array(4)).join()) => [['LSET', key, name, mark], ['LREM', key, 1, mark]],
     add: (key, _, value) => [['RPUSH', key, value]], fields: [null, 'Last element']
   },
   stream: {
+    subject: (key, { name }) => ({ words: ['XRANGE', key, name, name], seen: name, contentOf: entries => entries[0]?.[0] ?? null }),
     remove: (key, { name }) => [['XDEL', key, name]],
     add: (key, name, value) => [['XADD', key, '*', name, value]], fields: ['Field', 'Value']
   },
   [DOCUMENT]: {
+    // Only the whole element of an array shows that it has not moved.
+    subject(key, { part }) {
+      const { path, text } = part.element ?? part;
+      return { words: ['JSON.GET', key, path], seen: text ?? UNREAD, contentOf: matches => matches?.slice(1, -1) || null, isByIndex: part.element !== undefined };
+    },
     set: (key, { part }, json) => [['JSON.SET', key, part.path, requireJson(json)]],
     remove: (key, { part }) => [['JSON.DEL', key, part.path]],
     add: (key, path, json) => [['JSON.SET', key, path || '$', requireJson(json), 'NX']], fields: ['Path, such as $.name', 'JSON']
@@ -47,13 +63,7 @@ function requireJson(text) {
   return text;
 }
 
-/** The key has another revision than the one that was shown. */
-export class KeyChanged extends Error {}
-
-/**
- * @typedef {import('../commands.js').Words} Words
- * @typedef {{database: number, key: string, revision: number, rights: Set<string>, noUndo: string}} Target
- */
+/** @typedef {{database: number, key: string, revision: number, rights: Set<string>, noUndo: string}} Target */
 
 const needed = key => [['TIMELINE', 'WATCH', 'now', key], ['TIMELINE', 'REVISION', key], ['MULTI'], ['EXEC']];
 
@@ -68,7 +78,7 @@ export const check = async (commands, database) => (await callAll(commands.map(w
  */
 export async function targetOf(database, key) {
   const cell = { name: '0', part: { path: '$' } };
-  const writes = [['DEL', key], ['EXPIRE', key, 1], ['PERSIST', key], ['REWIND', key, 'TO', 'now'], ['HISTORY', key],
+  const writes = [['DEL', key], ['EXPIRE', key, 1], ['PERSIST', key], ['REWIND', key, 'TO', 'now'], ['HISTORY', key], ['ONCE', '0-0', 'EXEC'], ['TIME'],
     ...Object.values(ELEMENTS).flatMap(({ set, remove, add }) => [set?.(key, cell, '1'), remove?.(key, cell), add(key, '0', '0')].flatMap(all => all ?? []))];
   const commands = [...needed(key), ...writes];
   const [[revisions, info], checks] = await Promise.all([callAll([['TIMELINE', 'REVISION', key], ['TIMELINE', 'INFO']], { database }), check(commands, database)]);
@@ -100,26 +110,4 @@ export async function creatableTypes(database) {
   const checks = await check([...types.map(type => ELEMENTS[type].add('key', '0', '0')[0]), ...needed('key')], database);
   const mayRun = reply => reply === 'OK' || reply?.[0] === 'key';
   return checks.slice(types.length).every(mayRun) ? types.filter((_, i) => mayRun(checks[i])) : [];
-}
-
-/**
- * Runs commands in a transaction. Returns the key's revisions before and after it, and the first reply.
- *
- * @param {Target} target
- * @param {Words[]} commands
- * @param {boolean} isWatched whether the key must still have the target's revision
- */
-export async function write({ database, key, revision }, commands, isWatched) {
-  const question = ['TIMELINE', 'REVISION', key];
-  const watch = isWatched ? [['TIMELINE', 'WATCH', `@${revision}`, key]] : [];
-  const results = await send([...watch, ['MULTI'], question, ...commands, question, ['EXEC']], { database, mayBeLarge: true });
-  const replies = replyOf(results.at(-1));
-  if (replies === null) {
-    throw new KeyChanged('Not written: the key has changed since it was shown.');
-  }
-  const failure = replies.find(reply => String(reply).startsWith('(error) '));
-  if (failure) {
-    throw new Error(failure.replace('(error)', 'Not written:'));
-  }
-  return { before: replies[0][0], after: replies.at(-1)[0], reply: replies[1] };
 }

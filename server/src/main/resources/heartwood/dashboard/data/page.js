@@ -1,7 +1,7 @@
 // The data browser. This file holds what the user has chosen, and has each pane show it.
 //
 //   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js or query.js; results.js has the table
-//                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws, editor.js and edits.js write
+//                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws, editor.js, edits.js and saving.js write
 //                             ├─ versions.js  the history of the key; revision.js draws what one write changed
 //                             ├─ changes.js   what changed by pattern and field, in the table of summary.js
 //                             ├─ deleter.js   the count and the run of deletes.js, for the keys of a pattern

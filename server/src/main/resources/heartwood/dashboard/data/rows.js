@@ -8,7 +8,8 @@ import { matchesOf } from './diff.js';
  * @property {string} value bytes
  * @property {bigint} [position] its place in the order of its source, if that is known
  * @property {string} [text] how to show it, if not by its value
- * @property {string} [date] when a stream's entry was added
+ * @property {string} [note] below its name: when a stream's entry was added, or a field's TTL
+ * @property {boolean} [isTooLarge] whether no reply can hold it. Its value is then empty
  * @property {{name: string, value: string}[]} [fields] of a stream's entry
  * @property {number[][]} [marks] the ranges of that text that differ
  * @property {boolean} [isContainer] whether its value only describes an array or object

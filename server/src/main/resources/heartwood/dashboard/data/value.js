@@ -179,6 +179,7 @@ export class ValuePane {
       for (;;) {
         const shown = table.waiting.splice(0, space);
         space -= shown.length;
+        await Promise.all(this.#values.map((value, side) => table.types[side]?.annotate?.(value, shown.flatMap(row => (side === 0 ? row.left : row.right) ?? []))));
         const decodings = await mapInTurn(shown, row => this.#decode(row, table, decoder));
         if (table !== this.#table) {
           return;
@@ -205,16 +206,17 @@ export class ValuePane {
 /** A key at a moment: its type, size and expiry, and a way to run commands on it. */
 async function valueAt(database, key, moment) {
   const value = {
-    moment, type: 'none', size: 0, expiry: -1, memoryBytes: null, format: null,
+    moment, type: 'none', size: 0, expiry: -1, ttlMillis: -1, memoryBytes: null, format: null,
     call: (command, ...words) => call(at(moment, [command, key, ...words]), { database }),
+    callAll: commands => callAll(commands.map(([command, ...words]) => at(moment, [command, key, ...words])), { database, mayBeLarge: true }),
     groups: () => call(at(moment, ['XINFO', 'GROUPS', key]), { database }),
     consumers: groups => callAll(groups.map(group => at(moment, ['XINFO', 'CONSUMERS', key, group])), { database })
   };
   value.type = await value.call('TYPE');
   if (TYPES[value.type]) {
-    const commands = [sizeCommand(value.type, key), ['PEXPIRETIME', key], ['MEMORY', 'USAGE', key]];
-    const [size, expiry, memory] = await callAll(commands.map(words => at(moment, words)), { database });
-    Object.assign(value, { size: replyOf(size), expiry: replyOf(expiry), memoryBytes: memory.reply ?? null });
+    const commands = [sizeCommand(value.type, key), ['PEXPIRETIME', key], ['PTTL', key], ['MEMORY', 'USAGE', key]];
+    const [size, expiry, ttl, memory] = await callAll(commands.map(words => at(moment, words)), { database });
+    Object.assign(value, { size: replyOf(size), expiry: replyOf(expiry), ttlMillis: replyOf(ttl), memoryBytes: memory.reply ?? null });
   }
   if (value.type === DOCUMENT) {
     value.root = await readPart(value);
@@ -277,12 +279,12 @@ function summaryOf({ view, types, rows, isDump, readCount, differingCount, found
   return left.expiry === right.expiry ? 'The contents are the same.' : 'The contents are the same, but the expiry differs.';
 }
 
-function makeHead({ moment, type, size, expiry, memoryBytes, decoded }, values, format) {
+function makeHead({ moment, type, size, expiry, ttlMillis, memoryBytes, decoded }, values, format) {
   const title = html('b', {}, moment.word === null ? 'Now' : nameOf(moment));
   if (!TYPES[type]) {
     return html('th', { colspan: 2, scope: 'colgroup' }, title, html('span', {}, 'The key does not exist.'));
   }
-  const ttl = expiry < 0 ? 'no TTL' : ttlText(Math.max(0, expiry - moment.millis));
+  const ttl = expiry < 0 ? 'no TTL' : ttlText(Math.max(0, ttlMillis));
   const isChanged = values.some(other => TYPES[other.type] && other.expiry !== expiry);
   const stored = memoryBytes === null || TYPES[type].units[0] === 'byte' ? '' : `about ${bytesText(memoryBytes)} · `;
   return html('th', { colspan: 2, scope: 'colgroup' }, title,

@@ -242,6 +242,7 @@ abstract class DataBrowserEdits extends DataBrowserJob {
   }
 
   private void save(String text) {
+    page.awaitCount("#edit[open]", 1);
     browser.write("#edit-text", text);
     page.click("#edit-save");
   }

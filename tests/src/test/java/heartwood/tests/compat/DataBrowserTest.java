@@ -69,6 +69,13 @@ class DataBrowserTest {
   }
 
   @Nested
+  class Races extends DataBrowserRaces {
+    Races() {
+      super(rig);
+    }
+  }
+
+  @Nested
   class Deletion extends DataBrowserDeletion {
     Deletion() {
       super(rig);

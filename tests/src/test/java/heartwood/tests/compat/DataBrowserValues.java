@@ -175,4 +175,29 @@ abstract class DataBrowserValues extends DataBrowserJob {
     assertThat(page.texts("#rows td")).isEqualTo("fast-old|fast-new");
     assertThat(browser.text("#open-key")).doesNotContain("slow");
   }
+
+  @Test
+  void elementThatIsTooLargeToShowHidesNoOther() {
+    String large = "x".repeat(5_000_000);
+    run("HSET hash a 1 large " + large + " z 2", "RPUSH list 1 " + large + " 2");
+
+    for (String key : new String[] {"hash", "list"}) {
+      load("key=" + key);
+
+      page.awaitCount("#rows tr", 3);
+      assertThat(page.texts("#rows td").split("\\|", -1))
+          .containsExactlyInAnyOrder(
+              "1", "2", "More than 4 MB, which is neither shown nor compared.");
+    }
+  }
+
+  @Test
+  void fieldShowsItsOwnTtl() {
+    run("HSET user token t name ann", "HEXPIRE user 9000 FIELDS 1 token");
+
+    load("key=user");
+
+    browser.awaitText("#rows tr:last-child th", "TTL 2 h");
+    assertThat(browser.text("#rows tr:first-child th")).isEqualTo("name");
+  }
 }
