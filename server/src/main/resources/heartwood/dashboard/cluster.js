@@ -3,6 +3,7 @@
 import { isServedDirectlyBy, mayConnectTo, originOf } from './addresses.js';
 import { eventsOf } from './events.js';
 import { History } from './history.js';
+import { hasLostHome, keepMembers, status } from './nodes.js';
 import { Stream } from './stream.js';
 
 /** How fast the log grows is judged over about so many seconds. */
@@ -61,6 +62,9 @@ class View {
 /** The address at which the node that sent the page relays a member's events. */
 const relayOf = name => `${HOME_EVENTS}?node=${name}`;
 
+/** Commands and links must not wait for a node whose events have ended. */
+const findLiveNode = () => status().catch(() => {});
+
 /** Whether a release is older than the one before the page's own. Its nodes are refused as peers, and their reports lack fields. */
 export function isTooOld(release, own) {
   const [minor, ownMinor] = [release, own].map(each => Number(/^0\.(\d+)\./.exec(each)?.[1]));
@@ -99,21 +103,26 @@ export class Cluster {
 
   open() {
     this.close();
-    this.isConnecting = true;
-    this.#homeStream = new Stream([HOME_EVENTS], {
+    this.isConnecting = !hasLostHome();
+    this.#homeStream = hasLostHome() ? null : new Stream([HOME_EVENTS], {
       onEvent: (type, data) => {
         // Behind a load balancer, another node may answer when the page connects again.
         this.home = data.node ?? this.home;
         this.needsToken = this.isConnecting = false;
+        if (type === 'state') {
+          findLiveNode();
+        }
         this.#take(this.home, type, data);
       },
       onLost: isTokenRefused => {
         this.needsToken = isTokenRefused;
         this.isConnecting = false;
-        this.#lose(this.home);
         if (isTokenRefused) {
           this.#listener.onTokenNeeded();
+        } else if (this.views.get(this.home)?.isLive) {
+          findLiveNode();
         }
+        this.#lose(this.home);
       }
     }, this.#authorization);
     this.#listenToMembers(); // The home node may have died while the page was hidden.
@@ -175,7 +184,16 @@ export class Cluster {
 
   /** Keeps one stream for each other member. A removed member's address must not get the token any more. */
   #listenToMembers() {
-    const wanted = this.#routes();
+    const views = [...this.views.values()].filter(view => view.report);
+    const [newest] = views.sort((a, b) => b.isLive - a.isLive || b.report.log.committed - a.report.log.committed);
+    if (!newest) {
+      return;
+    }
+    keepMembers(newest.report.members);
+    if (hasLostHome()) {
+      this.#homeStream?.close();
+    }
+    const wanted = this.#routes(newest.report.members);
     for (const [name, { urls }] of this.#others) {
       if (String(wanted.get(name)) !== String(urls)) {
         this.#leave(name);
@@ -192,15 +210,13 @@ export class Cluster {
    * The addresses of the other members' events. A member's own address outlives the home node. The
    * relay works where the browser cannot reach that address, or does not trust its certificate.
    */
-  #routes() {
-    const views = [...this.views.values()].filter(view => view.report);
-    const [newest] = views.sort((a, b) => b.isLive - a.isLive || b.report.log.committed - a.report.log.committed);
+  #routes(members) {
     const own = this.views.get(this.home)?.report?.members.find(member => member.node === this.home);
     const isDirect = own !== undefined && isServedDirectlyBy(own);
-    const others = (newest?.report.members ?? []).filter(({ node, host, adminPort }) => host && adminPort && node !== this.home);
+    const others = members.filter(({ node, host, adminPort }) => host && adminPort && node !== this.home);
     return new Map(others.map((member, position) => [member.node, [
       ...(isDirect && mayConnectTo(member) ? [`${originOf(member)}/v1/events`] : []),
-      ...(position < MAX_RELAYS ? [relayOf(member.node)] : [])
+      ...(position < MAX_RELAYS && !hasLostHome() ? [relayOf(member.node)] : [])
     ]]).filter(([, urls]) => urls.length > 0));
   }
 
@@ -217,8 +233,14 @@ export class Cluster {
         this.#take(name, type, data);
       },
       onLost: isTokenRefused => {
+        if (this.view(name).isLive) {
+          findLiveNode();
+        }
         this.view(name).refusesToken = isTokenRefused;
         this.#lose(name);
+        if (isTokenRefused && ![...this.views.values()].some(view => view.isLive)) {
+          this.#listener.onTokenNeeded();
+        }
       }
     }, this.#authorization);
   }

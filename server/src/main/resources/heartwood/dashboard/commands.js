@@ -3,6 +3,7 @@
 
 import { hexOf } from './bytes.js';
 import { NoAnswer, ReplyLost, TooLarge, belowFloor, leave, request } from './nodes.js';
+import { Rights, checkOf } from './rights.js';
 
 const USER = 'heartwood-user';
 const PASSWORD = 'heartwood-password';
@@ -43,7 +44,24 @@ export const loginChanges = new EventTarget();
 /** Empty strings stand for the default user without a password. */
 export const keptLogin = () => ({ user: sessionStorage.getItem(USER) ?? '', password: sessionStorage.getItem(PASSWORD) ?? '' });
 
+/** The items of the tab's storage that say as whom, and where, its commands run. */
+export const CONNECTION_ITEMS = [USER, PASSWORD, DATABASE];
+
+/** Whether a node has run commands for this page. */
+export let hasReplies = false;
+
+let rights = new Rights();
+let isStopped = false;
+
+/** From now on no command is sent, and no reply returned. Work that was begun under one login must not go on under another. */
+export function stopCommands() {
+  isStopped = true;
+}
+
+const unlessStopped = () => (isStopped ? new Promise(() => {}) : null);
+
 export function keepLogin(user, password) {
+  rights = new Rights();
   sessionStorage.setItem(USER, user);
   sessionStorage.setItem(PASSWORD, password);
   loginChanges.dispatchEvent(new Event('change'));
@@ -52,33 +70,73 @@ export function keepLogin(user, password) {
 /**
  * Sends commands once, on one connection. The node stops after the first error.
  * With `isTyped`, only bulk strings are strings: OK is `{status: 'OK'}`, and `{error}` and `{integer}` stand for
- * an error in an array and for an integer that a number cannot hold.
+ * an error in an array and for an integer that a number cannot hold. A person has typed such commands, so they
+ * are always sent. Any other command gets its error from the page if the user may not run it.
  *
  * @param {Words[]} commands
  * @param {Options} options
  * @returns {Promise<Result[]>}
  */
 export async function send(commands, options = {}) {
+  if (options.isTyped || (!options.database && commands.every(([name, word]) => name === 'ACL' && word === 'CHECK'))) {
+    return post(commands, options);
+  }
+  const select = options.database ? [['SELECT', options.database]] : [];
+  const asked = rights;
+  const denial = await asked.firstDenial([...select, ...commands], checks => askAll(checks, options.address));
+  if (asked !== rights) {
+    return send(commands, options); // A user has logged in meanwhile.
+  }
+  if (!denial) {
+    return post(commands, options);
+  }
+  if (denial.position < select.length) {
+    throw new Error(denial.error);
+  }
+  const allowed = commands.some(([name]) => name === 'MULTI') ? [] : commands.slice(0, denial.position - select.length);
+  const results = allowed.length > 0 ? await post(allowed, options) : [];
+  return results.length < allowed.length || results.at(-1)?.error ? results : [...results, { error: denial.error }];
+}
+
+/** The replies to checks. One that needs a large request is left to the node. */
+async function askAll(checks, address) {
+  const replies = [];
+  while (replies.length < checks.length) {
+    const batch = firstBatch(checks.slice(replies.length));
+    const results = formOf(batch[0]).length > BATCH_BYTES ? [{ reply: 'OK' }] : await post(batch, { address });
+    replies.push(...results.map(({ reply }) => reply));
+  }
+  return replies;
+}
+
+/** @type {(commands: Words[], options: Options) => Promise<Result[]>} */
+async function post(commands, options) {
+  await unlessStopped();
   const { database = 0, timeoutSeconds = TIMEOUT_SECONDS } = options;
   const login = options.login ?? keptLogin();
   const fields = Object.entries({ ...login, database, timeout: timeoutSeconds, reply: options.isTyped ? 'typed' : 'exact' })
     .filter(([, value]) => value).map(([name, value]) => `${name}=${encoded(value)}`);
   const form = [...commands.map(formOf), ...fields].join('&');
-  const answer = await request(options.mayBeLarge && form.length > BATCH_BYTES ? 'v1/edit' : 'v1/commands', form, timeoutSeconds + 10, options.address);
+  const answer = await request(options.mayBeLarge && form.length > BATCH_BYTES ? 'v1/edit' : 'v1/commands', form, timeoutSeconds + 10, options.address)
+    .finally(unlessStopped);
   const error = answer.error ?? answer.results[0].error;
   if (!options.login && login.password && !login.user && answer.error?.startsWith('ERR ')) {
     keepLogin('', ''); // The password was removed. The commands have not run.
-    return send(commands, options);
+    return post(commands, options);
   }
   if (error?.startsWith('NOAUTH') || answer.error?.startsWith('WRONGPASS')) {
-    if (!options.login && login.password) {
+    if (!options.login && (login.user || login.password || hasReplies)) {
       loginChanges.dispatchEvent(new Event('change'));
     }
     throw new LoginRefused('The data needs a login: choose Log in, or type AUTH with a user and its password into the command bar.');
   }
+  if (!options.isTyped && (answer.error ?? answer.results.at(-1).error)?.startsWith('NOPERM ')) {
+    rights.onRefusal();
+  }
   if (answer.error) {
     throw new Error(answer.error);
   }
+  hasReplies ||= !options.login;
   return answer.results;
 }
 
@@ -164,7 +222,7 @@ export const call = async (words, options = {}) => replyOf((await callAll([words
  *
  * @param {Words[]} commands each with the arguments that it needs
  */
-export const mayRun = async (...commands) => (await callAll(commands.map(words => ['ACL', 'CHECK', ...words]))).every(({ reply }) => reply === 'OK');
+export const mayRun = async (...commands) => (await callAll(commands.map(checkOf))).every(({ reply }) => reply === 'OK');
 
 /** @param {Result} result */
 export function replyOf({ reply, error }) {

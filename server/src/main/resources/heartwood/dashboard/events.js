@@ -85,7 +85,7 @@ export const isLoss = ({ kind }) => kind === 'flush' || kind === 'deletion';
 /** The undo of such an event needs the history before this revision. */
 export const firstLossOf = ({ kind, change }) => (kind === 'flush' ? change.revision : change.firstRevision);
 
-const undoLink = event => html('a', { href: `data.html${linkOfEvent(event)}` }, 'Undo…');
+const undoLink = event => html('a', { class: 'needs-undo', href: `data.html${linkOfEvent(event)}` }, 'Undo…');
 
 /** Makes one line of an election and what led to it. */
 function foldElections(all) {

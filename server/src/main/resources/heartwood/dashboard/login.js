@@ -1,15 +1,24 @@
 // The login form, and the part of the header that says who is logged in. A user opens the data, and
 // with the right to INFO also the status. The admin-token opens the status too. The browser tab keeps
-// both until it is closed.
+// both until it is closed. A login owns what the page shows: when it ends, a new page replaces this one.
 
 import { bytesOf, readable } from './bytes.js';
-import { LoginRefused, keepLogin, keptLogin, loginChanges, send } from './commands.js';
+import { CONNECTION_ITEMS, LoginRefused, callAll, hasReplies, keepLogin, keptLogin, loginChanges, send } from './commands.js';
 import { button, byId } from './data/elements.js';
-import { AUTHORIZATION, TokenNeeded, status } from './nodes.js';
+import { restart, takeReason } from './departure.js';
+import { AUTHORIZATION, TokenNeeded, nodeName, status } from './nodes.js';
+import { checkOf } from './rights.js';
 import { html, say, set } from './svg.js';
 
 const WRONG_TOKEN = 'The token is wrong. Enter the token itself, and not its sha256: hash.';
 const WRONG_LOGIN = 'The user or the password is wrong, or the user is disabled.';
+const ENDED = 'The node no longer accepts your login.';
+
+/** How often a user is checked whose password does not open the status too. */
+const RECHECK_MILLIS = 5000;
+
+/** The undo of a pattern needs all keys. The restore of one key needs only that key. */
+const NEEDS = [['REWIND', 'MATCH', '*', 'TO', '@0'], ['TIMELINE', 'INFO']];
 
 /** The characters that an HTTP header can hold. */
 const HEADER_TEXT = /^[ -~\xa0-\xff]*$/;
@@ -32,6 +41,10 @@ export class Login {
   #needsToken = false;
   /** Counts checks and logins, so that a late answer cannot undo a newer one. */
   #attempt = 0;
+  /** The user whose replies the page shows; empty if none has logged in. */
+  #owner = nameOf(keptLogin());
+  /** Why the form must open, after the last page has lost its login. */
+  #notice = takeReason() === 'refused' ? ENDED : '';
 
   /**
    * @param {boolean} needsUser whether the page shows nothing without a user
@@ -56,11 +69,31 @@ export class Login {
     this.#dialog.addEventListener('close', () => form.reset());
     document.body.append(this.#dialog);
     byId('session').append(this.#who, this.#logIn, this.#logOut);
-    loginChanges.addEventListener('change', () => this.#check(false));
+    loginChanges.addEventListener('change', () => this.#onChange());
+    // Back can return to a page that the browser has kept, while the tab has changed its login on another one.
+    addEventListener('pagehide', () => {
+      const before = credentials();
+      addEventListener('pageshow', () => credentials() === before || restart('changed', Object.keys(sessionStorage)), { once: true });
+    });
+    setInterval(() => this.#owner && !hasBasicLogin() && !document.hidden && this.#check(false), RECHECK_MILLIS);
     this.#check(needsUser);
+    drawRights();
   }
 
-  /** Is called when the node that serves the page has refused the token. */
+  #onChange() {
+    const name = nameOf(keptLogin());
+    if (this.#owner && this.#owner !== (name || 'default')) {
+      restart('changed', [AUTHORIZATION, ...CONNECTION_ITEMS]);
+      return;
+    }
+    if (name !== this.#owner) {
+      this.#owner = name;
+      drawRights();
+    }
+    this.#check(false);
+  }
+
+  /** Is called when a node has refused the token. */
   onTokenRefused() {
     if (!this.#needsToken) {
       this.#check(false);
@@ -73,22 +106,29 @@ export class Login {
       return;
     }
     const attempt = ++this.#attempt;
-    const { password } = keptLogin();
-    const error = await status().then(() => (password || asksForUser ? ping(keptLogin()) : null)).then(() => null, cause => cause);
+    const hasData = Boolean(this.#owner) || hasReplies;
+    const error = await status().then(() => (hasData || asksForUser ? ping(keptLogin()) : null)).then(() => null, cause => cause);
     if (attempt !== this.#attempt) {
       return;
     }
     if (error instanceof TokenNeeded && !this.#needsToken) {
-      if (error.lacksPassword) {
+      if (nodeName || sessionStorage.getItem(AUTHORIZATION)) {
+        restart('refused', []);
+        return;
+      }
+      if (error.lacksPassword && !this.#notice) {
         this.#advice.replaceChildren(...firstUserAdvice());
       }
       this.#needsToken = true;
-      this.#open(sessionStorage.getItem(AUTHORIZATION) ? 'The node no longer accepts your login.' : '');
-      sessionStorage.removeItem(AUTHORIZATION);
-    } else if (error instanceof LoginRefused && asksForUser) {
-      this.#open(password ? WRONG_LOGIN : '');
+      this.#open(this.#notice);
+    } else if (error instanceof LoginRefused && hasData) {
+      restart('refused', hasBasicLogin() ? [] : [AUTHORIZATION]);
+      return;
+    } else if (this.#notice || (error instanceof LoginRefused && asksForUser)) {
+      this.#open(this.#notice);
     }
-    this.#draw(error instanceof LoginRefused && Boolean(password));
+    this.#notice = '';
+    this.#draw();
   }
 
   #open(error = '') {
@@ -111,7 +151,8 @@ export class Login {
       } else {
         await this.#submitApart(token, login);
       }
-      this.#draw(false);
+      this.#draw();
+      drawRights();
       this.#dialog.close();
       if (this.#logIn.hidden) {
         this.#logOut.focus(); // The button that opened the form is gone.
@@ -143,7 +184,7 @@ export class Login {
     await status();
     this.#needsToken = false;
     this.#tokenPart.hidden = true;
-    this.#draw(false);
+    this.#draw();
   }
 
   #explain(error) {
@@ -176,15 +217,31 @@ export class Login {
     input?.select();
   }
 
-  #draw(isRefused) {
-    const { user, password } = keptLogin();
-    const name = user || password ? readable(user || 'default') : '';
+  #draw() {
+    const name = readable(nameOf(keptLogin()));
     const hasToken = Boolean(sessionStorage.getItem(AUTHORIZATION));
-    say(this.#who, this.#needsToken ? '' : isRefused ? `The login of ${name} is no longer valid`
-      : name ? `Logged in as ${name}` : hasToken ? 'Logged in with the token only' : '');
-    set(this.#who, { class: isRefused ? 'alarm' : '' });
-    this.#logIn.hidden = name !== '' && !isRefused && !this.#needsToken;
+    say(this.#who, this.#needsToken ? '' : name ? `Logged in as ${name}` : hasToken ? 'Logged in with the token only' : '');
+    this.#logIn.hidden = name !== '' && !this.#needsToken;
     this.#logOut.hidden = name === '' && !hasToken;
+  }
+}
+
+/** Empty for the default user without a password. */
+const nameOf = ({ user, password }) => user || (password && 'default');
+
+const hasBasicLogin = () => sessionStorage.getItem(AUTHORIZATION)?.startsWith('Basic ');
+
+const credentials = () => JSON.stringify([keptLogin(), sessionStorage.getItem(AUTHORIZATION)]);
+
+/**
+ * Has the style sheet hide the classes needs-undo, needs-restore and needs-history from a user who lacks those rights.
+ * Without a login nothing is hidden, because a link then leads to the form.
+ */
+async function drawRights() {
+  const before = credentials();
+  const [undo, history] = (await callAll(NEEDS.map(checkOf)).catch(() => [])).map(({ reply }) => Array.isArray(reply) && reply[0]);
+  if (credentials() === before) {
+    document.documentElement.dataset.lacks = [undo && 'undo', undo === 'command' && 'restore', history && 'history'].filter(Boolean).join(' ');
   }
 }
 
@@ -202,11 +259,7 @@ function firstUserAdvice() {
   ];
 }
 
-/** Throws LoginRefused unless the login is valid. The user needs no right to PING. */
-const ping = login => send([['PING']], { login });
+/** Throws LoginRefused unless the login is valid. The check needs no right. */
+const ping = login => send([checkOf(['PING'])], { login });
 
-/** A new page has none of the data and commands that this one has shown. */
-function logOut() {
-  sessionStorage.clear();
-  location.replace(location.pathname);
-}
+const logOut = () => restart('changed', [], '');

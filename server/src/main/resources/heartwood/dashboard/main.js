@@ -3,7 +3,6 @@
 // activity, disk and Raft) are one document, so that all outlive the node that served it.
 
 import { Activity } from './activity/screen.js';
-import { originOf } from './addresses.js';
 import { CACHE_CHARTS, CHARTS, Charts, MORE_CHARTS } from './charts.js';
 import { Cluster } from './cluster.js';
 import { CommandBar } from './commandbar.js';
@@ -94,11 +93,7 @@ function drawPicture(picture) {
   say($('slowness'), slowness(picture));
   state.draw(picture, name);
   const live = picture.nodes.filter(({ view }) => view.isLive);
-  const standIn = cluster.views.get(cluster.home)?.isLive ? undefined : live.find(({ view }) => view.isDirect);
-  const dataPage = `${standIn ? `${originOf(standIn.member)}/` : ''}data.html`;
-  interval.dataPage = dataPage;
-  set($('to-data'), { href: dataPage });
-  flushNotice.draw(live.map(({ view }) => view.report), dataPage);
+  flushNotice.draw(live.map(({ view }) => view.report), 'data.html');
   $('busy').hidden = !showsActivity() || picture.nodes.length === 0;
   $('space').hidden = !showsDisk() || picture.nodes.length === 0;
   $('overview').hidden = $('roles').hidden = !showsOverview() || picture.nodes.length === 0;

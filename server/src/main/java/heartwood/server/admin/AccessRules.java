@@ -141,17 +141,16 @@ final class AccessRules {
    */
   String contentPolicy(boolean isTls) {
     StringBuilder policy = new StringBuilder("default-src 'self'; connect-src 'self'");
-    // Strangers get this header too. With only dashboard yes, the page uses this node's relay.
-    boolean hidesMembers = needsToken() && !isTokenSet();
-    for (Member member : hidesMembers ? List.<Member>of() : members.get()) {
-      if (member.adminPort() != 0 && !member.host().isEmpty() && !member.host().contains(":")) {
-        policy
-            .append(isTls ? " https://" : " http://")
-            .append(member.host())
-            .append(':')
-            .append(member.adminPort());
-      }
-    }
+    // Strangers get this header too. With only dashboard yes, it names no host. The page adds a
+    // policy with the hosts after its login, before it reads any data.
+    boolean hidesHosts = needsToken() && !isTokenSet();
+    List<Member> all = members.get();
+    all.stream()
+        .filter(member -> member.adminPort() != 0 && !member.host().isEmpty())
+        .filter(member -> !member.host().contains(":") && !(hidesHosts && all.size() == 1))
+        .map(member -> (hidesHosts ? "*" : member.host()) + ":" + member.adminPort())
+        .distinct()
+        .forEach(place -> policy.append(isTls ? " https://" : " http://").append(place));
     return policy
         .append("; frame-ancestors 'none'; base-uri 'none'; form-action 'self'")
         .toString();

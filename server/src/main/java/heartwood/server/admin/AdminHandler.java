@@ -66,6 +66,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** The header that says why a command has no reply: {@code lost} or {@code too-large}. */
   private static final String NO_REPLY = "heartwood-no-reply";
 
+  private static final Reply NEEDS_LOGIN = new Reply.SimpleError("NOAUTH Authentication required.");
+
   static final String LAST_EVENT_ID = "last-event-id";
 
   /** What a user may GET without the token. */
@@ -324,6 +326,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private @Nullable FullHttpResponse run(
       ChannelHandlerContext context, FullHttpRequest request, CommandRequest wanted) {
+    if (wanted.isOfAnonymousPage() && !users.lacksPassword()) {
+      // A page learns in this way that it needs a login. That is no failure of a client.
+      return ok(JSON, wanted.json(List.of(NEEDS_LOGIN)) + "\n");
+    }
     CompletableFuture<List<Reply>> call = commands.apply(wanted, reservation);
     running = call;
     call.whenCompleteAsync(

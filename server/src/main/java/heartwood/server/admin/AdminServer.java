@@ -194,7 +194,7 @@ public final class AdminServer implements AutoCloseable {
                                 group,
                                 wanted.commands(),
                                 wanted.clientName(),
-                                wanted.setupCount(),
+                                wanted.loginCount(),
                                 wanted.timeoutSeconds(),
                                 reservation),
                         proxy.newHeapReservation(),

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.resp.Bytes;
 import heartwood.resp.Reply;
 import heartwood.server.command.acl.User;
+import heartwood.server.report.PageRequests;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -101,7 +102,9 @@ record CommandRequest(
     return new CommandRequest(
         commands.stream().map(CommandRequest::bytesOf).toList(),
         setupCount,
-        request.headers().contains(HttpHeaderNames.ORIGIN) ? "heartwood-browser" : "heartwood-http",
+        request.headers().contains(HttpHeaderNames.ORIGIN)
+            ? PageRequests.CLIENT_NAME
+            : "heartwood-http",
         isBatch,
         isTyped || first(fields, "reply").contains("exact"),
         isTyped,
@@ -172,6 +175,20 @@ record CommandRequest(
     all.add(0, bytesOf(auth));
     return new CommandRequest(
         all, setupCount + 1, clientName, isBatch, isExact, isTyped, timeoutSeconds);
+  }
+
+  /** How many commands must run before the connection can get its name. */
+  int loginCount() {
+    return (int)
+        commands.stream().limit(setupCount).filter(words -> changesUser(textOf(words))).count();
+  }
+
+  /** Whether a page sends this by itself, and without a login. What a person enters is typed. */
+  boolean isOfAnonymousPage() {
+    return clientName.equals(PageRequests.CLIENT_NAME)
+        && !isTyped
+        && commands.stream()
+            .noneMatch(words -> changesUser(textOf(words.subList(0, Math.min(3, words.size())))));
   }
 
   private static boolean changesUser(List<String> words) {

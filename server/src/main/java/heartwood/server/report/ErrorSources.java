@@ -13,7 +13,7 @@ import java.util.Map;
  * each request is one too. A successful command never comes here. Thread-safe.
  *
  * <p>The rest of an error's text is not kept, because it may hold a value or a password. {@link
- * RoutineErrors} are not counted.
+ * RoutineErrors} and {@link PageRequests} are not counted.
  *
  * <p>Sources rank by their errors of the last minute, and then by their totals, so that a fault of
  * last week does not hide today's. That is why this does not use {@link HeavyKeys}, whose weights
@@ -105,7 +105,7 @@ public final class ErrorSources {
    * @param word see {@link ErrorCounts#wordOf}
    */
   void add(String word, String command, Caller caller, boolean isForwarded) {
-    if (RoutineErrors.WORDS.contains(word)) {
+    if (RoutineErrors.WORDS.contains(word) || PageRequests.areSentBy(caller)) {
       return;
     }
     add(

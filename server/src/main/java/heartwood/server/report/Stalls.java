@@ -75,6 +75,9 @@ final class Stalls {
    * @param isInBackground whether it ran on a reader thread or in slices
    */
   void onSlowCommand(CommandSpec command, Caller caller, long nanos, boolean isInBackground) {
+    if (isInBackground && PageRequests.areSentBy(caller)) {
+      return;
+    }
     // EXEC has this flag too, but it may consist of very many quick commands.
     if (!command.has(CommandFlag.SKIP_SLOWLOG) || command.carried() != null) {
       Code code =

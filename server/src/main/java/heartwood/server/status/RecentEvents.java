@@ -7,6 +7,7 @@ import heartwood.server.keyspace.event.DestructiveWrites.Undo;
 import heartwood.server.report.Days;
 import heartwood.server.report.MassDeletion;
 import heartwood.server.report.NodeReport.Event;
+import heartwood.server.report.PageRequests;
 import heartwood.server.report.SlowLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class RecentEvents {
   private static final int MAX_EVENTS = 50;
   private static final int MAX_SLOW = 5;
+  private static final int SEARCHED_SLOW = 128;
   private static final int MAX_INCIDENTS = 20;
   private static final int MAX_MISSING = 10;
 
@@ -192,7 +194,11 @@ final class RecentEvents {
    * who sees events may read the data.
    */
   private void lookAtSlowCommands() {
-    List<SlowLog.Entry> latest = slowLog.latest(MAX_SLOW);
+    List<SlowLog.Entry> latest =
+        slowLog.latest(SEARCHED_SLOW).stream()
+            .filter(slow -> !PageRequests.mayInclude(slow))
+            .limit(MAX_SLOW)
+            .toList();
     for (int i = latest.size() - 1; i >= 0; i--) {
       SlowLog.Entry slow = latest.get(i);
       if (slow.id() >= lastSlowId) {

@@ -2,6 +2,7 @@
 
 import { readable } from '../bytes.js';
 import { call } from '../commands.js';
+import { isDenied } from '../rights.js';
 import { count } from '../words.js';
 import { counted } from './elements.js';
 import { hasParts, hasSelector, optionWords, patternWords } from './plan.js';
@@ -24,9 +25,6 @@ export const authorText = (user, client) =>
 
 /** The address and the connection of a write. Either is null if it is unknown, or hidden from this user. */
 export const senderText = (address, connection) => [address, connection && `connection ${connection}`].filter(Boolean).join(' · ');
-
-/** Whether the user lacks a right. A request that needs fewer may still work. */
-export const isDenied = error => error.message.startsWith('NOPERM ');
 
 /**
  * The users and client names that wrote in a plan's interval and keys, whichever of them it undoes. The busiest come first.

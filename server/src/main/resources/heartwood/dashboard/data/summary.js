@@ -110,7 +110,7 @@ function makeUndos(row, actions) {
   const undo = fieldsOf(row.undo);
   const plan = planOfRow(undo, row.db);
   const subject = `${shown(row.pattern)} ${row.field === null ? row.change : shown(row.field)}`;
-  const offer = (text, offered) => button({ 'aria-label': `${text} ${clipped(subject)}` }, () => actions.onUndo(offered), text);
+  const offer = (text, offered) => button({ class: 'needs-undo', 'aria-label': `${text} ${clipped(subject)}` }, () => actions.onUndo(offered), text);
   const ofSuspects = row.suspects.length > 0 ? { ...plan, addresses: row.suspects, onConflict: plan.onConflict ?? 'merge' } : plan;
   return [row.interval ? offer(`Undo only the time of ${ruleText(fieldsOf(row.rule))}…`, { ...ofSuspects, to: row.interval[0], until: row.interval[1] }) : '',
     offer('Undo…', plan),

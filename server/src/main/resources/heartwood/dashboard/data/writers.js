@@ -2,9 +2,10 @@
 
 import { readable } from '../bytes.js';
 import { call } from '../commands.js';
+import { isDenied } from '../rights.js';
 import { html, say } from '../svg.js';
 import { clock } from '../words.js';
-import { authorText, countAuthors, isDenied } from './authors.js';
+import { authorText, countAuthors } from './authors.js';
 import { button, counted, dateOf, fieldsOf, some, timeOf } from './elements.js';
 import { literal } from './globs.js';
 import { linkOf, linkOfRange } from './links.js';
@@ -184,7 +185,7 @@ function makeRow(row, dataPage) {
   const { kind, database, millis, keys, what, who, undo } = row;
   return html('li', { 'data-kind': kind, class: undo ? null : 'quiet' },
     html('span', {}, millis ? html('time', {}, timesText(row)) : '', ' ', html('b', {}, keys), database === 0 ? '' : ` in db ${database}`),
-    undo ? html('a', { href: dataPage + linkOf(undo, true) }, 'Undo…') : '',
+    undo ? html('a', { class: 'needs-undo', href: dataPage + linkOf(undo, true) }, 'Undo…') : '',
     what ? html('code', {}, what) : '',
     html('small', {}, KINDS[kind] ? `${KINDS[kind]}: ` : '', who, undo?.warnings?.length > 0 ? `. ${undo.warnings.join(' ')}` : ''));
 }

@@ -88,6 +88,9 @@ class DashboardSettingTest {
         new Member("n2", "voter", "secret-host", 1, 2, 3, 4, true, "online", 0, 1, 0, 0);
 
     assertThat(new AccessRules(() -> config, () -> List.of(member)).contentPolicy(false))
+        .contains("connect-src 'self';");
+    assertThat(new AccessRules(() -> config, () -> List.of(member, member)).contentPolicy(false))
+        .contains("connect-src 'self' http://*:4;")
         .doesNotContain("secret");
   }
 

@@ -66,6 +66,16 @@ final class Browser implements AutoCloseable {
     ask("Network.setBlockedURLs", new JSONObject().put("urls", List.of(patterns)));
   }
 
+  /** From now on, new requests to these addresses get no answer. A star stands for any text. */
+  void hang(String pattern) {
+    JSONObject matching = new JSONObject().put("urlPattern", pattern);
+    ask("Fetch.enable", new JSONObject().put("patterns", List.of(matching)));
+  }
+
+  void endHang() {
+    ask("Fetch.disable", new JSONObject());
+  }
+
   /** Loads an address again or for the first time, and waits until the old page is gone. */
   void load(String url) {
     navigate("about:blank");

@@ -213,7 +213,9 @@ class CommandBarTest extends ClusterPerClass {
 
     assertThat(type("AUTH viewer look")).isEqualTo("OK");
     assertThat(type("SET k v")).contains("NOPERM User viewer");
-    assertThat(type("RESET")).isEqualTo("RESET");
+    browser.enter("#line", "RESET");
+    browser.await(
+        "document.querySelector('#who')?.textContent === '' && !document.querySelector('#log-in').hidden");
     assertThat(type("ACL WHOAMI")).isEqualTo("\"default\"");
   }
 
@@ -296,6 +298,9 @@ class CommandBarTest extends ClusterPerClass {
   void commandsWorkAfterThePasswordWasRemoved() {
     client.aclSetUser("default", "resetpass", ">sesame");
     try {
+      browser.enter("#line", "PING");
+      browser.awaitText("#login-error", "no longer accepts your login");
+      browser.click("#login-close");
       assertThat(type("PING")).contains("type AUTH");
       assertThat(type("AUTH sesame")).isEqualTo("OK");
     } finally {

@@ -112,7 +112,8 @@ class DashboardTest {
       browser.awaitText("#reply", "takes one key");
       browser.enter("#line", "AUTH some pw");
 
-      browser.awaitText("#disk-status", "Unknown from database 1 on. NOPERM");
+      browser.awaitText(
+          "#disk-status", "Unknown from database 1 on. Your user needs the right +select.");
       assertThat(browser.text("#prefixes")).contains("app:user:*").doesNotContain("thumb");
       assertThat(browser.errors()).isEmpty();
     }

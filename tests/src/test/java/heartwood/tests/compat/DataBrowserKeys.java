@@ -131,9 +131,9 @@ abstract class DataBrowserKeys extends DataBrowserJob {
 
     browser.enter("#line", "AUTH viewer look");
 
-    browser.awaitText("#value-summary", "NOPERM");
-    browser.awaitText("#moment-error", "NOPERM");
-    browser.awaitText("#versions-note", "NOPERM");
+    browser.awaitText("#value-summary", "Your user has no right to this key.");
+    browser.awaitText("#moment-error", "Your user needs the right +timeline|info.");
+    browser.awaitText("#versions-note", "Your user needs the right +history.");
     assertThat(browser.text("#open-key")).doesNotContain("secret");
     page.click("[data-key='open:1']");
     page.awaitTexts("#rows td", "a");
