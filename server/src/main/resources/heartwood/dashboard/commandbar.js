@@ -2,11 +2,12 @@
 // is typed here is never sent twice.
 
 import { quoted, wordsOf } from './bytes.js';
-import { keepLogin, selectDatabase, selectedDatabase, send } from './commands.js';
+import { keepLogin, send } from './commands.js';
 import { NoAnswer, nodeName, status } from './nodes.js';
 import { helpText } from './shell/help.js';
 import { viewOf } from './shell/views.js';
 import { say, set } from './svg.js';
+import { changeView, selectedDatabase, viewChanges } from './view.js';
 
 /** Longer replies are shown above the input, at full width. */
 const SHORT_REPLY = 60;
@@ -41,7 +42,7 @@ export class CommandBar {
   #recallDepth = 0;
   #draft = '';
 
-  /** The last command, if it was held back with a warning. */
+  /** The last command and its database, if it was held back with a warning. */
   #warned = null;
 
   /**
@@ -65,6 +66,7 @@ export class CommandBar {
         this.#line.focus();
       }
     });
+    viewChanges.addEventListener('change', () => this.drawLabel());
     // The first status names the other members, which are needed once this node has failed.
     Promise.allSettled([status()]).then(() => this.drawLabel());
   }
@@ -140,8 +142,9 @@ export class CommandBar {
   /** @param {string[]} words */
   async #run(words) {
     const name = words[0].toUpperCase();
-    const warning = this.#warned === JSON.stringify(words) ? null : await warningOf(name, words);
-    this.#warned = warning && JSON.stringify(words);
+    const id = JSON.stringify([selectedDatabase(), words]);
+    const warning = this.#warned === id ? null : await warningOf(name, words);
+    this.#warned = warning && id;
     if (warning) {
       throw new Error(`Not sent: ${warning}. Enter it again to run it.`);
     }
@@ -149,7 +152,7 @@ export class CommandBar {
       const reply = await runOnce([words], { login: {} });
       this.#multi = null;
       keepLogin('', '');
-      selectDatabase(0);
+      changeView({ database: 0 });
       return reply;
     }
     if (this.#multi) {
@@ -165,7 +168,7 @@ export class CommandBar {
     // The node checks SELECT and AUTH. The tab keeps their effect only if it accepts them.
     const reply = await runOnce([words], name === 'AUTH' ? { login: {} } : { database: selectedDatabase() });
     if (name === 'SELECT') {
-      selectDatabase(Number(words[1]));
+      changeView({ database: Number(words[1]) });
     } else if (name === 'AUTH') {
       keepLogin(words.length > 2 ? words[1] : '', words.at(-1));
     }

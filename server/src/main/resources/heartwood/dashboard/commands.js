@@ -1,5 +1,5 @@
 // Runs commands through the admin port. Each request has a connection of its own, so the browser
-// tab keeps the database and the login. Words and the strings in replies are bytes (bytes.js).
+// tab keeps the login. Words and the strings in replies are bytes (bytes.js).
 
 import { hexOf } from './bytes.js';
 import { NoAnswer, ReplyLost, TooLarge, belowFloor, leave, request } from './nodes.js';
@@ -7,7 +7,6 @@ import { Rights, checkOf } from './rights.js';
 
 const USER = 'heartwood-user';
 const PASSWORD = 'heartwood-password';
-const DATABASE = 'heartwood-database';
 
 export const DATABASE_COUNT = 16;
 
@@ -28,12 +27,6 @@ const PASSING = /^(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|OOM(?!.*'max-data-bytes')
  * @typedef {{reply?: any, error?: string}} Result
  * @typedef {{address?: string, database?: number, timeoutSeconds?: number, mayBeLarge?: boolean, isTyped?: boolean, login?: {user?: string, password?: string}}} Options
  */
-
-/** The number of the database that the tab has selected. */
-export const selectedDatabase = () => Number(sessionStorage.getItem(DATABASE));
-
-/** @param {number} database */
-export const selectDatabase = database => sessionStorage.setItem(DATABASE, String(database));
 
 /** The node refuses the user or the password, or needs one. */
 export class LoginRefused extends Error {}

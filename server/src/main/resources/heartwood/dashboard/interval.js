@@ -5,60 +5,81 @@ import { button, byId, dateOf, timeOf } from './data/elements.js';
 import { rangeOf } from './data/moments.js';
 import { RECENT_MILLIS, writerList } from './data/writers.js';
 import { html, say, set } from './svg.js';
+import { changeView, readView, viewChanges } from './view.js';
 import { clock } from './words.js';
 
 /** In seconds. The live span grows to 15 minutes. */
 const SPANS = { Live: 0, '1 hour': 3600, '3 hours': 3 * 3600, '12 hours': 12 * 3600, '2 days': 48 * 3600 };
 
 export class Interval {
-  span = 0;
-  /** @type {{from: number, until: number} | null} the first and the last second, since 1970 */
-  chosen = null;
   dataPage = 'data.html';
-  #onChange;
   #login = '';
   #hasWriters = false;
+  /** The time that is drawn, as text. */
+  #drawn = '';
 
-  /** @param {() => void} onChange */
-  constructor(onChange) {
-    this.#onChange = onChange;
-    byId('spans').append(...Object.entries(SPANS).map(([name, span]) => button({ value: span, 'aria-pressed': span === 0 }, () => {
-      this.span = span;
-      this.#show(null);
-    }, name)));
+  constructor() {
+    byId('spans').append(...Object.entries(SPANS).map(([name, span]) => button({ value: span }, () => this.#change({ span, interval: null }), name)));
     byId('interval').addEventListener('submit', event => {
       event.preventDefault();
       this.choose(Date.parse(byId('from').value) / 1000, Date.parse(byId('until').value) / 1000);
     });
     byId('read-writers').addEventListener('click', () => this.#showWriters());
     loginChanges.addEventListener('change', () => this.#hasWriters && this.#login !== JSON.stringify(keptLogin()) && this.#showWriters());
+    viewChanges.addEventListener('change', () => this.#draw() && this.#hasWriters && this.#showWriters());
+    this.#draw();
   }
 
-  /** Reads the writers, unless they are shown already. They are not read again by themselves, because that costs the node up to seconds. */
-  offerWriters() {
-    if (!this.#hasWriters) {
+  /** In seconds. */
+  get span() {
+    const { span } = readView();
+    return Object.values(SPANS).includes(span) ? span : 0;
+  }
+
+  get chosen() {
+    return readView().interval;
+  }
+
+  /**
+   * Reads the writers, unless they are shown already. They are not read again by themselves, because that costs the node up to seconds.
+   *
+   * @param {boolean} isOverview the other screens read them only for a time that the user has chosen
+   */
+  offerWriters(isOverview) {
+    if (!this.#hasWriters && (isOverview || this.chosen || this.span > 0)) {
       this.#showWriters();
     }
   }
 
   /** Takes two seconds since 1970, in any order. */
   choose(one, other) {
-    this.#show({ from: Math.floor(Math.min(one, other)), until: Math.floor(Math.max(one, other)) });
+    this.#change({ interval: { from: Math.floor(Math.min(one, other)), until: Math.floor(Math.max(one, other)) } });
+  }
+
+  #change(changes) {
+    if (!changeView(changes)) {
+      this.#showWriters();
+    }
   }
 
   /** The live span lists all events, because the last one may be old. */
   includes({ atMillis }, nowSecond) {
     const second = Math.floor(atMillis / 1000);
-    return this.chosen ? this.chosen.from <= second && second <= this.chosen.until : this.span === 0 || second > nowSecond - this.span;
+    const { chosen, span } = this;
+    return chosen ? chosen.from <= second && second <= chosen.until : span === 0 || second > nowSecond - span;
   }
 
-  #show(chosen) {
-    this.chosen = chosen;
-    [...byId('spans').children].forEach(each => set(each, { 'aria-pressed': !chosen && Number(each.value) === this.span }));
+  /** Returns whether the time has changed. */
+  #draw() {
+    const { chosen, span } = this;
+    if (this.#drawn === JSON.stringify([chosen, span])) {
+      return false;
+    }
+    this.#drawn = JSON.stringify([chosen, span]);
+    [...byId('spans').children].forEach(each => set(each, { 'aria-pressed': !chosen && Number(each.value) === span }));
     byId('interval').hidden = !chosen;
     Object.entries(chosen ?? {}).forEach(([id, second]) => { byId(id).value = `${dateOf(second * 1000)}T${clock(second * 1000)}`; });
-    this.#showWriters();
-    this.#onChange();
+    return true;
   }
 
   async #showWriters() {

@@ -20,8 +20,10 @@ import { pictureOf } from './picture.js';
 import { Ring } from './ring.js';
 import { State } from './state.js';
 import { say, set } from './svg.js';
+import { linkTo, readView, viewChanges } from './view.js';
 import { Way } from './way.js';
 import { count, list } from './words.js';
+import './pastes.js';
 import './theme.js';
 
 /** The nodes send ten frames a second; more pictures would show nothing new. */
@@ -35,9 +37,9 @@ const FAILING_SECONDS = 10;
 
 const $ = id => document.getElementById(id);
 
-const showsRaft = () => ['#raft', '#cluster'].includes(location.hash);
-const showsActivity = () => location.hash === '#activity';
-const showsOverview = () => !showsRaft() && !showsActivity() && !showsDisk();
+const showsRaft = () => readView().screen === 'raft';
+const showsActivity = () => readView().screen === 'activity';
+const showsOverview = () => readView().screen === 'overview';
 
 const cluster = new Cluster({
   onChange: () => { isChanged = true; },
@@ -62,7 +64,7 @@ const faults = new Faults({
 }, cluster);
 const messages = new Messages(ring);
 const way = new Way($('way-name'), $('way'));
-const interval = new Interval(() => { isChanged = true; });
+const interval = new Interval();
 const charts = new Charts($('charts'), CHARTS, $('at'), cluster.history, interval);
 const cacheCharts = new Charts($('cache-charts'), CACHE_CHARTS, $('cache-at'), cluster.history, interval);
 const events = new Events($('events'), $('moreevents'), second => {
@@ -102,10 +104,6 @@ function drawPicture(picture) {
   }
   $('cluster').hidden = !showsRaft() || picture.nodes.length === 0;
   $('time').hidden = $('figures').hidden = picture.nodes.length === 0;
-  set($('to-overview'), { 'aria-current': showsOverview() ? 'page' : null });
-  set($('to-activity'), { 'aria-current': showsActivity() ? 'page' : null });
-  set($('to-disk'), { 'aria-current': showsDisk() ? 'page' : null });
-  set($('to-raft'), { 'aria-current': showsRaft() ? 'page' : null });
   if (showsRaft()) {
     ring.draw(picture);
     faults.draw(picture);
@@ -120,9 +118,9 @@ function drawPicture(picture) {
     if (!$('cache').hidden) {
       cacheCharts.draw(cluster.events);
     }
-    if (live.length > 0) {
-      interval.offerWriters();
-    }
+  }
+  if (live.length > 0) {
+    interval.offerWriters(showsOverview());
   }
   const end = cluster.history.end();
   charts.draw(cluster.events);
@@ -164,10 +162,23 @@ $('morecharts').addEventListener('click', () => {
   say($('morecharts'), showsAll ? 'Show fewer' : 'Show apply queue, memory, disk, history size');
 });
 
-addEventListener('hashchange', () => { isChanged = true; });
+/** The link of a screen keeps the rest of the view. */
+function drawScreenLinks() {
+  const view = readView();
+  for (const screen of ['overview', 'activity', 'disk', 'raft']) {
+    set($(`to-${screen}`), { href: linkTo({ ...view, screen }), 'aria-current': screen === view.screen ? 'page' : null });
+  }
+  set($('to-errors'), { href: linkTo({ ...view, screen: 'activity' }) });
+}
+
+viewChanges.addEventListener('change', () => {
+  isChanged = true;
+  drawScreenLinks();
+});
 
 // A browser allows six connections to a node, all tabs together: hidden ones let go.
 document.addEventListener('visibilitychange', () => (document.hidden ? cluster.close() : cluster.open()));
 
+drawScreenLinks();
 cluster.open();
 requestAnimationFrame(draw);

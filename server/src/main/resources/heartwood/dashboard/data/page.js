@@ -1,4 +1,4 @@
-// The data browser. This file holds what the user has chosen, and has each pane show it.
+// The data browser. Its controls change the view in the address (../view.js), and this file has each pane show that view.
 //
 //   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js or query.js; results.js has the table
 //                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws, editor.js, edits.js and saving.js write
@@ -11,67 +11,70 @@
 // ../decode/decoder.js turns serialized and compressed values into text. decoded.js shows that text in the dialogs.
 
 import { clientAddressesOf } from '../addresses.js';
-import { quoted } from '../bytes.js';
 import { CommandBar } from '../commandbar.js';
-import { DATABASE_COUNT, callAll, selectDatabase, selectedDatabase, send } from '../commands.js';
+import { DATABASE_COUNT, LoginRefused, callAll, send } from '../commands.js';
 import { FlushNotice } from '../flushes.js';
 import { Login } from '../login.js';
 import { TokenNeeded, status } from '../nodes.js';
 import { html, say, set } from '../svg.js';
+import { LISTS, changeView, readView, viewChanges } from '../view.js';
 import { ChangesPane } from './changes.js';
 import { DeleteDialog } from './deleter.js';
 import { byId, counted } from './elements.js';
-import { fieldsOfPlan, linkOf, numberIn, planOfFields } from './links.js';
+import { linkOf } from './links.js';
 import { planOfDeletion, planOfFlush } from './losses.js';
 import { Moments, at, rangeOf } from './moments.js';
 import { QueryForm } from './query.js';
 import { RestoreDialog } from './restore.js';
-import { ChangeScan, KeyScan, searchOf, searchedBytes } from './scan.js';
+import { ChangeScan, KeyScan, searchOf } from './scan.js';
 import { Tree } from './tree.js';
 import { TYPES } from './types.js';
 import { ValuePane } from './value.js';
 import { Versions } from './versions.js';
 import { RECENT_MILLIS, readWriters, timesText, writerList } from './writers.js';
+import '../pastes.js';
 import '../theme.js';
 
 const STATUS_MILLIS = 2000;
-const LISTS = ['keys', 'query', 'changes'];
 
-/** The open key, as bytes; null if there is none. */
-let openKey = null;
-/** What the tree shows: one of LISTS. */
-let shownList = 'keys';
+/** @typedef {import('../view.js').View} View */
+
+/** The view that the panes show, and that their buttons act on. It follows the address once the moments are found. */
+let drawn = readView();
+/** Whether the panes wait for the moments. They are then all drawn again. */
+let isWaiting = true;
 /** Whether the versions must be read again, because there may be new ones. */
 let isStale = true;
-/** The plan that the address of the page names, so that a reload resumes it. */
-let openPlan = null;
+/** Whether the dialog has yet to show the plan of the address. */
+let isPlanDue = true;
+/** Whether the summary gets the focus once it is drawn, because the button that had it is gone by then. */
+let isSummaryAwaited = false;
 let clientAddresses = 'PORT';
 let countsLoad = 0;
-/** The rows that the slider marks: those of the last hour, and those that the list of changes has shown last. */
+/** The rows that the slider marks: those of the last hour, and those of the list of changes. */
 const markedRows = { recent: [], listed: [] };
 
-const moments = new Moments(drawAll);
+const moments = new Moments(enter);
 const tree = new Tree(choose);
-const query = new QueryForm(() => {
-  openKey = null;
-  drawAll();
-}, choose);
+const query = new QueryForm(changes => enter({ ...changes, key: null }), choose);
 const value = new ValuePane(newKey => {
-  openKey = newKey ?? openKey;
+  changeView({ key: newKey ?? readView().key });
   refresh();
 });
 const versions = new Versions(moments, showSimilar);
-const changes = new ChangesPane({ onKey: choose, onUndo: plan => restore.open(plan) }, drawPanes);
+const changes = new ChangesPane({ onKey: choose, onUndo: plan => restore.open(plan) }, () => isWaiting || drawPanes(drawn));
 const commandBar = new CommandBar(byId('command'), refresh);
 const flushNotice = new FlushNotice();
 const login = new Login(true, () => {
-  readAddress();
+  isPlanDue = true;
+  refresh();
   markRecentWriters();
 });
 const restore = new RestoreDialog({
   onPlan(plan) {
-    openPlan = plan?.key === undefined ? plan : null;
-    writeAddress();
+    const shared = plan?.key === undefined ? plan : null;
+    // Opening the dialog is a step, and so is closing it.
+    changeView({ plan: shared, notice: null }, shared ? readView().plan !== null : byId('restore').open);
   },
   onWritten(isComplete) {
     if (isComplete) {
@@ -85,21 +88,87 @@ const restore = new RestoreDialog({
 const deleter = new DeleteDialog({ onWritten: refresh, onUndo: plan => restore.open(plan), addresses: () => clientAddresses });
 
 function refresh() {
-  isStale = true;
-  moments.move();
+  isStale = isWaiting = true;
+  show();
 }
 
-function drawAll() {
-  commandBar.drawLabel();
-  drawDatabases();
-  value.offerNewKey(selectedDatabase(), moments.first.word === null);
-  drawTree();
-  drawKey();
+/**
+ * Changes the view. If the user asks for the same one again, its data is read again.
+ *
+ * @param {Partial<View>} parts
+ */
+function enter(parts, isSameStep = false) {
+  if (!changeView(parts, isSameStep)) {
+    refresh();
+  }
+}
+
+/** A change of the list also enters the search that has been typed. */
+const changeList = parts => enter({ find: byId('find').value, ...parts });
+
+async function show() {
+  isWaiting ||= ['at', 'compare', 'list'].some(part => drawn[part] !== readView()[part]);
+  if (!isWaiting) {
+    draw(readView());
+  } else if (await moments.find(readView())) {
+    draw({ ...readView(), ...moments.words });
+    changeView(moments.words, true);
+    openDuePlan();
+  }
+}
+
+/**
+ * Draws the parts of a view that have changed.
+ *
+ * @param {View} view
+ */
+function draw(view) {
+  const old = isWaiting ? null : drawn;
+  const differs = (...parts) => old === null || parts.some(part => old[part] !== view[part]);
+  drawn = view;
+  isWaiting = false;
+  drawControls(view);
+  if (differs('span')) {
+    moments.draw(view.span);
+  }
+  if (differs('database')) {
+    drawDatabases();
+    value.offerNewKey(view.database, view.at === null && moments.areKnown);
+  }
+  if (differs('database', 'find', 'type', 'index', 'query')) {
+    drawList(view);
+  }
+  if (differs('database', 'key')) {
+    drawKey(view);
+  }
+  markUnentered();
+}
+
+/** @param {View} view */
+function drawControls(view) {
+  const { list } = view;
+  byId('database').value = view.database;
+  byId('span').value = view.span;
+  byId('key-type').value = view.type;
+  LISTS.forEach(each => set(byId(`show-${each}`), { 'aria-pressed': each === list }));
+  byId('find-form').hidden = list === 'query';
+  byId('key-type').hidden = list !== 'keys';
+  byId('query-form').hidden = list !== 'query';
+  // The default is the text that was entered. What the user is typing stays until that changes.
+  for (const name of ['find', 'query'].filter(each => byId(each).defaultValue !== view[each])) {
+    Object.assign(byId(name), { value: view[name], defaultValue: view[name] });
+  }
+}
+
+/** Hides the buttons that would act on another search or time than the fields have. */
+function markUnentered() {
+  const isUnentered = ['find', 'first-text', 'second-text'].map(byId).some(input => !input.form.hidden && input.value !== input.defaultValue);
+  byId('main').classList.toggle('unentered', isUnentered);
+  say(byId('enter-hint'), isUnentered ? 'Press Enter to apply what you have typed.' : '');
 }
 
 async function drawDatabases() {
   const load = ++countsLoad;
-  byId('database').value = selectedDatabase();
   const options = [...byId('database').options];
   // The counts only decorate the list: the tree reports a database that cannot be read.
   // They are sent once, because a retry could lose the SELECT before a count.
@@ -112,49 +181,48 @@ async function drawDatabases() {
   }
 }
 
-function drawTree() {
-  const { first, second, isComparing } = moments;
-  const search = searchOf(byId('find').value);
-  LISTS.forEach(list => set(byId(`show-${list}`), { 'aria-pressed': list === shownList }));
-  byId('find-form').hidden = shownList === 'query';
-  byId('key-type').hidden = shownList !== 'keys';
-  byId('query-form').hidden = shownList !== 'query';
-  byId('restore-changes').hidden = shownList !== 'changes' || !isComparing;
+/** @param {View} view */
+function drawList(view) {
+  const { database, list, type } = view;
+  const { first, second, isComparing, areKnown } = moments;
+  const search = searchOf(view.find);
+  byId('restore-changes').hidden = list !== 'changes' || !isComparing || !areKnown;
   byId('change-writers').replaceChildren();
+  markWriters({ listed: [] });
   changes.clear();
-  const isSearchOfNow = shownList === 'keys' && first.word === null && search.name !== null;
-  deleter.offer(isSearchOfNow ? { database: selectedDatabase(), pattern: search.pattern, type: byId('key-type').value } : null);
-  if (shownList === 'keys') {
-    tree.show(new KeyScan(selectedDatabase(), first, { ...search, type: byId('key-type').value }));
-  } else if (shownList === 'query') {
-    tree.show(query.scan(selectedDatabase(), first));
+  query.clear();
+  const isSearchOfNow = list === 'keys' && areKnown && first.word === null && search.name !== null;
+  deleter.offer(isSearchOfNow ? { database, pattern: search.pattern, type } : null);
+  if (!areKnown) {
+    tree.clear('The data of this time cannot be read. Enter another time, or now.');
+  } else if (list === 'keys') {
+    tree.show(new KeyScan(database, first, { ...search, type }));
+  } else if (list === 'query') {
+    tree.show(query.scan(view, first));
   } else if (isComparing) {
-    tree.show(new ChangeScan(selectedDatabase(), first, second, search));
-    listChanges({ to: first.revision, until: second.revision, moments: [first.word, second.word ?? 'now'] }, search.pattern);
+    tree.show(new ChangeScan(database, first, second, search));
+    listChanges({ to: first.revision, until: second.revision, moments: [first.word, second.word ?? 'now'], database, pattern: search.pattern });
   } else {
     tree.clear('These are the writers of the last hour. Move the first slider back to see what has changed since then.');
     const note = byId('change-writers').appendChild(html('p', { class: 'note' }, 'Reading…'));
-    rangeOf(-RECENT_MILLIS).then(range => note.isConnected && listChanges(range, search.pattern),
+    rangeOf(-RECENT_MILLIS).then(range => note.isConnected && listChanges({ ...range, database, pattern: search.pattern }),
       error => [note, byId('changes-status')].forEach(each => say(each, error.message)));
   }
 }
 
-function listChanges(interval, pattern) {
-  const range = { ...interval, database: selectedDatabase(), pattern };
+/** @param {import('./writers.js').Range} range */
+function listChanges(range) {
   byId('change-writers').replaceChildren(writerList(range, { onRows: rows => markWriters({ listed: rows }) }));
   changes.show(range);
 }
 
 /** Leads from a version of the open key to the summary of the keys with its prefix. The mistake may have begun before that version. */
 async function showSimilar(millis) {
-  const [prefix] = /^[\w.-]+:/.exec(openKey) ?? [];
+  const [prefix] = /^[\w.-]+:/.exec(drawn.key) ?? [];
   try {
     const { moments: [first] } = await rangeOf(millis - RECENT_MILLIS);
-    byId('find').value = prefix ? `${prefix}*` : '';
-    shownList = 'changes';
-    openKey = null;
-    await moments.move({ first, second: null });
-    byId('changes-title').focus();
+    isSummaryAwaited = true;
+    enter({ list: 'changes', find: prefix ? `${prefix}*` : '', key: null, at: first, compare: null });
   } catch (error) {
     say(byId('versions-note'), error.message);
   }
@@ -171,93 +239,97 @@ function markWriters(rows) {
   moments.markIntervals([...new Map(bars.map(bar => [bar.href, bar])).values()]);
 }
 
-function drawKey() {
-  const { first, second, isComparing } = moments;
-  writeAddress();
-  tree.choose(openKey);
-  drawPanes();
+/** @param {View} view */
+function drawKey(view) {
+  const { database, key } = view;
+  const { first, second, isComparing, areKnown } = moments;
+  tree.choose(key);
+  drawPanes(view);
   byId('restore-key').hidden = first.word === null;
-  if (openKey !== null) {
-    value.show(selectedDatabase(), openKey, isComparing ? [first, second] : [first]);
-    versions.show(selectedDatabase(), openKey, isStale);
+  if (key !== null && areKnown) {
+    value.show(database, key, isComparing ? [first, second] : [first]);
+    versions.show(database, key, isStale);
     isStale = false;
+  } else {
+    moments.mark('version', []);
+    isStale = true;
+  }
+  if (isSummaryAwaited) {
+    isSummaryAwaited = false;
+    byId('changes-title').focus();
   }
 }
 
-function drawPanes() {
-  const hasSummary = shownList === 'changes' && changes.isAvailable;
-  byId('no-key').hidden = openKey !== null || shownList === 'query' || hasSummary;
-  byId('results').hidden = openKey !== null || shownList !== 'query';
-  byId('changes').hidden = openKey !== null || !hasSummary;
-  byId('show-results').hidden = shownList !== 'query' && !hasSummary;
+/** @param {View} view */
+function drawPanes({ list, key }) {
+  const hasSummary = list === 'changes' && changes.isAvailable;
+  const shown = key !== null ? 'open-key' : list === 'query' ? 'results' : hasSummary ? 'changes' : 'no-key';
+  ['open-key', 'results', 'changes', 'no-key'].forEach(id => { byId(id).hidden = id !== shown || !moments.areKnown; });
+  byId('show-results').hidden = list !== 'query' && !hasSummary;
   say(byId('show-results'), hasSummary ? 'Back to what changed' : 'Back to the matches');
-  byId('open-key').hidden = openKey === null;
   byId('versions').closest('.history').classList.toggle('summed', changes.isAvailable);
 }
 
-function choose(key) {
-  openKey = key;
+function choose(key, isSameStep = false) {
   isStale = true;
-  drawKey();
+  if (!changeView({ key }, isSameStep) && !isWaiting) {
+    drawKey(drawn);
+  }
   byId('key-name').scrollIntoView({ block: 'nearest' });
 }
 
 /** A typed name is opened even if the key is gone. A pattern is opened only if a key has that name. */
 async function find() {
-  const typed = byId('find').value;
+  const isNew = byId('find').value !== readView().find;
+  changeList({});
+  const { database, find: typed, key, at: word } = readView();
   const { name, isPattern } = searchOf(typed);
-  drawTree();
   if (name !== null) {
-    const checks = [at(moments.first, ['EXISTS', name]), isPattern ? ['EXISTS', name] : ['HISTORY', name, 'NOVALUES', 'COUNT', 1]];
-    const results = await callAll(checks, { database: selectedDatabase() }).catch(() => []); // The tree reports the error.
-    if (typed === byId('find').value && results.some(({ reply }) => reply === 1 || reply?.length > 0)) {
-      choose(name);
+    const checks = [at({ word }, ['EXISTS', name]), isPattern ? ['EXISTS', name] : ['HISTORY', name, 'NOVALUES', 'COUNT', 1]];
+    const results = await callAll(checks, { database }).catch(() => []); // The tree reports the error.
+    const view = readView();
+    if (view.find === typed && view.database === database && view.key === key && results.some(({ reply }) => reply === 1 || reply?.length > 0)) {
+      choose(name, isNew);
     }
   }
 }
 
 /** Undoes only what the list shows. Keys that were written since are kept. */
 function restoreChanges() {
-  const { first, second } = moments;
-  restore.open({ to: first.revision, until: second.revision, database: selectedDatabase(), pattern: searchOf(byId('find').value).pattern,
-    needsKeys: !moments.isFirstTypedRevision });
+  const { database, find: typed } = drawn;
+  restore.open({ to: moments.first.revision, until: moments.second.revision, database, pattern: searchOf(typed).pattern, needsKeys: !moments.isFirstTypedRevision });
 }
 
-/** Keeps the view in the address, for a reload and for links. */
-function writeAddress() {
-  const fields = { db: selectedDatabase() || null, key: openKey === null ? null : quoted(openKey), at: moments.first.word, compare: moments.second.word };
-  if (shownList === 'query') {
-    Object.assign(fields, { index: query.index === null ? null : quoted(query.index), query: query.text });
-  } else if (shownList === 'changes') {
-    Object.assign(fields, { list: shownList });
-  }
-  const view = Object.entries(fields).flatMap(([name, field]) => (field === null ? [] : [[name, String(field)]]));
-  const text = new URLSearchParams([...view, ...(openPlan ? fieldsOfPlan(openPlan) : [])]).toString();
-  history.replaceState(null, '', text ? `#${text}` : location.pathname);
+function restoreKey() {
+  const { database, key } = drawn;
+  restore.open({ to: moments.first.revision, until: null, database, key, needsKeys: !moments.isFirstTypedRevision });
 }
 
-function readAddress() {
-  const fields = new URLSearchParams(location.hash.slice(1));
-  const number = name => numberIn(fields, name);
-  if (number('db') !== null && number('db') < DATABASE_COUNT) {
-    selectDatabase(number('db'));
+/** Previews the plan of the address. Without a login it waits, because the preview would cover the login form. */
+async function openDuePlan() {
+  if (!isPlanDue || moments.error instanceof TokenNeeded || moments.error instanceof LoginRefused) {
+    return;
   }
-  openKey = fields.has('key') ? searchedBytes(fields.get('key')) : null;
-  if (fields.has('query')) {
-    shownList = 'query';
-    query.set(fields.has('index') ? searchedBytes(fields.get('index')) : null, fields.get('query'));
-  } else if (fields.get('list') === 'changes') {
-    shownList = 'changes';
+  isPlanDue = false;
+  const view = readView();
+  const { plan, notice } = view;
+  const [completed] = await Promise.all([plan && notice ? { flush: planOfFlush, deletion: planOfDeletion }[notice](plan) : plan, changes.probe()]);
+  if (plan && view === readView()) {
+    restore.open(completed);
   }
-  isStale = true;
-  moments.move({ first: fields.get('at'), second: fields.get('compare') });
-  const plan = planOfFields(fields);
-  const probed = changes.probe();
-  if (plan) {
-    const completed = fields.has('notice') ? planOfDeletion(plan) : fields.has('undo') ? planOfFlush(plan) : plan;
-    Promise.all([completed, probed]).then(([each]) => restore.open(each));
-  } else {
+}
+
+/** Another view must not begin under a dialog or a text of the old one. */
+function leaveView() {
+  isStale = isWaiting = isPlanDue = true;
+  ['find-form', 'query-form'].forEach(id => byId(id).reset());
+  if (readView().plan === null) {
     restore.leave();
+  }
+  for (const dialog of ['edit', 'deletion', 'revision'].map(byId)) {
+    if (dialog.open && dialog.dispatchEvent(new Event('cancel', { cancelable: true }))) {
+      dialog.close();
+    }
   }
 }
 
@@ -282,39 +354,30 @@ async function watchStatus() {
 }
 
 byId('database').append(...Array.from({ length: DATABASE_COUNT }, (_, database) => html('option', { value: database }, `db ${database}`)));
-byId('database').addEventListener('change', () => {
-  selectDatabase(Number(byId('database').value));
-  query.index = null;
-  drawAll();
-});
+byId('database').addEventListener('change', () => changeList({ database: Number(byId('database').value), index: null }));
+byId('span').addEventListener('change', () => changeView({ span: Number(byId('span').value) }));
 byId('find-form').addEventListener('submit', event => {
   event.preventDefault();
   find();
 });
-byId('find').addEventListener('input', () => {
-  if (byId('find').value === '') {
-    drawTree();
-  }
-});
+byId('find').addEventListener('input', () => byId('find').value === '' && changeView({ find: '' }));
+['find', 'first-text', 'second-text'].forEach(id => byId(id).addEventListener('input', markUnentered));
 for (const list of LISTS) {
-  byId(`show-${list}`).addEventListener('click', () => {
-    shownList = list;
-    openKey = list === 'changes' && changes.isAvailable ? null : openKey;
-    moments.move();
-  });
+  byId(`show-${list}`).addEventListener('click', () => changeList(list === 'changes' && changes.isAvailable ? { list, key: null } : { list }));
 }
 byId('key-type').append(...Object.entries(TYPES).map(([type, { name }]) => html('option', { value: type }, name)));
-byId('key-type').addEventListener('change', drawTree);
+byId('key-type').addEventListener('change', () => changeList({ type: byId('key-type').value }));
 byId('show-results').addEventListener('click', () => choose(null));
 byId('refresh').addEventListener('click', () => {
   refresh();
   markRecentWriters();
 });
 byId('restore-changes').addEventListener('click', restoreChanges);
-byId('restore-key').addEventListener('click', () =>
-  restore.open({ to: moments.first.revision, until: null, database: selectedDatabase(), key: openKey, needsKeys: !moments.isFirstTypedRevision }));
-addEventListener('hashchange', readAddress);
+byId('restore-key').addEventListener('click', restoreKey);
+viewChanges.addEventListener('navigate', leaveView);
+viewChanges.addEventListener('change', show);
 
 watchStatus();
-readAddress();
+drawControls(drawn);
+show();
 markRecentWriters();

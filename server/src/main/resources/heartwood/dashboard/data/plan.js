@@ -1,5 +1,5 @@
 // What an undo selects, and its options as the words of a request and as a command for a shell.
-// An option that is dropped widens the undo, so one table has them all. links.js reads it too.
+// An option that is dropped widens the undo, so one table has them all. ../view.js reads it too.
 
 import { hexOf, quoted } from '../bytes.js';
 

@@ -12,56 +12,58 @@ import { Scan, describeKeys, searchedBytes } from './scan.js';
 /** A query may end with its order, as in FT.SEARCH. */
 const ORDER = /(?:^|\s+)SORTBY\s+@?("(?:[^"\\]|\\.)*"|[^\s"]+)(?:\s+(ASC|DESC))?\s*$/i;
 
+/** @typedef {import('../view.js').View} View */
+
 export class QueryForm {
-  /** The chosen index, as bytes; null stands for the first one. */
-  index = null;
-  /** The query that was last entered. */
-  text = '';
   #load = 0;
   #results;
+  /** The query of the table, without its order. */
+  #unordered = '*';
 
   /**
-   * @param {() => void} onChange
+   * @param {(changes: Partial<View>) => void} onEnter
    * @param {(key: string) => void} onKey
    */
-  constructor(onChange, onKey) {
-    const onSort = (field, isDescending) => {
-      this.set(this.index, `${this.text.replace(ORDER, '') || '*'} SORTBY ${quoted(field)}${isDescending ? ' DESC' : ''}`);
-      onChange();
-    };
+  constructor(onEnter, onKey) {
+    const onSort = (field, isDescending) => onEnter({ query: `${this.#unordered} SORTBY ${quoted(field)}${isDescending ? ' DESC' : ''}` });
     this.#results = new ResultTable({ onKey, onSort });
     const enter = event => {
       event.preventDefault();
-      this.set(byId('query-index').value || null, byId('query').value);
-      onChange();
+      onEnter({ index: byId('query-index').value || null, query: byId('query').value });
     };
     byId('query-form').addEventListener('submit', enter);
     byId('query-index').addEventListener('change', enter);
   }
 
-  set(index, text) {
-    this.index = index;
-    this.text = text;
-    byId('query').value = text;
-  }
-
-  /** Draws the table of the matches at a moment, and returns them for the tree. */
-  scan(database, moment) {
-    const [, typedField, direction = 'ASC'] = ORDER.exec(this.text) ?? [];
+  /**
+   * Draws the table of the matches at a moment, and returns them for the tree.
+   *
+   * @param {View} view
+   */
+  scan({ database, index: chosen, query: text }, moment) {
+    const [, typedField, direction = 'ASC'] = ORDER.exec(text) ?? [];
     const field = typedField && searchedBytes(typedField);
-    const query = bytesOf(this.text.replace(ORDER, '').trim() || '*');
+    this.#unordered = text.replace(ORDER, '').trim() || '*';
+    const query = bytesOf(this.#unordered);
     const drawTable = (index, fields) => this.#results.show(fields, { field, isDescending: /desc/i.test(direction) }, (...options) =>
       call(at(moment, ['FT.SEARCH', index, query, ...(field ? ['SORTBY', field, direction] : []), ...options, 'DIALECT', 2]), { database }));
+    return new QueryScan(database, moment, this.#drawIndexes(database, chosen, moment, drawTable), query);
+  }
+
+  /** Also drops the replies that are in flight. */
+  clear() {
+    this.#load++;
     this.#results.clear();
-    return new QueryScan(database, moment, this.#drawIndexes(database, moment, drawTable), query);
+    byId('query-index').replaceChildren();
+    say(byId('query-fields'), '');
   }
 
   /** Returns the index to search. Those of today can search the past too. */
-  async #drawIndexes(database, moment, drawTable) {
+  async #drawIndexes(database, chosen, moment, drawTable) {
     const load = ++this.#load;
     const [now, then] = await callAll([['FT._LIST'], at(moment, ['FT._LIST'])], { database });
-    const names = [...new Set([...replyOf(now), ...then.reply ?? [], ...this.index === null ? [] : [this.index]])].sort(byName);
-    const index = this.index ?? names[0];
+    const names = [...new Set([...replyOf(now), ...then.reply ?? [], ...chosen === null ? [] : [chosen]])].sort(byName);
+    const index = chosen ?? names[0];
     if (load === this.#load) {
       byId('query-index').replaceChildren(...names.map(name => html('option', { value: name }, quoted(name))));
       byId('query-index').value = index;

@@ -1,8 +1,8 @@
 // The form of the undo's dialog. It has an input for each option of a plan, so that a change of one keeps the others.
 
 import { bytesOf, quoted, readable, wordsOf } from '../bytes.js';
-import { selectedDatabase } from '../commands.js';
 import { html } from '../svg.js';
+import { selectedDatabase } from '../view.js';
 import { byId } from './elements.js';
 import { hasParts, usualPolicy } from './plan.js';
 import { searchedBytes } from './scan.js';

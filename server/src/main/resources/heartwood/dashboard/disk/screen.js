@@ -6,12 +6,13 @@ import { hexOf } from '../bytes.js';
 import { DATABASE_COUNT, call, keptLogin } from '../commands.js';
 import { byId, counted } from '../data/elements.js';
 import { html, say } from '../svg.js';
+import { readView } from '../view.js';
 import { bytes, clock, count } from '../words.js';
 import { KEY_END, PrefixTotals } from './prefixes.js';
 
 const FILES = { 'State file': 'state_bytes', 'Free pages in it': 'state_free_bytes', Log: 'log_file_bytes', 'Free disk space': 'disk_free_bytes' };
 
-export const showsDisk = () => location.hash === '#disk';
+export const showsDisk = () => readView().screen === 'disk';
 
 export class Disk {
   #cluster;

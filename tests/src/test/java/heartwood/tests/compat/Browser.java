@@ -153,6 +153,31 @@ final class Browser implements AutoCloseable {
     ask("Input.insertText", new JSONObject().put("text", text));
   }
 
+  /** Replaces the text of an input through the clipboard. */
+  void paste(String selector, String text) {
+    evaluate(
+        """
+        (window.copied = Object.assign(document.createElement('textarea'), { value: %s }),
+          (document.querySelector('dialog[open]') ?? document.body).append(copied), copied.focus(), copied.select())
+        """
+            .formatted(JSONObject.quote(text)));
+    pressShortcut("copy");
+    evaluate("copied.remove()");
+    evaluate("(e => { e.focus(); e.select(); })(document.querySelector('" + selector + "'))");
+    pressShortcut("paste");
+  }
+
+  private void pressShortcut(String command) {
+    JSONObject key = new JSONObject().put("type", "keyDown").put("commands", List.of(command));
+    ask("Input.dispatchKeyEvent", key);
+  }
+
+  /** Runs a script in each page that is loaded from now on, before the page's own. */
+  void runInEachPage(String script) {
+    ask("Page.enable", new JSONObject());
+    ask("Page.addScriptToEvaluateOnNewDocument", new JSONObject().put("source", script));
+  }
+
   /** Presses a key that writes no text, such as ArrowUp. */
   void press(String key) {
     ask("Input.dispatchKeyEvent", new JSONObject().put("type", "keyDown").put("key", key));
