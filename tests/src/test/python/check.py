@@ -144,6 +144,8 @@ CHECKS = {
                            "--kills 2 --only celery rq sidekiq socket.io redisvl glide-patient redis-py-cache merged-replies"),
         "applications": Case("applications", "SeaweedFS, Nchan and Redisson's expiry listener beside Redis, while leaders are killed",
                              "--only nchan redisson"),
+        "pages": Case("pages", "an edit and an undo in Chromium and Firefox while the leader dies, with init's TLS and behind nginx",
+                      "--parts chromium-direct firefox-nginx"),
         "init-sentinel": Case("applications", "a Sentinel client of init's cluster, with TLS, while each node dies in turn", ""),
         "sentinel-clients": Case("sentinel_clients", "seven libraries with their defaults beside Redis, while the master is killed, frozen or switched",
                                  "--faults kill freeze switch"),
