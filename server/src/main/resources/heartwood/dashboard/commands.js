@@ -37,8 +37,8 @@ export const loginChanges = new EventTarget();
 /** Empty strings stand for the default user without a password. */
 export const keptLogin = () => ({ user: sessionStorage.getItem(USER) ?? '', password: sessionStorage.getItem(PASSWORD) ?? '' });
 
-/** The items of the tab's storage that say as whom, and where, its commands run. */
-export const CONNECTION_ITEMS = [USER, PASSWORD, DATABASE];
+/** The items of the tab's storage that hold the login. */
+export const LOGIN_ITEMS = [USER, PASSWORD];
 
 /** Whether a node has run commands for this page. */
 export let hasReplies = false;

@@ -3,7 +3,7 @@
 // both until it is closed. A login owns what the page shows: when it ends, a new page replaces this one.
 
 import { bytesOf, readable } from './bytes.js';
-import { CONNECTION_ITEMS, LoginRefused, callAll, hasReplies, keepLogin, keptLogin, loginChanges, send } from './commands.js';
+import { LOGIN_ITEMS, LoginRefused, callAll, hasReplies, keepLogin, keptLogin, loginChanges, send } from './commands.js';
 import { button, byId } from './data/elements.js';
 import { restart, takeReason } from './departure.js';
 import { AUTHORIZATION, TokenNeeded, nodeName, status } from './nodes.js';
@@ -70,11 +70,6 @@ export class Login {
     document.body.append(this.#dialog);
     byId('session').append(this.#who, this.#logIn, this.#logOut);
     loginChanges.addEventListener('change', () => this.#onChange());
-    // Back can return to a page that the browser has kept, while the tab has changed its login on another one.
-    addEventListener('pagehide', () => {
-      const before = credentials();
-      addEventListener('pageshow', () => credentials() === before || restart('changed', Object.keys(sessionStorage)), { once: true });
-    });
     setInterval(() => this.#owner && !hasBasicLogin() && !document.hidden && this.#check(false), RECHECK_MILLIS);
     this.#check(needsUser);
     drawRights();
@@ -83,7 +78,7 @@ export class Login {
   #onChange() {
     const name = nameOf(keptLogin());
     if (this.#owner && this.#owner !== (name || 'default')) {
-      restart('changed', [AUTHORIZATION, ...CONNECTION_ITEMS]);
+      restart('changed', [AUTHORIZATION, ...LOGIN_ITEMS]);
       return;
     }
     if (name !== this.#owner) {
