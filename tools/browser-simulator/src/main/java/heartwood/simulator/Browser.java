@@ -59,10 +59,10 @@ public final class Browser {
     world.disturb(lossPercent, extraMillis);
   }
 
-  /** Sends a write of the form {@code key=value} to a node. */
+  /** Sends a write to a node. */
   @JSExport
-  public static void put(int node, String write) {
-    world.put(node, write);
+  public static void put(int node, String key, String value) {
+    world.put(node, new Write(key, value));
   }
 
   /** Asks a node for the newest value of a key. */

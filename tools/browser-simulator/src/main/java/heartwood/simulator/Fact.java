@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param what the kind of event, as a keyword that the page recognizes
  * @param node the affected node, or 0 for the network
- * @param detail the leader, the number of entries, or a write as {@code key=value}
+ * @param detail the leader, the number of entries, or a write as {@code key = value}
  * @param who a bit mask of the nodes involved, such as those that voted or stored the entry
  */
 record Fact(long atMillis, String what, int node, long term, @Nullable String detail, int who) {

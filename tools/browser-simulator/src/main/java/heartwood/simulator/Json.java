@@ -3,8 +3,8 @@ package heartwood.simulator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes JSON for the page: objects and arrays of numbers, booleans and simple strings. Confined to
- * the page.
+ * Writes JSON for the page: objects and arrays of numbers, booleans and strings. Confined to the
+ * page.
  */
 final class Json {
   private final StringBuilder text = new StringBuilder();
@@ -35,26 +35,27 @@ final class Json {
     return this;
   }
 
-  /**
-   * Writes a string, escaping quotes and backslashes and replacing control characters with spaces.
-   * That is enough for text from this module and from the page's two input fields.
-   */
   Json put(@Nullable String name, @Nullable String value) {
     begin(name);
     if (value == null) {
       text.append("null");
-      return this;
+    } else {
+      quote(value);
     }
-    text.append('"');
-    for (int i = 0; i < value.length(); i++) {
-      char letter = value.charAt(i);
-      if (letter == '"' || letter == '\\') {
-        text.append('\\');
-      }
-      text.append(letter < ' ' ? ' ' : letter);
-    }
-    text.append('"');
     return this;
+  }
+
+  private void quote(String string) {
+    text.append('"');
+    for (int i = 0; i < string.length(); i++) {
+      char letter = string.charAt(i);
+      if (letter < ' ' || letter == '"' || letter == '\\') {
+        text.append(letter < 0x10 ? "\\u000" : "\\u00").append(Integer.toHexString(letter));
+      } else {
+        text.append(letter);
+      }
+    }
+    text.append('"');
   }
 
   private void begin(@Nullable String name) {
@@ -63,7 +64,8 @@ final class Json {
       text.append(',');
     }
     if (name != null) {
-      text.append('"').append(name).append("\":");
+      quote(name);
+      text.append(':');
     }
   }
 

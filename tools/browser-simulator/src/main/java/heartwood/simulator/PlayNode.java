@@ -15,7 +15,6 @@ import heartwood.raft.message.Message.AppendEntries;
 import heartwood.raft.message.Message.RequestVoteReply;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,13 +59,13 @@ final class PlayNode {
 
   private final Map<Long, String> keysByReadId = new TreeMap<>();
 
-  /** Writes that a client waits for: their terms and texts, by the index in the log. */
+  /** Writes that a client waits for: their terms and contents, by the index in the log. */
   private final Map<Long, Waiting> waitingByIndex = new TreeMap<>();
 
-  private record Waiting(long term, String write) {}
+  private record Waiting(long term, Write write) {}
 
   /** The write that was proposed last. */
-  private String proposed = "";
+  private Write proposed = new Write("", "");
 
   PlayNode(World world, int number, Configuration configuration) {
     this.world = world;
@@ -207,11 +206,11 @@ final class PlayNode {
       appliedIndex = index;
       answer(index, entry.term());
       if (entry.kind() == EntryKind.COMMANDS) {
-        String write = textOf(entry);
-        int split = write.indexOf('=');
-        data.put(write.substring(0, split), write.substring(split + 1));
+        Write write = Write.decode(entry.payload());
+        data.put(write.key(), write.value());
         if (isLeader()) {
-          world.tell("committed", number, entry.term(), write, world.holdersOf(index, entry));
+          world.tell(
+              "committed", number, entry.term(), write.describe(), world.holdersOf(index, entry));
         }
       }
     }
@@ -220,7 +219,7 @@ final class PlayNode {
   private void answer(long index, long term) {
     Waiting waiting = waitingByIndex.remove(index);
     if (waiting != null) {
-      world.reply(waiting.term() == term ? "written" : "lost", number, waiting.write());
+      world.reply(waiting.term() == term ? "written" : "lost", number, waiting.write().describe());
     }
   }
 
@@ -235,9 +234,9 @@ final class PlayNode {
 
   // ---- Clients ----
 
-  void put(String write) {
+  void put(Write write) {
     proposed = write;
-    run(new Input.Propose(EntryKind.COMMANDS, write.getBytes(StandardCharsets.UTF_8)));
+    run(new Input.Propose(EntryKind.COMMANDS, write.encode()));
   }
 
   void get(long readId, String key) {
@@ -249,8 +248,8 @@ final class PlayNode {
     for (Map.Entry<Long, String> read : new TreeMap<>(keysByReadId).entrySet()) {
       if (read.getKey() <= readId) {
         keysByReadId.remove(read.getKey());
-        String value = data.get(read.getValue());
-        world.reply("read", number, read.getValue() + "=" + (value == null ? "nothing" : value));
+        String key = read.getValue();
+        world.reply("read", number, new Write(key, data.getOrDefault(key, "nothing")).describe());
       }
     }
   }
@@ -329,10 +328,6 @@ final class PlayNode {
     return terms;
   }
 
-  private static String textOf(LogEntry entry) {
-    return new String(entry.payload(), StandardCharsets.UTF_8);
-  }
-
   // ---- What the page sees ----
 
   /** Writes this node's state, with the times of the election timer in milliseconds. */
@@ -349,7 +344,11 @@ final class PlayNode {
     json.open("log", '[');
     for (LogEntry entry : log) {
       json.open(null, '{').put("term", entry.term());
-      json.put("write", entry.kind() == EntryKind.COMMANDS ? textOf(entry) : null).close('}');
+      if (entry.kind() == EntryKind.COMMANDS) {
+        Write write = Write.decode(entry.payload());
+        json.put("write", write.key() + "=" + write.value());
+      }
+      json.close('}');
     }
     json.close(']').open("data", '{');
     data.forEach(json::put);

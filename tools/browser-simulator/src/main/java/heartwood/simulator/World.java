@@ -139,19 +139,30 @@ final class World {
 
   // ---- Actions of the user or a scripted scene ----
 
+  // A scene may ask for what the user has done already. That changes nothing, and is no event.
+
   void stop(int number) {
+    if (!node(number).isUp()) {
+      return;
+    }
     boolean led = node(number).isLeader();
     node(number).stop();
     tell("stopped", number, node(number).term(), led ? "leader" : null, 0);
   }
 
   void start(int number) {
+    if (node(number).isUp()) {
+      return;
+    }
     tell("started", number, node(number).term(), null, 0);
     node(number).start();
   }
 
   /** Cuts the nodes in this bit mask off from the others; 0 heals the partition. */
   void cut(int side) {
+    if (wall == side) {
+      return;
+    }
     wall = side;
     tell(side == 0 ? "healed" : "cut", 0, 0, null, side);
   }
@@ -161,11 +172,11 @@ final class World {
     extraMillis = newExtraMillis;
   }
 
-  void put(int number, String write) {
+  void put(int number, Write write) {
     reply = null;
     PlayNode node = node(number);
     if (node.isLeader()) {
-      tell("proposed", number, node.term(), write, 0);
+      tell("proposed", number, node.term(), write.describe(), 0);
     }
     node.put(write);
   }

@@ -7,6 +7,8 @@ window.exports = {};
 const SLOWNESS = [200, 100, 50, 20, 5];
 const MAX_FRAME_MILLIS = 50;
 const MAX_STEP_MILLIS = 400;
+/** The page computes every millisecond up to the moment in its address, and cannot answer meanwhile. */
+const MAX_LINKED_MILLIS = 60_000;
 /** So long a scene shows its first sentence. */
 const TITLE_MILLIS = 3500;
 
@@ -42,7 +44,7 @@ class Page {
     this.#begin(SCENES[asked.get('scene') - 1] ?? SCENES[0]);
     if (asked.has('t')) {
       this.#isPlaying = false;
-      this.#world.goBack(Number(asked.get('t')) || 0);
+      this.#world.goBack(Math.min(MAX_LINKED_MILLIS, Number(asked.get('t')) || 0));
     }
     this.#draw();
     this.#seedRun.show(asked.get('seed'));
@@ -146,7 +148,7 @@ class Page {
   }
 
   /** Sends the client's question to the chosen node, or to the leader. */
-  #ask(name, text, waiting) {
+  #ask(name, words, waiting) {
     const node = this.#world.node(byId('to').value || this.#world.leader()?.id || 'n0');
     if (!node) {
       this.#question = 'No node leads. Try again after the election.';
@@ -154,7 +156,7 @@ class Page {
       this.#question = `${node.id} is stopped.`;
     } else {
       this.#question = `${node.id} ${waiting}`;
-      this.#byHand(name, numberOf(node.id), text);
+      this.#byHand(name, numberOf(node.id), ...words);
     }
     this.#draw();
   }
@@ -220,15 +222,18 @@ class Page {
     onClick('scenes', event => {
       const number = event.target.closest('button')?.dataset.scene;
       if (number) {
-        history.replaceState(null, '', `#scene=${number}`);
+        history.replaceState(null, '', new URL(`#scene=${number}`, location.href));
         this.#begin(SCENES[number - 1]);
       }
     });
-    onClick('get', () => this.#ask('get', byId('key').value, 'makes sure that it has the newest data.'));
+    onClick('get', () => {
+      if (byId('key').reportValidity()) {
+        this.#ask('get', [byId('key').value], 'makes sure that it has the newest data.');
+      }
+    });
     byId('client').addEventListener('submit', event => {
       event.preventDefault();
-      const write = `${byId('key').value}=${byId('value').value}`;
-      this.#ask('put', write, 'answers when a majority has stored the write.');
+      this.#ask('put', [byId('key').value, byId('value').value], 'answers when a majority has stored the write.');
     });
     byId('read').addEventListener('change', () => (this.#holdUntil = 0));
     byId('speed').addEventListener('input', () => this.#draw());

@@ -1,5 +1,5 @@
 // The six scenes. What happened before a scene is prepared unseen. Each act then waits for its condition, if it
-// has one, and for some milliseconds after it or after the act before.
+// has one, and for some milliseconds after it or after the act before. Then it waits for what it needs.
 'use strict';
 
 /** Has a node lead and take some writes, until all nodes agree. */
@@ -11,12 +11,16 @@ function lead(world, name, ...writes) {
     world.passUntil(() => world.leader()?.id === name && isSettled());
   }
   for (const write of writes) {
-    world.does('put', numberOf(name), write);
+    world.does('put', numberOf(name), ...write.split('='));
     world.passUntil(isSettled);
   }
 }
 
-const putAtLeader = write => world => world.does('put', numberOf(world.leader().id), write);
+/** An act that writes at the leader. The visitor may have stopped it, so the act waits for one. */
+const putAtLeader = (key, value) => ({
+  needs: world => world.leader(),
+  run: world => world.does('put', numberOf(world.leader().id), key, value)
+});
 const leaderIsNot = (...names) => world => world.leader() && !names.includes(world.leader().id);
 
 const SCENES = [
@@ -35,8 +39,8 @@ const SCENES = [
     seed: 11,
     prepare: world => lead(world, 'n3', 'x=1', 'y=4', 'x=3'),
     acts: [
-      { after: 24, run: putAtLeader('x=7') },
-      { after: 86, run: putAtLeader('y=2') }
+      { after: 24, ...putAtLeader('x', '7') },
+      { after: 86, ...putAtLeader('y', '2') }
     ]
   },
   {
@@ -47,7 +51,7 @@ const SCENES = [
     prepare: world => lead(world, 'n3', 'x=1', 'y=4', 'x=3'),
     acts: [
       { after: 30, run: world => world.does('stop', 3) },
-      { when: leaderIsNot('n3'), after: 50, run: putAtLeader('x=8') },
+      { when: leaderIsNot('n3'), after: 50, ...putAtLeader('x', '8') },
       { after: 80, run: world => world.does('start', 3) }
     ]
   },
@@ -67,8 +71,8 @@ const SCENES = [
     prepare: world => lead(world, 'n1', 'x=1', 'y=4', 'x=3'),
     acts: [
       { after: 30, run: world => world.does('cut', bitsOf(['n1', 'n2'])) },
-      { after: 30, run: world => world.does('put', 1, 'x=9') },
-      { when: leaderIsNot('n1', 'n2'), after: 40, run: putAtLeader('x=5') },
+      { after: 30, run: world => world.does('put', 1, 'x', '9') },
+      { when: leaderIsNot('n1', 'n2'), after: 40, ...putAtLeader('x', '5') },
       { after: 100, run: world => world.does('cut', 0) }
     ]
   },
@@ -86,7 +90,7 @@ const SCENES = [
     },
     acts: [
       { after: 26, run: world => world.does('start', 5) },
-      { after: 52, run: putAtLeader('z=4') }
+      { after: 52, ...putAtLeader('z', '4') }
     ]
   }
 ];

@@ -8,7 +8,6 @@ const numberOf = name => Number(name.slice(1));
 const bitsOf = names => names.reduce((bits, name) => bits | (1 << numberOf(name)), 0);
 const namesOf = bits => NAMES.filter(name => (bits >> numberOf(name)) & 1);
 const listOf = names => names.join(', ').replace(/, (\w+)$/, ' and $1');
-const spaced = write => (write ?? '').replace('=', ' = ');
 
 class Story {
   /** Of each event: at, title, why. */
@@ -32,7 +31,7 @@ class Story {
 
   #tell(fact, name, reached) {
     const who = namesOf(fact.who);
-    const write = spaced(fact.detail);
+    const write = fact.detail;
     switch (fact.what) {
       case 'PRE_CANDIDATE':
         return this.#asksFirst(fact, name, who);
@@ -151,11 +150,11 @@ function answerOf(reply) {
   const name = `n${reply.node}`;
   switch (reply.what) {
     case 'written':
-      return `${name} answers: ${spaced(reply.detail)} is written.`;
+      return `${name} answers: ${reply.detail} is written.`;
     case 'lost':
-      return `${name} answers: ${spaced(reply.detail)} is not written. The entry of another leader took its place.`;
+      return `${name} answers: ${reply.detail} is not written. The entry of another leader took its place.`;
     case 'read':
-      return `${name} answers: ${spaced(reply.detail)}. It first made sure that a majority still follows the leader.`;
+      return `${name} answers: ${reply.detail}. It first made sure that a majority still follows the leader.`;
     case 'read failed':
       return `${name} can’t answer: it does not reach a majority, so it can’t know what is newest.`;
     default:

@@ -142,7 +142,7 @@ class World {
     if (this.#readySince === null && act.when(this)) {
       this.#readySince = this.now;
     }
-    if (this.#readySince !== null && this.now >= this.#readySince + act.after) {
+    if (this.#readySince !== null && this.now >= this.#readySince + act.after && (!act.needs || act.needs(this))) {
       act.run(this);
       this.#actsDone++;
       this.#readySince = this.#scene.acts[this.#actsDone]?.when ? null : this.now;

@@ -19,6 +19,15 @@ final class Chromium {
           const tell = line => document.getElementById('said').append(line + '\\n');
           addEventListener('error', event => tell('error: ' + event.message));
           addEventListener('securitypolicyviolation', event => tell('refused: ' + event.blockedURI));
+          let nextFrame;
+          let frameMillis = 0;
+          window.requestAnimationFrame = draw => { nextFrame = draw; };
+          function passFrames(count) {
+            for (let left = count; left > 0; left--) {
+              frameMillis = Math.max(frameMillis, performance.now()) + 50;
+              nextFrame(frameMillis);
+            }
+          }
           </script>
           """;
 
@@ -38,7 +47,8 @@ final class Chromium {
 
   /**
    * Opens the product's page, runs a script when it has loaded, and returns the lines that the
-   * script passes to {@code tell}. What the admin port's content policy forbids is a line too.
+   * script passes to {@code tell}. What the admin port's content policy forbids is a line too. The
+   * page draws a frame only when the script calls {@code passFrames}.
    *
    * @param fragment what follows the # of the address
    */
