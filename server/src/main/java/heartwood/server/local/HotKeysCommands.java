@@ -49,8 +49,8 @@ final class HotKeysCommands {
   }
 
   /**
-   * HOTKEYS START METRICS count [CPU] [NET] [COUNT k] [DURATION seconds] [SAMPLE ratio] [SLOTS
-   * count slot ...].
+   * HOTKEYS START METRICS count [CPU] [NET] [CALLS] [COUNT k] [DURATION seconds] [SAMPLE ratio]
+   * [SLOTS count slot ...].
    */
   private synchronized void start(Arguments args, Connection connection, ReplySink reply) {
     if (active() != null) {
@@ -72,7 +72,8 @@ final class HotKeysCommands {
     }
     boolean byCpu = hasMetric(args, end, "CPU");
     boolean byNet = hasMetric(args, end, "NET");
-    if (!byCpu && !byNet) {
+    boolean byCalls = hasMetric(args, end, "CALLS"); // Redis has no such metric.
+    if (!byCpu && !byNet && !byCalls) {
       throw new CommandException("ERR METRICS no valid metrics passed. Supported: CPU|NET");
     }
     int count = DEFAULT_COUNT;
@@ -105,7 +106,7 @@ final class HotKeysCommands {
         throw Errors.syntax();
       }
     }
-    return new Options(byCpu, byNet, count, seconds * 1000, ratio, slots);
+    return new Options(byCpu, byNet, byCalls, count, seconds * 1000, ratio, slots);
   }
 
   private static boolean hasMetric(Arguments args, int end, String name) {
@@ -168,7 +169,12 @@ final class HotKeysCommands {
     Options options = result.options();
     Map<String, Long> numbers = numbersOf(result);
     reply.array(1);
-    reply.map(3 + numbers.size() + (options.byCpu() ? 1 : 0) + (options.byNet() ? 1 : 0));
+    reply.map(
+        3
+            + numbers.size()
+            + (options.byCpu() ? 1 : 0)
+            + (options.byNet() ? 1 : 0)
+            + (options.byCalls() ? 2 : 0));
     field(reply, "tracking-active", result.isActive() ? 1 : 0);
     field(reply, "sample-ratio", options.sampleRatio());
     reply.bulk("selected-slots");
@@ -183,6 +189,10 @@ final class HotKeysCommands {
     }
     if (options.byNet()) {
       writeKeys("by-net-bytes", result.byBytes(), 1, reply);
+    }
+    if (options.byCalls()) {
+      writeKeys("by-calls", result.byCalls(), 1, reply);
+      writeKeys("by-forwarded-calls", result.byForwardedCalls(), 1, reply);
     }
   }
 

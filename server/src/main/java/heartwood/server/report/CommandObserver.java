@@ -218,7 +218,8 @@ public final class CommandObserver {
     }
     HotKeys measurement = hotKeys;
     if (measurement != null && source != CallSource.SCRIPT && measurement.isActive()) {
-      measurement.ran(spec, args, nanos, replyBytes); // A script's cost goes to its declared keys.
+      // A script's cost goes to its declared keys.
+      measurement.ran(spec, args, nanos, replyBytes, source.isForwarded());
     }
     if (spec.isAudited() || error != null || nanos >= Stalls.SLOW_NANOS) {
       observeUnusual(spec, args, caller, nanos, error, revision, source, isInBackground);

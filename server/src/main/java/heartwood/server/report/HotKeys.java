@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One measurement of HOTKEYS: which keys take the most execution time and network bytes. As in
- * Redis, the keys of a command share its cost equally. Thread-safe; commands take its lock while it
- * is active.
+ * One measurement of HOTKEYS: which keys take the most execution time, network bytes and calls. As
+ * in Redis, the keys of a command share its cost equally. A call counts for each of its keys.
+ * Thread-safe; commands take its lock while it is active.
  */
 public final class HotKeys {
   /** Longer keys count under their first bytes, which bounds the memory. */
@@ -32,7 +32,13 @@ public final class HotKeys {
    * @param slots the slots whose keys are counted; empty: all
    */
   public record Options(
-      boolean byCpu, boolean byNet, int count, long maxMillis, int sampleRatio, BitSet slots) {}
+      boolean byCpu,
+      boolean byNet,
+      boolean byCalls,
+      int count,
+      long maxMillis,
+      int sampleRatio,
+      BitSet slots) {}
 
   /** The cost of some commands. */
   public record Cost(long nanos, long bytes) {
@@ -48,6 +54,8 @@ public final class HotKeys {
    * @param sampled those of {@code selected} whose keys were counted
    * @param cpu the CPU time of the process during the measurement
    * @param byNanos the keys by execution time
+   * @param byCalls the keys by the calls that this node has run
+   * @param byForwardedCalls the keys by the calls that it has passed on to the leader
    */
   public record Result(
       boolean isActive,
@@ -59,7 +67,9 @@ public final class HotKeys {
       Cost sampled,
       Cpu cpu,
       List<HeavyKeys.Sum> byNanos,
-      List<HeavyKeys.Sum> byBytes) {}
+      List<HeavyKeys.Sum> byBytes,
+      List<HeavyKeys.Sum> byCalls,
+      List<HeavyKeys.Sum> byForwardedCalls) {}
 
   private final Options options;
   private final Clock clock;
@@ -69,6 +79,8 @@ public final class HotKeys {
 
   private final HeavyKeys byNanos = new HeavyKeys();
   private final HeavyKeys byBytes = new HeavyKeys();
+  private final HeavyKeys byCalls = new HeavyKeys();
+  private final HeavyKeys byForwardedCalls = new HeavyKeys();
   private Cost all = Cost.NONE;
   private Cost selected = Cost.NONE;
   private Cost sampled = Cost.NONE;
@@ -122,11 +134,14 @@ public final class HotKeys {
             now.userSeconds() - startCpu.userSeconds(),
             now.systemSeconds() - startCpu.systemSeconds()),
         byNanos.top(options.count),
-        byBytes.top(options.count));
+        byBytes.top(options.count),
+        byCalls.top(options.count),
+        byForwardedCalls.top(options.count));
   }
 
   /** Counts a command that has ended. */
-  synchronized void ran(CommandSpec spec, Arguments args, long nanos, int replyBytes) {
+  synchronized void ran(
+      CommandSpec spec, Arguments args, long nanos, int replyBytes, boolean isForwarded) {
     if (spec.carried() != null) { // The commands inside it are counted, without their replies.
       all = all.plus(0, replyBytes);
       return;
@@ -152,6 +167,9 @@ public final class HotKeys {
       }
       if (options.byNet) {
         byBytes.add(key, bytes / keyCount);
+      }
+      if (options.byCalls) {
+        (isForwarded ? byForwardedCalls : byCalls).add(key, 1);
       }
     }
   }

@@ -11,6 +11,9 @@ export const WINDOW_SECONDS = 2;
 const FEW_CLIENTS = 1000;
 const SLOW_ENTRIES = 128;
 
+/** So many keys from the top of each list of HOTKEYS get a row. The rest of the lists only completes their figures. */
+const HOT_KEYS = 10;
+
 /** The page's own connections have this name. */
 const OWN_NAME = 'heartwood-browser';
 
@@ -23,7 +26,7 @@ const OWN_COMMANDS = /^(auth|hello|info|acl\|check|client\|list|slowlog\|get|hot
 const INFO = ['INFO', 'server', 'commandstats', 'history', 'errorsources'];
 const CLIENTS = ['CLIENT', 'LIST'];
 const SLOWLOG = ['SLOWLOG', 'GET', SLOW_ENTRIES];
-const START_HOTKEYS = ['HOTKEYS', 'START', 'METRICS', 1, 'CPU', 'DURATION', WINDOW_SECONDS];
+const START_HOTKEYS = ['HOTKEYS', 'START', 'METRICS', 2, 'CPU', 'CALLS', 'COUNT', 64, 'DURATION', WINDOW_SECONDS];
 const HOTKEYS = ['HOTKEYS', 'GET'];
 
 /** @typedef {{rows: any[], gap?: string}} Part */
@@ -148,6 +151,11 @@ function writtenKeysOf(info) {
 }
 
 function hotKeysOf([fields]) {
-  const pairs = fields[fields.indexOf('by-cpu-time-us') + 1];
-  return pairs.flatMap((key, i) => (i % 2 === 0 ? [{ key, micros: pairs[i + 1] / WINDOW_SECONDS }] : []));
+  const mapOf = pairs => new Map(pairs.flatMap((name, i) => (i % 2 === 0 ? [[name, pairs[i + 1]]] : [])));
+  // A node of release 0.11 counts no calls.
+  const lists = ['by-cpu-time-us', 'by-calls', 'by-forwarded-calls'].map(name => mapOf(mapOf(fields).get(name) ?? []));
+  return [...new Set(lists.flatMap(keys => [...keys.keys()].slice(0, HOT_KEYS)))].map(key => {
+    const [micros, calls, forwardedCalls] = lists.map(keys => (keys.get(key) ?? 0) / WINDOW_SECONDS);
+    return { key, micros, calls, forwardedCalls };
+  });
 }

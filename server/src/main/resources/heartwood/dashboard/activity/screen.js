@@ -78,8 +78,7 @@ function sectionOf(table, covered) {
     ({ name, rows: table.parts.flatMap(part => all[part].rows), gap: table.parts.map(part => all[part].gap).find(Boolean) }));
   const found = parts.flatMap(part => part.rows);
   const hasLeader = covered.some(({ isLeader }, i) => isLeader && !parts[i].gap);
-  const ranked = (table.merge?.(found, hasLeader) ?? found).filter(row => row[table.weight] > 0 || row.calls > 0 || row.total > 0).sort((a, b) => b[table.weight] - a[table.weight]);
-  const rows = ranked.slice(0, MAX_ROWS);
+  const rows = topOf(table.merge?.(found, hasLeader) ?? found, Object.keys(table.weights));
   const notes = gapsOf(parts).map(([gap, names]) => `Unknown${names.length < parts.length ? ` for ${list(names)}` : ''}. ${gap}`);
   if (rows.length === 0 && notes.length === 0) {
     notes.push(table.empty);
@@ -90,14 +89,27 @@ function sectionOf(table, covered) {
     ...notes.map(note => html('p', { class: 'note' }, note)));
 }
 
-function tableOf({ title, what, subject, columns, weight, isAlarm }, rows) {
-  const causes = rows.filter(row => row[weight] > 0);
+/** Takes the heaviest rows of each weight in turn, so that a rare but costly command stands beside the frequent ones. */
+function topOf(rows, weights) {
+  const heaviestFirst = (...fields) => (one, other) => fields.map(field => other[field] - one[field]).find(Boolean) ?? 0;
+  const rankings = weights.map(field => rows.filter(row => row[field] > 0 || row.total > 0).sort(heaviestFirst(field)));
+  const inTurn = Array.from({ length: MAX_ROWS }, (_, place) => rankings.map(ranking => ranking[place])).flat().filter(Boolean);
+  return [...new Set(inTurn)].slice(0, MAX_ROWS).sort(heaviestFirst(...weights));
+}
+
+function tableOf({ title, what, subject, columns, weights, isAlarm }, rows) {
+  const barOf = (row, column) => {
+    const field = Object.keys(weights).find(each => weights[each] === column);
+    if (!row[field]) {
+      return '';
+    }
+    const bar = html('i', { 'aria-hidden': true });
+    bar.style.width = `${100 * row[field] / Math.max(...rows.map(each => each[field]))}%`;
+    return bar;
+  };
   const lineOf = row => {
     const [name, note] = subject(row);
-    const bar = html('i', { 'aria-hidden': true });
-    bar.style.width = `${100 * row[weight] / Math.max(...causes.map(each => each[weight]))}%`;
-    const cells = Object.values(columns).map(of => html('td', {}, of(row)));
-    cells.at(-1).append(causes.includes(row) ? bar : '');
+    const cells = Object.entries(columns).map(([column, of]) => html('td', {}, of(row), barOf(row, column)));
     return html('tr', {}, html('th', { scope: 'row' }, html('code', { title: name, class: isAlarm?.(row) ? 'alarm' : null }, name), ' ', html('small', {}, note)), ...cells);
   };
   return html('table', { 'aria-label': title },

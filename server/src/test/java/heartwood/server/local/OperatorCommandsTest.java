@@ -144,6 +144,19 @@ class OperatorCommandsTest {
   }
 
   @Test
+  void hotKeysCountACallForEachOfItsKeys() {
+    send("HOTKEYS START METRICS 1 CALLS");
+
+    ran("GET a", 900_000, 0);
+    ran("MGET b c", 1_000, 0);
+    ran("GET b", 1_000, 0);
+
+    assertThat(send("HOTKEYS GET"))
+        .startsWith("*1 *18 ")
+        .endsWith("by-calls *6 b :2 a :1 c :1 by-forwarded-calls *0");
+  }
+
+  @Test
   void hotKeysCountOnlyTheChosenSlots() {
     send("HOTKEYS START METRICS 1 CPU SLOTS 4 1 15495 2 9");
 
