@@ -27,7 +27,7 @@ const LOG_FLOOR_MILLIS = 0.1;
 
 /** series: the first is drawn strongest. least: the top of a chart is never lower. axisUnit: if tell writes the unit. */
 export const CHARTS = [
-  { name: 'Commands', what: 'busiest node', unit: '/s', series: ['commands'], least: 10 },
+  { name: 'Commands', what: 'all nodes that answer', unit: '/s', series: ['commands'], least: 10 },
   { name: 'Writes', unit: '/s', series: ['writes'], least: 10 },
   { name: 'Errors', what: 'busiest node', unit: '/s', series: ['errors'], least: 10 },
   { name: 'Read latency', what: 'p99', unit: 'ms', series: ['readP99Millis'], least: 5, tell: tenths },
@@ -68,6 +68,8 @@ export class Charts {
   #dragged = null;
   #shade = svg('rect', { class: 'chosen', y: 24 });
   #events = [];
+  /** The values of now, as the header shows them. The lines end a second earlier, when all nodes have reported. */
+  #load;
   #frame = null;
   #values = [];
   #lines = svg('g');
@@ -137,12 +139,15 @@ export class Charts {
   }
 
   /** Draws the lines if there is something new: once a second. */
-  draw(events) {
+  draw(events, load) {
     this.#events = events;
+    this.#load = load;
     const wanted = JSON.stringify([this.#history.end(), this.#interval]);
     if (wanted !== this.#drawn) {
       this.#drawn = wanted;
       this.#drawLines();
+    } else {
+      this.#drawCursor();
     }
   }
 
@@ -293,7 +298,8 @@ export class Charts {
     const [one, other] = (this.#dragged !== null ? [this.#dragged, this.#chosen ?? this.#dragged] : chosen ? [chosen.from, chosen.until + 1] : [0, 0]).map(each => this.#x(each));
     set(this.#shade, { x: Math.min(one, other), width: Math.abs(one - other), height: height - 42 });
     set(this.#cursor, { x1: x, x2: x, y2: height - 18 });
-    const values = this.#history.at(second, this.#step);
+    const isNow = this.#chosen === null && !chosen;
+    const values = isNow ? this.#load : this.#history.at(second, this.#step);
     const told = charts.map(({ series, unit = '', divisor = 1, tell = count }) => series
       .map(name => (values?.[name] >= 0 ? tell(values[name] / divisor) : '–')).join(' · ') + (unit && ` ${unit}`));
     const texts = isNarrow ? told : [values ? values.leader ?? 'none' : '–', ...told];
@@ -310,8 +316,7 @@ export class Charts {
       say(figure, text);
     });
     const time = timeOf(second * 1000);
-    say(this.#time, this.#step > 1 ? `values: peak of ${this.#step / 60} min from ${time.slice(0, -3)}`
-      : this.#chosen === null && !chosen ? 'values: now' : `values: ${time}`);
+    say(this.#time, isNow ? 'values: now' : this.#step > 1 ? `values: peak of ${this.#step / 60} min from ${time.slice(0, -3)}` : `values: ${time}`);
     set(this.#drawing, {
       'aria-valuemin': 0, 'aria-valuemax': this.#end - this.#begin,
       'aria-valuenow': second - this.#begin, 'aria-valuetext': time

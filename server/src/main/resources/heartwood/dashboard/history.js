@@ -10,6 +10,7 @@ const SERIES = {
   commands: load => load.commands,
   writeP50Millis: load => load.writeMillis.p50,
   writeP99Millis: load => load.writeMillis.p99,
+  writeP999Millis: load => load.writeMillis.p999,
   syncP99Millis: load => load.syncMillis.p99,
   behind: load => load.behind,
   applyQueue: load => load.applyQueue,
@@ -24,10 +25,20 @@ const SERIES = {
   cacheMisses: load => load.cacheMisses
 };
 
+const valuesOf = load => Object.fromEntries(Object.entries(SERIES).map(([name, value]) => [name, value(load)]));
+
+/** One sample from the nodes' latest reports. Without reports it has no values. */
+export function loadOf(reports) {
+  const samples = new Map([[0, emptySample()]]);
+  reports.forEach(({ node, load, raft }) => merge(samples, 0, node, valuesOf(load), raft.leader, raft.term));
+  return samples.get(0);
+}
+
 /**
  * For each second, the highest value that any node reported: only the leader knows write latency,
  * and for other series the worst value matters. Writes are the leader's, since a node that
- * catches up applies many old ones at once.
+ * catches up applies many old ones at once. Each node counts only its own clients' commands, so
+ * these are added up; for a minute, the nodes' peaks are.
  */
 export class History {
   #seconds = new Map();
@@ -66,8 +77,7 @@ export class History {
 
   /** Adds a node's load of the last second. */
   add(report) {
-    const values = Object.fromEntries(
-      Object.entries(SERIES).map(([name, value]) => [name, value(report.load)]));
+    const values = valuesOf(report.load);
     const second = Math.floor(report.atMillis / 1000);
     // A node whose values come a little more than a second apart skips one now and then.
     const isSkipped = this.#told.get(report.node) === second - 2;
@@ -115,8 +125,13 @@ export class History {
   }
 }
 
-function merge(samples, key, node, { writes, ...others }, leader, term) {
-  const sample = samples.get(key) ?? { leader: null, term: 0, isLeaders: false };
+const emptySample = () => ({ leader: null, term: 0, isLeaders: false, commandsByNode: {} });
+
+function merge(samples, key, node, { commands, writes, ...others }, leader, term) {
+  const sample = samples.get(key) ?? emptySample();
+  sample.commandsByNode[node] = Math.max(sample.commandsByNode[node] ?? -1, commands ?? -1);
+  const known = Object.values(sample.commandsByNode).filter(each => each >= 0);
+  sample.commands = known.length > 0 ? known.reduce((sum, each) => sum + each) : -1;
   for (const [name, value] of Object.entries(others)) {
     sample[name] = Math.max(sample[name] ?? -1, value ?? -1);
   }

@@ -116,14 +116,14 @@ function drawPicture(picture) {
   } else {
     overview.draw(picture, cluster.events);
     if (!$('cache').hidden) {
-      cacheCharts.draw(cluster.events);
+      cacheCharts.draw(cluster.events, picture.load);
     }
   }
   if (live.length > 0) {
     interval.offerWriters(showsOverview());
   }
   const end = cluster.history.end();
-  charts.draw(cluster.events);
+  charts.draw(cluster.events, picture.load);
   const { title, note } = charts.caption();
   say($('span'), title);
   say($('recorded'), note);

@@ -4,6 +4,8 @@
 // highest term is believed, and the picture shows the nodes that disagree.
 
 import { timeOf } from './data/elements.js';
+import { withLocalTimes } from './events.js';
+import { loadOf } from './history.js';
 import { clock, list } from './words.js';
 
 /** After so long a lost or new connection is no matter of a moment. */
@@ -20,6 +22,7 @@ const SEVERITIES = ['critical', 'warning', 'notice'];
  * health: as NodeReport.Health. teller: the view whose report leads the picture; null: no node
  * answers. leader: its name, or null. nodes: see nodeOf, in the order of their numbers.
  * cutOff: names of nodes that run, but that the leader cannot reach. warnings: those of all nodes, the most urgent first.
+ * load: the cluster's last second, as a sample of History. The header and the charts both show it.
  */
 export function pictureOf(cluster, now) {
   const live = [...cluster.views].filter(([, view]) => view.isLive);
@@ -36,8 +39,9 @@ export function pictureOf(cluster, now) {
   const mixed = mixedVoters(live.map(([, view]) => view.report));
   const warnings = teller ? warningsOf(nodes, mixed ? live.map(([, view]) => view) : [teller]) : [];
   const told = mixed ?? (teller ? health(nodes, teller, leader, cutOff) : silence(cluster));
+  const load = loadOf(live.map(([, view]) => view.report));
   const crashes = (cluster.events ?? []).filter(({ kind, atMillis }) => kind === 'crash' && teller?.report.atMillis - atMillis < CRASH_MILLIS);
-  return { health: withCrashes(withWarnings(told, warnings, nodes.length > 1 ? leader : null), crashes), teller, leader, nodes, cutOff, warnings };
+  return { health: withCrashes(withWarnings(told, warnings, nodes.length > 1 ? leader : null), crashes), teller, leader, nodes, cutOff, warnings, load };
 }
 
 /** Whether the reporting node is in contact with a member. */
@@ -160,7 +164,8 @@ function withCrashes(health, crashes) {
   return {
     ...health,
     title: health.title.replace(/^Healthy\./, `Healthy now, but ${names} crashed recently.`),
-    cause: `${health.cause} ${crashes[0].node} reported a crash at ${timeOf(crashes[0].atMillis)}.`
+    // A killed node reports its crash only when it starts again. The text says since when it was down.
+    cause: `${health.cause} At ${timeOf(crashes[0].atMillis)}, ${withLocalTimes(crashes[0].text)}.`
   };
 }
 

@@ -28,11 +28,12 @@ const FIGURES = {
     return disks.length === 0 ? UNKNOWN
       : [...size(Math.min(...disks.map(disk => disk.freeDiskBytes))), disks.some(disk => disk.isDiskLow)];
   },
-  Writes: ({ teller }) => [count(teller.report.load.writes), '/s'],
-  'Write latency, p50 · p99 · p99.9': ({ teller }) => {
-    const { p50, p99, p999 } = teller.report.load.writeMillis;
-    return p50 < 0 ? NONE : [[p50, p99, p999].map(tenths).join(' · '), 'ms'];
-  }
+  'Commands · writes': ({ load, nodes }) => {
+    const isPartial = nodes.some(({ isRunning, view }) => isRunning && !view.isLive);
+    return [`${isPartial ? '≥ ' : ''}${count(load.commands)} · ${count(load.writes)}`, '/s'];
+  },
+  'Write latency, p50 · p99 · p99.9': ({ load: { writeP50Millis, writeP99Millis, writeP999Millis } }) =>
+    (writeP50Millis < 0 ? NONE : [[writeP50Millis, writeP99Millis, writeP999Millis].map(tenths).join(' · '), 'ms'])
 };
 
 export class State {

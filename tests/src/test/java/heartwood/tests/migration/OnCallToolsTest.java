@@ -66,7 +66,9 @@ class OnCallToolsTest {
       String report = Files.readString(file);
       assertThat(report.substring(0, report.indexOf("==== n1")))
           .contains(
-              "n1 on 127.0.0.1: leader, version ", "n1 reported a crash", "Z n1 ran SCRIPT FLUSH");
+              "n1 on 127.0.0.1: leader, version ",
+              "Z, n1 started after a crash",
+              "Z n1 ran SCRIPT FLUSH");
       assertThat(report.lines()).noneMatch(line -> line.matches(".*(MARKER|marker-).*"));
       assertThat(report)
           .contains(

@@ -111,8 +111,9 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
           .max(comparingLong(Event::atMillis))
           .ifPresent(
               last -> {
-                Instant at = Instant.ofEpochMilli(last.atMillis());
-                lines.add(report.node() + " reported a crash at " + at + ". " + last.text() + ".");
+                // This is usually the time of the restart. The text says since when it was down.
+                Instant at = Instant.ofEpochSecond(last.atMillis() / 1000);
+                lines.add("At " + at + ", " + last.text() + ".");
               });
     }
     return lines;

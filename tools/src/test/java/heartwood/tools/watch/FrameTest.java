@@ -160,7 +160,7 @@ class FrameTest {
 
   @Test
   void crashHasALineForADay() {
-    Event recent = new Event(1, NOW - 1000, "crash", "", null);
+    Event recent = new Event(1, NOW - 1000, "crash", "n1 started after a crash", null);
     Event old = new Event(1, NOW - 86_400_000, "crash", "", null);
     ClusterReports sight =
         new ClusterReports(
@@ -169,7 +169,10 @@ class FrameTest {
                 sight(report("n1", "leader", 1, 1, List.of(recent, recent))),
                 sight(report("n2", "follower", 1, 1, List.of(old)))));
 
-    assertThat(sight.crashLines()).singleElement().asString().startsWith("n1 reported a crash");
+    assertThat(sight.crashLines())
+        .singleElement()
+        .asString()
+        .matches("At \\S+Z, n1 started after a crash\\.");
   }
 
   @Test
