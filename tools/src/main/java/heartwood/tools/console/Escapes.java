@@ -1,7 +1,9 @@
 package heartwood.tools.console;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.resp.ByteText;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +15,15 @@ import picocli.CommandLine.Option;
 /** The option {@code --escaped}, which lets an argument have any bytes. Read-only once parsed. */
 public final class Escapes {
   private static final Pattern ESCAPE = Pattern.compile("\\\\(x\\p{XDigit}{2}|.?)", Pattern.DOTALL);
+
+  /** The bytes of one character in UTF-8, or else one byte. */
+  private static final Pattern CHARACTER =
+      Pattern.compile(
+          "[\\xc2-\\xdf][\\x80-\\xbf]|[\\xe0-\\xef][\\x80-\\xbf]{2}|[\\xf0-\\xf4][\\x80-\\xbf]{3}|.",
+          Pattern.DOTALL);
+
+  private static final Pattern VISIBLE = Pattern.compile("[^\\p{ASCII}\\p{C}\\p{Z}\\uFFFD]");
+  private static final ByteText LITERAL = ByteText.asciiExcept(" *?[]\\'");
 
   /** What the JVM puts in place of bytes that it cannot decode. */
   private static final char REPLACEMENT = '\uFFFD';
@@ -40,6 +51,23 @@ public final class Escapes {
       }
     }
     return 0;
+  }
+
+  /**
+   * Writes bytes as a part of a pattern that matches only them, and that {@link #pattern} reads
+   * back with the option. It is safe on a terminal, and between a shell's single quotes. Visible
+   * characters stay text if the locale has UTF-8.
+   */
+  public static String literalOf(byte[] bytes) {
+    boolean hasUtf8 = ARGUMENTS.equals(UTF_8) && Charset.defaultCharset().equals(UTF_8);
+    return CHARACTER
+        .matcher(new String(bytes, ISO_8859_1))
+        .replaceAll(
+            found -> {
+              String text = new String(found.group().getBytes(ISO_8859_1), UTF_8);
+              boolean isText = hasUtf8 && VISIBLE.matcher(text).matches();
+              return Matcher.quoteReplacement(isText ? text : LITERAL.of(found.group()));
+            });
   }
 
   /** The option for a command line that a tool prints; empty if it is off. */

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.usage.UsageScan.Usage;
+import heartwood.server.keyspace.usage.UsageScan.Usage.Kind;
+import heartwood.server.keyspace.usage.Uuids;
 import heartwood.tools.client.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,8 +33,24 @@ final class PrefixTotals {
   /** Follows the name of a single key, so that user:1 is no prefix of user:10. */
   private static final String KEY_END = "\u0100";
 
+  /** Stands before the keys that are named by a UUID, as if they had it as their prefix. */
+  private static final String UUIDS = "\u0101";
+
   /** The children are part of the usage, and the largest comes first. */
-  record Line(Usage usage, boolean isKey, List<Line> children) {}
+  record Line(Usage usage, List<Line> children) {
+    /** What is in none of the children. */
+    Usage rest() {
+      Usage rest = new Usage(usage.name);
+      rest.add(usage);
+      for (Line child : children) {
+        rest.keyCount -= child.usage.keyCount;
+        rest.bytes -= child.usage.bytes;
+        rest.deletedCount -= child.usage.deletedCount;
+        rest.historyBytes -= child.usage.historyBytes;
+      }
+      return rest;
+    }
+  }
 
   /** Each key is in one group. The strings have a character for each byte. */
   private final Map<String, Usage> groups = new HashMap<>(Map.of("", new Usage(new byte[0])));
@@ -47,8 +65,15 @@ final class PrefixTotals {
     group.deletedCount = Words.number(fields.get(3));
     group.historyBytes = Words.number(fields.get(4));
     totalBytes += group.allBytes();
-    String prefix =
-        new String(group.name, ISO_8859_1) + (Words.number(fields.get(5)) == 1 ? KEY_END : "");
+    long kind = Words.number(fields.get(5));
+    String prefix = new String(group.name, ISO_8859_1);
+    if (kind == Kind.KEY.code) {
+      prefix = (Uuids.isUuid(group.name) ? UUIDS : "") + prefix + KEY_END;
+    }
+    if (kind == Kind.UUIDS.code || prefix.startsWith(UUIDS)) {
+      groups.putIfAbsent(UUIDS, new Usage(new byte[0]));
+      prefix = prefix.isEmpty() ? UUIDS : prefix;
+    }
     if (groups.size() < MANY_PREFIXES || group.allBytes() > totalBytes / MANY_PREFIXES) {
       groups.putIfAbsent(prefix, new Usage(group.name));
     }
@@ -61,7 +86,7 @@ final class PrefixTotals {
     Map<String, Usage> sums = new HashMap<>();
     groups.forEach((prefix, group) -> sums.put(prefix, new Usage(group.name)));
     groups.forEach((prefix, group) -> along(prefix, sums).forEach(sum -> sum.add(group)));
-    Line root = new Line(requireNonNull(sums.remove("")), false, new ArrayList<>());
+    Line root = new Line(requireNonNull(sums.remove("")), new ArrayList<>());
     Map<String, Line> shown = new HashMap<>(Map.of("", root));
     List<String> ranked = new ArrayList<>(sums.keySet());
     ranked.sort(
@@ -72,15 +97,17 @@ final class PrefixTotals {
       Usage sum = requireNonNull(sums.get(prefix));
       List<Line> above = along(prefix, shown);
       Line parent = above.get(0);
-      long rest =
-          parent.usage.allBytes()
-              - parent.children.stream().mapToLong(child -> child.usage.allBytes()).sum();
+      sum.kind =
+          prefix.endsWith(KEY_END) ? Kind.KEY : prefix.equals(UUIDS) ? Kind.UUIDS : Kind.PREFIX;
+      if (sum.kind == Kind.PREFIX && sums.containsKey(UUIDS) && Uuids.mayBeginWith(sum.name)) {
+        continue; // Its pattern would also match UUIDs, which it does not count.
+      }
       // Of several prefixes with the same keys, only the longest is shown.
       if ((shown.size() < MANY_LINES || above.size() <= 2)
           && parent.children.size() < MAX_CHILDREN
-          && sum.allBytes() * PARTS > rest
+          && sum.allBytes() * PARTS > parent.rest().allBytes()
           && shown.keySet().stream().noneMatch(other -> other.startsWith(prefix))) {
-        Line line = new Line(sum, prefix.endsWith(KEY_END), new ArrayList<>());
+        Line line = new Line(sum, new ArrayList<>());
         parent.children.add(line);
         shown.put(prefix, line);
       }

@@ -2,9 +2,9 @@ package heartwood.tools.history;
 
 import static heartwood.tools.console.Progress.bytesText;
 
-import heartwood.resp.ByteText;
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.usage.UsageScan.Usage;
+import heartwood.server.keyspace.usage.Uuids;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
@@ -16,6 +16,7 @@ import heartwood.tools.console.Stdio;
 import heartwood.tools.console.TextTable;
 import heartwood.tools.help.Page;
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -81,13 +82,17 @@ public final class UsageCommand implements Callable<Integer> {
   }
 
   private static void printFiles(RetryingClient cluster, PrintWriter out) {
-    Map<String, String> info = cluster.info("history");
+    Map<String, String> info = new HashMap<>(cluster.info("history"));
+    info.putAll(cluster.info("memory"));
     UnaryOperator<String> size = field -> bytesText(Long.parseLong(info.getOrDefault(field, "0")));
     out.printf(
-            "The disk of %s%n  state  %s, with %s of free pages%n  log    %s%n  free   %s%n%n",
+            "The disk of %s%n  state  %s, with %s of free pages%n"
+                + "         %s of recent writes are only in memory and in the log, until a checkpoint%n"
+                + "  log    %s%n  free   %s%n%n",
             cluster.options().address(),
             size.apply("state_bytes"),
             size.apply("state_free_bytes"),
+            size.apply("used_memory_overlay"),
             size.apply("log_file_bytes"),
             size.apply("disk_free_bytes"))
         .flush();
@@ -109,6 +114,14 @@ public final class UsageCommand implements Callable<Integer> {
   private static void addRows(
       TextTable table, int database, PrefixTotals.Line line, String indent) {
     Usage usage = line.usage();
+    addRow(table, database, usage, indent + patternOf(usage));
+    if (!line.children().isEmpty() && (indent.isEmpty() || usage.allBytes() >= MIN_DIVIDED_BYTES)) {
+      line.children().forEach(child -> addRows(table, database, child, indent + "  "));
+      addRow(table, database, line.rest(), indent + "  (the rest)");
+    }
+  }
+
+  private static void addRow(TextTable table, int database, Usage usage, String name) {
     if (usage.allBytes() > 0) {
       table.row(
           String.valueOf(database),
@@ -117,15 +130,15 @@ public final class UsageCommand implements Callable<Integer> {
           bytesText(usage.bytes),
           String.valueOf(usage.deletedCount),
           bytesText(usage.historyBytes),
-          indent + patternOf(usage.name) + (line.isKey() ? "" : "*"));
-    }
-    if (indent.isEmpty() || usage.allBytes() >= MIN_DIVIDED_BYTES) {
-      line.children().forEach(child -> addRows(table, database, child, indent + "  "));
+          name);
     }
   }
 
-  /** For {@code --escaped}. It is safe on a terminal, and between a shell's single quotes. */
-  private static String patternOf(byte[] prefix) {
-    return ByteText.asciiExcept(" *?[]\\'").of(prefix);
+  private static String patternOf(Usage usage) {
+    return switch (usage.kind) {
+      case PREFIX -> Escapes.literalOf(usage.name) + "*";
+      case KEY -> Escapes.literalOf(usage.name);
+      case UUIDS -> Uuids.PATTERN;
+    };
   }
 }

@@ -1,9 +1,11 @@
 package heartwood.tools.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.version.ClusterVersion;
 import heartwood.testsupport.Await;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -74,6 +76,40 @@ class UsageCommandTest {
       node.call("EVAL", "for i = 0, 63 do redis.call('SET', i % 8 .. ':' .. i, 'x') end", "0");
 
       assertThat(rows("usage -p " + node.port())).startsWith("0 64 0 *").hasSize(9);
+    }
+  }
+
+  @Test
+  void uuidsAndTheRestHaveRowsAndTextStaysText(@TempDir Path directory) throws Exception {
+    String fill =
+        """
+        for i = 1, 1000 do
+          local uuid = redis.sha1hex(i):gsub('(........)(....)(....)(....)(............).*', '%1-%2-%3-%4-%5')
+          redis.call('MSET', uuid, ('x'):rep(900), 'gr\\195\\182\\195\\159e:' .. i, ('x'):rep(300))
+          redis.call('SET', 'a' .. i, 1)
+        end
+        redis.call('SET', '00000000-0000-0000-0000-000000000000', ('x'):rep(100000))
+        """;
+    String text = Charset.defaultCharset().equals(UTF_8) ? "größe" : "gr\\xc3\\xb6\\xc3\\x9fe";
+    String uuids = "????????-????-????-????-????????????";
+    try (TestNode node = new TestNode(directory)) {
+      Await.until("the version", () -> node.info("raft_cluster_version") == ClusterVersion.LATEST);
+      node.call("EVAL", fill, "0");
+      String usage = "usage -p " + node.port();
+      String erase = "erase -p " + node.port() + " --delete --dry-run --match ";
+
+      // The pattern a* has no row, because it would also delete UUIDs.
+      assertThat(rows(usage))
+          .containsExactly(
+              "0 3001 0 *",
+              "0 1001 0 " + uuids,
+              "0 1 0 00000000-0000-0000-0000-000000000000",
+              "0 1000 0 (the rest)",
+              "0 1000 0 " + text + ":*",
+              "0 1000 0 (the rest)");
+      assertThat(run(usage)).contains("until a checkpoint");
+      assertThat(run(erase + uuids)).containsPattern("current values of 1,?001 ");
+      assertThat(run(erase + text + ":* --escaped")).containsPattern("current values of 1,?000 ");
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.rdb.KeyText;
 import heartwood.server.keyspace.name.GlobPattern;
+import java.util.HexFormat;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,18 @@ class EscapesTest {
       assertThat(pattern.matches(key)).isTrue();
       assertThat(pattern.matches(new byte[] {'k', (byte) (i + 1)})).isFalse();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"c3b6", "c3", "e280ae", "c29b", "efbfbd", "eda080", "f09f9880c3", "242a0a"})
+  void aLiteralHasOnlyVisibleCharactersAndIsReadBack(String hex) {
+    byte[] bytes = HexFormat.of().parseHex(hex);
+
+    String literal = Escapes.literalOf(bytes);
+
+    assertThat(literal).doesNotContainPattern("[\\p{C}\\uFFFD*]");
+    assertThat(escapes.word(literal)).isEqualTo(bytes);
   }
 
   @Test

@@ -32,14 +32,30 @@ public final class UsageScan {
 
   /** What a page has found of a key, or of all keys with a prefix. */
   public static final class Usage {
+    /** Which keys a group stands for. */
+    public enum Kind {
+      /** Keys that begin with its name. */
+      PREFIX(0),
+      /** The one key with exactly its name. */
+      KEY(1),
+      /** Keys that are named by a UUID. The group's own name is empty. */
+      UUIDS(2);
+
+      /** The number in the reply of TIMELINE USAGE. */
+      public final int code;
+
+      Kind(int code) {
+        this.code = code;
+      }
+    }
+
     public byte[] name;
     public long keyCount;
     public long bytes;
     public long deletedCount;
     public long historyBytes;
 
-    /** Whether a group is one key with exactly this name. */
-    public boolean isKey;
+    public Kind kind = Kind.PREFIX;
 
     public Usage(byte[] name) {
       this.name = name;

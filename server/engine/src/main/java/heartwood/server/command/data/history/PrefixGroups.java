@@ -1,6 +1,7 @@
 package heartwood.server.command.data.history;
 
 import heartwood.server.keyspace.usage.UsageScan.Usage;
+import heartwood.server.keyspace.usage.Uuids;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,7 +11,8 @@ import java.util.List;
  * of many pages. Confined to one command.
  *
  * <p>This walks the radix tree of the names. A prefix ends after a separator, where an id begins,
- * or with the name of a large key. A small branch stays in the group above it.
+ * or with the name of a large key. A small branch stays in the group above it. Keys that are named
+ * by a UUID share no prefix, so the small ones form a group of their own.
  */
 final class PrefixGroups {
   private static final int MAX_NAME_BYTES = 200;
@@ -28,23 +30,41 @@ final class PrefixGroups {
 
   private final List<Usage> keys = new ArrayList<>();
   private final List<Usage> groups = new ArrayList<>();
+  private final List<Usage> uuidKeys = new ArrayList<>();
   private final Usage total = new Usage(new byte[0]);
 
   void add(Usage key) {
     if (key.name.length > MAX_NAME_BYTES) {
       key.name = Arrays.copyOf(key.name, MAX_NAME_BYTES);
     }
-    keys.add(key);
+    (Uuids.isUuid(key.name) ? uuidKeys : keys).add(key);
     total.add(key);
   }
 
-  /** The groups in the order of their prefixes. Call it once. */
+  /** The groups in the order of their prefixes, and then those of UUIDs. Call it once. */
   List<Usage> finish() {
     if (!keys.isEmpty()) {
       keys.sort((one, other) -> Arrays.compareUnsigned(one.name, other.name));
       divide(keys, 0, false, newGroup(total.name, 0), 0);
     }
+    groupUuids();
     return groups;
+  }
+
+  private void groupUuids() {
+    Usage small = new Usage(total.name);
+    small.kind = Usage.Kind.UUIDS;
+    for (Usage key : uuidKeys) {
+      if (key.allBytes() * PARTS > total.allBytes()) {
+        key.kind = Usage.Kind.KEY;
+        groups.add(key);
+      } else {
+        small.add(key);
+      }
+    }
+    if (small.allBytes() > 0 || small.allKeys() > 0) {
+      groups.add(small);
+    }
   }
 
   /**
@@ -78,7 +98,7 @@ final class PrefixGroups {
     }
     if (children.isEmpty()) {
       Usage key = newGroup(name, shared);
-      key.isKey = shared < MAX_NAME_BYTES;
+      key.kind = shared < MAX_NAME_BYTES ? Usage.Kind.KEY : Usage.Kind.PREFIX;
       key.add(sum);
     }
     boolean continuesId = isInId && shared <= from + 1 && depth == depthAbove;

@@ -82,7 +82,7 @@ public final class PurgeCommand {
       reply.integer(group.bytes);
       reply.integer(group.deletedCount);
       reply.integer(group.historyBytes);
-      reply.integer(group.isKey ? 1 : 0);
+      reply.integer(group.kind.code);
     }
   }
 
