@@ -19,7 +19,8 @@ final class CommandList {
       List.of(
           new Group("Every day", "status cli diff writers rewind watch changes"),
           new Group("Run nodes", "demo server redis-server cluster init certs"),
-          new Group("Back up and move data", "backup restore verify archive import export"),
+          new Group(
+              "Back up and move data", "backup restore verify archive sandbox copy import export"),
           new Group("Maintain and repair", "usage defrag erase recover bug-report"),
           new Group("Measure and test", "bench simulate chaos"));
 

@@ -24,6 +24,7 @@ import heartwood.tools.console.HelpOptions;
 import heartwood.tools.console.SecretVariables;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Subcommand;
+import heartwood.tools.copy.CopyCommand;
 import heartwood.tools.export.ExportCommand;
 import heartwood.tools.help.HelpPage;
 import heartwood.tools.help.Page;
@@ -41,6 +42,7 @@ import heartwood.tools.node.OwnJvm;
 import heartwood.tools.node.RedisServerCommand;
 import heartwood.tools.node.ServerCommand;
 import heartwood.tools.node.VerifyCommand;
+import heartwood.tools.sandbox.SandboxCommand;
 import heartwood.tools.watch.WatchCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -84,6 +86,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       BackupCommand.class,
       ArchiveCommand.class,
       RestoreCommand.class,
+      SandboxCommand.class,
+      CopyCommand.class,
       CertsCommand.class,
       DiffCommand.class,
       WritersCommand.class,
@@ -102,7 +106,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Page(examples = {"heartwood demo", "heartwood help rewind"})
 public final class Main implements Runnable, HelpPage.OwnSections {
   /** These run libraries that log, and report everything themselves. Their output may be data. */
-  private static final Set<String> WITHOUT_LOG = Set.of("backup", "archive", "restore", "verify");
+  private static final Set<String> WITHOUT_LOG =
+      Set.of("backup", "archive", "restore", "sandbox", "verify");
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -163,6 +168,9 @@ public final class Main implements Runnable, HelpPage.OwnSections {
     return new IFactory() {
       @Override
       public <K> K create(Class<K> type) throws Exception {
+        if (type == SandboxCommand.class) {
+          return type.cast(new SandboxCommand(jvm));
+        }
         return type == DemoCommand.class
             ? type.cast(new DemoCommand(jvm))
             : CommandLine.defaultFactory().create(type);

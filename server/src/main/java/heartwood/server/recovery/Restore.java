@@ -14,9 +14,7 @@ import heartwood.server.directory.RecoveryMark;
 import heartwood.server.directory.Replacement;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
-import heartwood.server.history.Pins;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.threads.Daemons;
 import heartwood.server.users.PasswordChange;
 import heartwood.storage.Directories;
@@ -32,8 +30,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,10 +39,6 @@ import org.jspecify.annotations.Nullable;
  * Closing removes whatever is not committed. Confined to one thread at a time.
  */
 public final class Restore implements AutoCloseable {
-  /** The name of the pin on the restored moment. */
-  public static final String PIN = "restored";
-
-  public static final int PIN_DAYS = 7;
 
   /**
    * What was restored.
@@ -56,6 +48,7 @@ public final class Restore implements AutoCloseable {
    * @param expiredKeys how many of the keys have expired since
    * @param isRewound whether only the keys are of that moment, and the rest is of a later backup
    * @param isPinned false if the cluster keeps no history, or has too many pins
+   * @param oldest where the kept history begins; null if no pin keeps it
    * @param omissions what the history lacks of that moment, in lines for the user
    * @param skipped the entries that were left out, likewise
    * @param stampMillis the log time of the restored state
@@ -68,6 +61,7 @@ public final class Restore implements AutoCloseable {
       long expiredKeys,
       boolean isRewound,
       boolean isPinned,
+      Timeline.@Nullable Point oldest,
       List<String> omissions,
       List<String> skipped,
       long stampMillis,
@@ -78,14 +72,25 @@ public final class Restore implements AutoCloseable {
    *
    * @param isInPlace whether its directory may have data. Otherwise that must be empty
    * @param sharedClusterId the cluster that this data shares with other nodes, or 0
+   * @param isSandbox whether the node is disposable: see {@link SandboxState}
    */
-  public record Target(ServerConfig config, boolean isInPlace, long sharedClusterId) {
+  public record Target(
+      ServerConfig config, boolean isInPlace, long sharedClusterId, boolean isSandbox) {
     public static Target empty(ServerConfig config) {
-      return new Target(config, false, 0);
+      return new Target(config, false, 0, false);
+    }
+
+    public static Target inPlace(ServerConfig config, long sharedClusterId) {
+      return new Target(config, true, sharedClusterId, false);
+    }
+
+    public static Target sandbox(ServerConfig config) {
+      return new Target(config, false, 0, true);
     }
   }
 
   private final ServerConfig config;
+  private final boolean isSandbox;
   private final RestoredCluster cluster;
   private final long oldClusterId;
   private final Replacement files;
@@ -94,12 +99,13 @@ public final class Restore implements AutoCloseable {
   private @Nullable RestoredState state;
 
   private Restore(
-      ServerConfig config,
+      Target target,
       long oldClusterId,
       RestoredCluster cluster,
       Replacement files,
       StateDirectory directory) {
-    this.config = config;
+    config = target.config();
+    isSandbox = target.isSandbox();
     this.oldClusterId = oldClusterId;
     this.cluster = cluster;
     this.files = files;
@@ -125,7 +131,7 @@ public final class Restore implements AutoCloseable {
     try {
       StateDirectory directory =
           StateDirectory.create(NodeFile.STATE.in(files.folder()), NodeData.stateOptions(config));
-      Restore restore = new Restore(config, oldClusterId, cluster, files, directory);
+      Restore restore = new Restore(target, oldClusterId, cluster, files, directory);
       Runtime.getRuntime().addShutdownHook(restore.cleaner);
       return restore;
     } catch (RuntimeException e) {
@@ -186,7 +192,7 @@ public final class Restore implements AutoCloseable {
   public void keepPassword(PasswordChange change) {
     UserTable users = UserTable.of(Objects.requireNonNull(state).store().read());
     boolean isLineInUse = users.defaultUser().replacedChange() < 0;
-    if (change.number() > 0 || (isLineInUse && !change.requirepass().isEmpty())) {
+    if (!isSandbox && (change.number() > 0 || (isLineInUse && !change.requirepass().isEmpty()))) {
       PasswordFile.restore(files.folder(), change, config);
     }
   }
@@ -198,7 +204,8 @@ public final class Restore implements AutoCloseable {
    */
   public Result check(long nowMillis) {
     RestoredState restored = Objects.requireNonNull(state);
-    Result result = result(restored, restored.settle(false, () -> {}), nowMillis, false, false);
+    Result result =
+        result(restored, restored.settle(false, () -> {}), nowMillis, RestorePins.NONE, false);
     restored.store().checkpoint();
     closeStore();
     try (LmdbTables tables = directory.openTablesAsTheyAre()) {
@@ -222,13 +229,17 @@ public final class Restore implements AutoCloseable {
     RestoredState restored = Objects.requireNonNull(state);
     RestoredState.Settled settled = restored.settle(mayMissKeys, () -> beginCluster(restored));
     Timeline.Point moment = settled.moment();
-    boolean isPinned = !isOfDump && tryPin(restored, moment, nowMillis);
-    Result result = result(restored, settled, nowMillis, isPinned, isOfDump);
+    RestorePins pins =
+        isOfDump ? RestorePins.NONE : RestorePins.put(restored, moment, nowMillis, isSandbox);
+    Result result = result(restored, settled, nowMillis, pins, isOfDump);
     if (restored.endsAtTime() && result.keys() == 0 && result.omissions().isEmpty()) {
       throw new UnusableDirectoryException(
           "the cluster held no key at that time. If you do mean an empty cluster, use --at @"
               + moment.revision()
               + ".");
+    }
+    if (isSandbox) {
+      SandboxState.prepare(restored, config, nowMillis);
     }
     restored.writeWithLog(files.folder(), cluster.identity());
     MeteredMark.update(files.folder(), restored.store());
@@ -259,7 +270,7 @@ public final class Restore implements AutoCloseable {
       RestoredState restored,
       RestoredState.Settled settled,
       long nowMillis,
-      boolean isPinned,
+      RestorePins pins,
       boolean isOfDump) {
     long stampMillis = restored.applied().stamp();
     long keys = keyCount(restored.store(), stampMillis) + settled.expiredKeys();
@@ -270,7 +281,8 @@ public final class Restore implements AutoCloseable {
         keys,
         keys - liveKeys,
         restored.beginsTooLate(),
-        isPinned,
+        pins.hasMoment(),
+        pins.oldest(),
         settled.omissions(),
         restored.skipReport(),
         stampMillis,
@@ -285,20 +297,6 @@ public final class Restore implements AutoCloseable {
       keys += keyspace.databases().size();
     }
     return keys;
-  }
-
-  /**
-   * When the node starts, its clock expires keys and old history at once. The pin keeps the
-   * restored moment readable.
-   */
-  private static boolean tryPin(RestoredState restored, Timeline.Point moment, long nowMillis) {
-    long expiry =
-        Math.max(nowMillis, restored.applied().stamp()) + TimeUnit.DAYS.toMillis(PIN_DAYS);
-    Pins.Pin pin = new Pins.Pin(PIN, moment.revision(), moment.stampMillis(), expiry, null);
-    boolean hasHistory = !HistorySettings.read(restored.store().read()).isOff();
-    AtomicBoolean isPinned = new AtomicBoolean();
-    restored.write(keyspace -> isPinned.set(hasHistory && new Pins(keyspace).put(pin)));
-    return isPinned.get();
   }
 
   private void closeStore() {

@@ -244,12 +244,17 @@ public final class RestoredState {
 
   /** Deletes what has expired at the state's time. */
   void sweep() {
+    do {
+      advanceTo(0);
+    } while (replay.wantsSweep());
+  }
+
+  /** Appends one sweep entry. The state's time moves to this one, unless it is later already. */
+  void advanceTo(long millis) {
     raise();
     byte[] payload = new byte[EntryFormat.HEADER_BYTES];
-    EntryFormat.seal(payload, EntryFormat.SWEEP, store.rules(), 0, 0, 0);
-    do {
-      append(applied().term(), EntryKind.COMMANDS, payload);
-    } while (replay.wantsSweep());
+    EntryFormat.seal(payload, EntryFormat.SWEEP, store.rules(), millis, 0, 0);
+    append(applied().term(), EntryKind.COMMANDS, payload);
   }
 
   /** The keys of a store, for reading at a time. At the time 0, nothing has expired. */

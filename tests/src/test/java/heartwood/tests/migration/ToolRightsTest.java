@@ -118,6 +118,19 @@ class ToolRightsTest extends MigrationRig {
   }
 
   @Test
+  void copyNeedsExactlyItsRules() throws IOException {
+    try (Redis redis = new Redis(directory)) {
+      redis.client.writeEveryType();
+      redis.client.writeLargeKeys();
+      String line = "-p " + heartwood.port + " --match * --yes " + redis.url();
+
+      requireEachRule(heartwood, "copy", line);
+
+      assertThat(runWith(heartwood, rulesOf("copy"), "copy", line).expect(0)).contains("Copied");
+    }
+  }
+
+  @Test
   void anyUserThatIsLoggedInMayCheckItsOwnRights() throws IOException {
     heartwood.run("ACL SETUSER reader reset on >secret ~app:* +get");
     try (Client stranger = new Client(heartwood.port)) {

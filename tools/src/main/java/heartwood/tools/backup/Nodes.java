@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes that a backup may be read from. Thread-safe. */
 final class Nodes {
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
+
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final ClusterAddresses addresses;

@@ -1,7 +1,5 @@
 package heartwood.tools.backup;
 
-import heartwood.server.command.CommandException;
-import heartwood.server.command.Moment;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Deployment;
@@ -137,7 +135,8 @@ public final class RestoreCommand implements Callable<Integer> {
           replaces ? "give either --replace or --if-needed" : "--from-peers needs --replace");
     }
     RestoreSource from =
-        new RestoreSource(source, s3, moment(), mayMissKeys, skippedIndexes, skipsUnsupported);
+        new RestoreSource(
+            source, s3, RestoreSource.momentOf(at), mayMissKeys, skippedIndexes, skipsUnsupported);
     List<String> arguments = serverArguments();
     ServerConfig config = config(arguments);
     if (isConditional && !isNeeded(config)) {
@@ -179,7 +178,7 @@ public final class RestoreCommand implements Callable<Integer> {
     OldFiles.Cluster former = Waiting.during("reading the old files", old::readCluster);
     requireStopped(former, config, report.adviceForOthers());
 
-    try (NewFiles built = from.build(new Restore.Target(config, true, former.id()))) {
+    try (NewFiles built = from.build(Restore.Target.inPlace(config, former.id()))) {
       boolean isOfDump = built.result().isOfDump();
       Path kept =
           NodeData.explained(config, () -> old.replaceWith(built.restore().files(), isOfDump));
@@ -272,21 +271,6 @@ public final class RestoreCommand implements Callable<Integer> {
       out.println("Nothing is restored, because there is data on " + String.join(", ", holders));
     }
     return holders.isEmpty();
-  }
-
-  private Moment moment() {
-    Moment moment;
-    try {
-      moment = Moment.parsePlausible(at);
-    } catch (CommandException e) {
-      throw Failure.usage("--at: " + e.reply().replaceFirst("^ERR ", ""));
-    }
-    if (moment instanceof Moment.Pin) {
-      throw Failure.usage("--at takes no pin. Give its revision, which TIMELINE PINS shows");
-    }
-    return moment instanceof Moment.Ago ago
-        ? new Moment.Time(System.currentTimeMillis() - ago.millis())
-        : moment;
   }
 
   private List<String> serverArguments() {

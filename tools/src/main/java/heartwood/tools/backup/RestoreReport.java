@@ -10,6 +10,7 @@ import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.OldFolder;
 import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.Restore;
+import heartwood.server.recovery.RestorePins;
 import heartwood.tools.console.Plural;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.Stdio;
@@ -68,7 +69,13 @@ final class RestoreReport {
     }
     if (result.isPinned()) {
       out.printf(
-          "The pin #%s keeps this moment readable for %d days.%n", Restore.PIN, Restore.PIN_DAYS);
+          "The pin #%s keeps this moment readable for %d days.%n",
+          RestorePins.OF_MOMENT, RestorePins.DAYS);
+    }
+    if (result.oldest() != null) {
+      out.printf(
+          "The pin #%s keeps the history before it as long, unless space is short.%n",
+          RestorePins.OF_HISTORY);
     }
     if (!result.omissions().isEmpty()) {
       out.println("Left out, because the history does not have them:");

@@ -1,5 +1,6 @@
 package heartwood.tools.backup;
 
+import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
 import heartwood.server.recovery.Restore;
 import heartwood.tools.console.Failure;
@@ -27,6 +28,22 @@ record RestoreSource(
     Set<Long> skippedIndexes,
     boolean skipsUnsupported) {
 
+  /** Reads the option --at. */
+  static Moment momentOf(String at) {
+    Moment moment;
+    try {
+      moment = Moment.parsePlausible(at);
+    } catch (CommandException e) {
+      throw Failure.usage("--at: " + e.reply().replaceFirst("^ERR ", ""));
+    }
+    if (moment instanceof Moment.Pin) {
+      throw Failure.usage("--at takes no pin. Give its revision, which TIMELINE PINS shows");
+    }
+    return moment instanceof Moment.Ago ago
+        ? new Moment.Time(System.currentTimeMillis() - ago.millis())
+        : moment;
+  }
+
   NewFiles build(Restore.Target target) throws IOException {
     try (Storage storage = s3.storage(location)) {
       boolean isLocal = storage instanceof FolderStorage;
@@ -41,6 +58,13 @@ record RestoreSource(
         return fromFile(
             storage, target, location, in, isLocal && Files.isRegularFile(Path.of(location)));
       }
+    }
+  }
+
+  /** Reads the location as a backup that is open already. Messages call it by the given name. */
+  NewFiles buildFrom(String name, InputStream backup, Restore.Target target) throws IOException {
+    try (Storage storage = s3.storage(location)) {
+      return restorer(storage, target).fromBackup(name, backup);
     }
   }
 

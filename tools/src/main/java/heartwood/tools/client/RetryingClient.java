@@ -43,6 +43,9 @@ public final class RetryingClient implements AutoCloseable {
   /** The connection that the next fields describe. The client replaces a stale one by itself. */
   private @Nullable RespConnection prepared;
 
+  /** The moment that each connection reads; empty for the current data. */
+  private String moment = "";
+
   private int selectedDatabase;
   private boolean hasHadNoTouch;
   private @Nullable String noTouchRefusal;
@@ -148,6 +151,12 @@ public final class RetryingClient implements AutoCloseable {
     returnsQuotaErrors = true;
   }
 
+  /** From now on, all reads see one moment of a Heartwood node. */
+  public void freezeAt(String frozenMoment) {
+    close();
+    moment = frozenMoment;
+  }
+
   /** A source's error for CLIENT NO-TOUCH, once it has answered a call; null if it obeys. */
   public @Nullable String noTouchRefusal() {
     return noTouchRefusal;
@@ -165,9 +174,17 @@ public final class RetryingClient implements AutoCloseable {
       if (wantsNoTouch) {
         askForNoTouch(connection);
       }
+      if (!moment.isEmpty()) {
+        freeze(connection);
+      }
       prepared = connection;
     }
     return connection;
+  }
+
+  /** The connection of the last call. It changes when the client reconnects. */
+  public @Nullable RespConnection lastConnection() {
+    return prepared;
   }
 
   private RedisClient client() throws IOException {
@@ -192,6 +209,16 @@ public final class RetryingClient implements AutoCloseable {
               .formatted(this, noTouchRefusal));
     }
     hasHadNoTouch = noTouchRefusal == null;
+  }
+
+  private void freeze(RespConnection connection) throws IOException {
+    connection.send(Words.of("CLIENT", "ASOF", moment));
+    ServerError error = ServerError.of(connection.read());
+    if (error.isTemporary()) {
+      throw new IOException(error.message());
+    } else if (!error.message().isEmpty()) {
+      throw Failure.failed(this + " cannot read " + moment + ": " + error.message());
+    }
   }
 
   public Reply call(Object... words) {
@@ -221,15 +248,25 @@ public final class RetryingClient implements AutoCloseable {
           bytes += 8L + word.length;
         }
       }
+      replies.addAll(callTogether(database, commands.subList(replies.size(), end)));
+    }
+    return replies;
+  }
+
+  /**
+   * Sends commands on one connection, and repeats all of them, as a transaction needs it. All but
+   * the last must have short replies, because none is read until all are sent.
+   */
+  public List<Reply> callTogether(int database, List<List<byte[]>> commands) {
+    while (true) {
       try {
-        replies.addAll(exchange(database, commands.subList(replies.size(), end)));
+        return exchange(database, commands);
       } catch (RejectedException e) {
         throw Failure.failed(this + ": " + e.getMessage());
       } catch (IOException e) {
         onTrouble(FileFault.describe(e));
       }
     }
-    return replies;
   }
 
   private List<Reply> exchange(int database, List<List<byte[]>> commands) throws IOException {

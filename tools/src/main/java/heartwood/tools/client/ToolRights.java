@@ -70,19 +70,50 @@ public final class ToolRights {
           "MSET key value",
           "HSET key field value");
 
+  /** The keys in which a copy keeps its own state begin with this. */
+  public static final String COPY_PREFIX = "heartwood:copy:";
+
+  /** A copy also asks about each key that it writes. */
+  public static final ToolRights COPY =
+      new ToolRights(
+          "~" + COPY_PREFIX + "*",
+          "INFO",
+          "TIME",
+          "TIMELINE NOW",
+          "CLIENT SETNAME name",
+          "MULTI",
+          "ONCE token EXEC",
+          "EXISTS " + COPY_PREFIX,
+          "RESTORE " + COPY_PREFIX + " 0 payload",
+          "HSET " + COPY_PREFIX + " field value",
+          "HSCAN " + COPY_PREFIX + " 0",
+          "PEXPIRE " + COPY_PREFIX + " 1",
+          "DEL " + COPY_PREFIX);
+
+  /** A few of the commands that build a large key stand for their category. */
+  public static final ToolRights COPY_LARGE =
+      COPY.and(
+          "APPEND " + COPY_PREFIX + " value",
+          "RPUSH " + COPY_PREFIX + " element",
+          "SADD " + COPY_PREFIX + " member",
+          "ZADD " + COPY_PREFIX + " 1 member",
+          "XADD " + COPY_PREFIX + " * field value",
+          "PERSIST " + COPY_PREFIX,
+          "RENAME " + COPY_PREFIX + " " + COPY_PREFIX);
+
   /** An import that only lists what it would do. */
   public static final ToolRights IMPORT_CHECK =
       new ToolRights(READ_ALL, "IMPORT STATUS", "INFO", "FUNCTION LIST");
 
-  public static final ToolRights BACKUP =
+  public static final ToolRights SANDBOX =
       new ToolRights(
           READ_ALL,
           "RAFT STATUS",
           "RAFT APPLIED",
           "RAFT COPY",
           "RAFT READCOPY 1",
-          "RAFT READLOG 1 1 1 1",
-          "RAFT BACKEDUP");
+          "RAFT READLOG 1 1 1 1");
+  public static final ToolRights BACKUP = SANDBOX.and("RAFT BACKEDUP");
   public static final ToolRights ARCHIVE = BACKUP.and("RAFT MEMBERS", "RAFT ARCHIVED 1");
   public static final ToolRights STATUS = new ToolRights(READ_ALL, "INFO");
   public static final ToolRights USAGE = STATUS.and("TIMELINE USAGE *");

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.util.List;
 
 /** Checks that ports are free. Stateless. */
-final class FreePorts {
+public final class FreePorts {
   private FreePorts() {}
 
   /**
@@ -37,12 +37,24 @@ final class FreePorts {
 
   /** Whether the member could listen on a port. A child could inherit a probe that listens. */
   static boolean isFree(MemberAddress member, int port) {
+    return isFree(member.host(), port);
+  }
+
+  public static boolean isFree(String host, int port) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getByName(member.host()), port));
+      socket.bind(new InetSocketAddress(InetAddress.getByName(host), port));
       return true;
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  /** A port that is free now, for a listener that cannot let the system choose. */
+  public static int any(String host) throws IOException {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.bind(new InetSocketAddress(InetAddress.getByName(host), 0));
+      return socket.getLocalPort();
     }
   }
 }

@@ -186,7 +186,7 @@ public final class ImportCommand implements Callable<Integer> {
     if (file != null) {
       return new FileSource(file, false, destination, settings);
     }
-    Shards shards = Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions);
+    Shards shards = Shards.connect(source, sourceOptions);
     return new LiveSource(shards, settings);
   }
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Estimates the bytes of keys on a running server, without reading their values. Stateless. */
-final class KeySizes {
+public final class KeySizes {
   /** With Redis' default of 5, a large list or stream looks small if its first elements are. */
   private static final int SIZE_SAMPLES = 1000;
 
@@ -24,7 +24,7 @@ final class KeySizes {
   private KeySizes() {}
 
   /** An absent key has 0 bytes. A key whose size is unknown has {@link Long#MAX_VALUE}. */
-  static long[] of(RetryingClient server, int database, List<byte[]> keys) {
+  public static long[] of(RetryingClient server, int database, List<byte[]> keys) {
     List<Reply> usages = usages(server, database, keys);
     if (usages.stream().anyMatch(usage -> Words.error(usage) != null)) {
       return fromLengths(server, database, keys);

@@ -74,7 +74,8 @@ final class RdbLoad implements FileVisitor {
     }
     keyCount++;
     return records > recordsBefore
-        ? new ValueCommands(writer, database, key, expiry, this::onRecordDone)
+        ? new ValueCommands(
+            key, expiry, new ImportedValue(writer, database, key, this::onRecordDone))
         : IGNORED;
   }
 

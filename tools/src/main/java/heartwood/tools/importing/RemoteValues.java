@@ -27,8 +27,10 @@ import org.jspecify.annotations.Nullable;
  * visitor gets the caller's arrays as keys, and hears nothing of absent keys. Confined to one
  * thread.
  */
-final class RemoteValues {
-  private static final long MAX_DUMP_BYTES = 1 << 20;
+public final class RemoteValues {
+  /** A larger value is read in pages. */
+  public static final long MAX_DUMP_BYTES = 1 << 20;
+
   private static final long BYTES_AT_ONCE = 4 << 20;
   private static final int KEYS_A_PAGE = 1000;
   private static final Pattern KEY_COUNT = Pattern.compile("keys=(\\d{1,18})");
@@ -37,7 +39,16 @@ final class RemoteValues {
   private final boolean hasExpireTime;
   private NamedCount unknownRecords = NamedCount.NONE;
 
-  RemoteValues(RetryingClient server) {
+  /**
+   * A key as DUMP has found it.
+   *
+   * @param expiry a time, or {@link ValueVisitor#NO_EXPIRY}
+   * @param payload an error if the server cannot dump the key
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Nothing compares or changes it.
+  public record Dump(byte[] key, long expiry, Reply payload) {}
+
+  public RemoteValues(RetryingClient server) {
     this.server = server;
     String error = Words.error(server.call("PEXPIRETIME", "k"));
     hasExpireTime = error == null || ServerError.of(error).is("MOVED");
@@ -65,7 +76,7 @@ final class RemoteValues {
    * The databases that may have keys, with their reported counts. Database 0 is always among them,
    * because a server that reports nothing may still have keys. Kvrocks reports a stale count.
    */
-  static Map<Integer, Long> keyCounts(RetryingClient server) {
+  public static Map<Integer, Long> keyCounts(RetryingClient server) {
     Map<Integer, Long> counts = new TreeMap<>(Map.of(0, 0L));
     Map<String, String> fields = server.info("keyspace");
     if (fields.containsKey("used_db_size")) { // Only Kvrocks has this field.
@@ -97,9 +108,15 @@ final class RemoteValues {
 
   /** Adds a page of SCAN to a list, and returns the next cursor. */
   static long scan(RetryingClient server, int database, long cursor, List<byte[]> keys) {
-    List<Reply> page =
-        Words.list(
-            server.callIn(database, "SCAN", Long.toUnsignedString(cursor), "COUNT", KEYS_A_PAGE));
+    return scan(server, database, cursor, List.of(), keys);
+  }
+
+  /** The same with further options of SCAN. */
+  public static long scan(
+      RetryingClient server, int database, long cursor, List<byte[]> options, List<byte[]> keys) {
+    List<byte[]> command = Words.of("SCAN", Long.toUnsignedString(cursor), "COUNT", KEYS_A_PAGE);
+    command.addAll(options);
+    List<Reply> page = Words.list(server.callAll(database, List.of(command)).get(0));
     Words.list(page.get(1)).forEach(key -> keys.add(Words.bytes(key)));
     try {
       return Long.parseUnsignedLong(Words.text(page.get(0)));
@@ -148,29 +165,43 @@ final class RemoteValues {
   }
 
   private void dump(int database, List<byte[]> keys, FileVisitor visitor) {
+    for (Dump each : dump(database, keys)) {
+      String unknown = visit(server, each.payload(), database, each.key(), each.expiry(), visitor);
+      if (unknown != null) {
+        unknownRecords = unknownRecords.plus(Unsupported.describe(unknown, each.key()));
+      }
+    }
+  }
+
+  /** Leaves out the absent keys. The others keep their order and their arrays. */
+  public List<Dump> dump(int database, List<byte[]> keys) {
     List<List<byte[]>> commands = new ArrayList<>();
     for (byte[] key : keys) {
       commands.add(Words.of("DUMP", key));
       commands.add(expiryCommand(key));
     }
     List<Reply> replies = server.callAll(database, commands);
+    List<Dump> found = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
       Reply payload = replies.get(2 * i);
       long expiry = expiry(replies.get(2 * i + 1));
       if (expiry >= 0 && !(payload instanceof Reply.Null)) {
-        String unknown = visit(server, payload, database, keys.get(i), expiry, visitor);
-        if (unknown != null) {
-          unknownRecords = unknownRecords.plus(Unsupported.describe(unknown, keys.get(i)));
-        }
+        found.add(new Dump(keys.get(i), expiry, payload));
       }
     }
+    return found;
   }
 
   private void readInPages(int database, byte[] key, FileVisitor visitor) {
-    long expiry = expiry(server.callAll(database, List.of(expiryCommand(key))).get(0));
+    long expiry = expiryOf(database, key);
     if (expiry >= 0) {
       new ValuePages(server, database, key).read(expiry, visitor);
     }
+  }
+
+  /** Negative if the key is absent. */
+  public long expiryOf(int database, byte[] key) {
+    return expiry(server.callAll(database, List.of(expiryCommand(key))).get(0));
   }
 
   private List<byte[]> expiryCommand(byte[] key) {

@@ -71,7 +71,8 @@ final class ServerComparison {
         new FileVisitor() {
           @Override
           public ValueVisitor key(int database, byte[] key, long expiry) {
-            return new ValueCommands(writer, database, key, expiry, writer::boundary);
+            return new ValueCommands(
+                key, expiry, new ImportedValue(writer, database, key, writer::boundary));
           }
 
           @Override

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The servers of a source: one, the master that a Sentinel names, or the masters of a Redis
  * Cluster. Confined to one thread.
  */
-final class Shards implements AutoCloseable {
+public final class Shards implements AutoCloseable {
   private static final int FIRST_SLOT_WORD = 8;
   private static final int SLOT_COUNT = 16_384;
 
@@ -35,7 +35,8 @@ final class Shards implements AutoCloseable {
     this.first = first;
   }
 
-  static Shards connect(ClientOptions options, SourceOptions given) {
+  public static Shards connect(String url, SourceOptions given) {
+    ClientOptions options = SourceUrl.parse(url, given.tls());
     Shards shards = new Shards(connectFirst(given.withSentinelLogin(options)));
     try {
       shards.connectToMasters(options, given);
@@ -130,7 +131,7 @@ final class Shards implements AutoCloseable {
   }
 
   /** Names the source. That of a Redis Cluster changes if slots move. */
-  String name() {
+  public String name() {
     String scheme = first.options().tls() == null ? "redis://" : "rediss://";
     String url = (first.options().isUnixSocket() ? "unix://" : scheme) + first;
     if (sentinel != null) {
@@ -146,7 +147,7 @@ final class Shards implements AutoCloseable {
     return sentinel == null ? servers.get(shard).toString() : first + "-" + sentinel.masterName();
   }
 
-  List<RetryingClient> servers() {
+  public List<RetryingClient> servers() {
     return servers;
   }
 
@@ -154,6 +155,13 @@ final class Shards implements AutoCloseable {
    * Fails if a master changes, or if slots move: the streams of two shards have no common order.
    */
   void requireSameSlots() {
+    requireSameSlots("use --restart");
+  }
+
+  /**
+   * @param remedy what to do once the slots stay where they are
+   */
+  public void requireSameSlots(String remedy) {
     if (sentinel != null) {
       sentinel.requireSameMaster();
     }
@@ -166,8 +174,9 @@ final class Shards implements AutoCloseable {
     }
     if (isMoving || !readSlots().equals(slots)) {
       throw Failure.failed(
-          "slots of the Redis Cluster are moving, or have another master. When it is stable,"
-              + " use --restart.");
+          "slots of the Redis Cluster are moving, or have another master. When it is stable, "
+              + remedy
+              + ".");
     }
   }
 

@@ -1,43 +1,19 @@
 package heartwood.tools.importing;
 
-import heartwood.server.net.tls.Authorities;
-import heartwood.server.net.tls.Identity;
-import heartwood.server.net.tls.UnusableTlsException;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ClientTls;
-import heartwood.tools.console.Failure;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the URL of a source does not say, as a picocli mixin. Confined to the main thread. */
-final class SourceOptions {
-  private static final String CA_OPTION = "--source-cacert";
+public final class SourceOptions {
   static final String SENTINEL_VARIABLE = "HEARTWOOD_SENTINEL_AUTH";
 
-  @Option(
-      names = CA_OPTION,
-      paramLabel = "FILE",
-      description = "The CA certificates for a rediss:// source. Default: those of the system.")
-  private String caFile = "";
-
-  @Option(
-      names = "--source-cert",
-      paramLabel = "FILE",
-      description = "The client certificate for a rediss:// source.")
-  private String certificateFile = "";
-
-  @Option(names = "--source-key", paramLabel = "FILE", description = "The key of that certificate.")
-  private String keyFile = "";
-
-  @Option(
-      names = "--source-sni",
-      paramLabel = "NAME",
-      description = "The name that the source's certificates must have. Default: each host.")
-  private String serverName = "";
+  @Mixin private SourceTls tls = new SourceTls();
 
   @Option(
       names = "--source-master",
       paramLabel = "NAME",
-      description = "The master to import, if the source is a Sentinel that monitors several.")
+      description = "The master to read, if the source is a Sentinel that monitors several.")
   private String masterName = "";
 
   @Option(
@@ -70,23 +46,7 @@ final class SourceOptions {
     return masterName;
   }
 
-  boolean needsTls() {
-    return !(certificateFile + keyFile + serverName).isEmpty();
-  }
-
-  /** Reads the TLS files. */
-  ClientTls tls() {
-    if (certificateFile.isEmpty() && !keyFile.isEmpty()) {
-      throw Failure.usage("--source-key needs --source-cert");
-    }
-    try {
-      Identity identity =
-          certificateFile.isEmpty()
-              ? null
-              : Identity.read(certificateFile, keyFile.isEmpty() ? certificateFile : keyFile, "");
-      return new ClientTls(Authorities.read(caFile, ""), identity, serverName, CA_OPTION);
-    } catch (UnusableTlsException e) {
-      throw Failure.failed(String.valueOf(e.getMessage()));
-    }
+  SourceTls tls() {
+    return tls;
   }
 }

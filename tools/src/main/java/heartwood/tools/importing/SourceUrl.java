@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the URL of a source: {@code redis://[[user]:password@]host[:port]}, or {@code
  * unix://[[user]:password@]/path}. Stateless.
  */
-final class SourceUrl {
-  static final String PASSWORD_VARIABLE = "HEARTWOOD_SOURCE_AUTH";
+public final class SourceUrl {
+  public static final String PASSWORD_VARIABLE = "HEARTWOOD_SOURCE_AUTH";
 
   private static final int DEFAULT_PORT = 6379;
   private static final Pattern URL =
@@ -30,16 +30,16 @@ final class SourceUrl {
     return text.matches("\\w+://.*");
   }
 
-  static ClientOptions parse(String text, SourceOptions given) {
+  public static ClientOptions parse(String text, SourceTls given) {
     Matcher unix = UNIX_URL.matcher(text);
     Matcher url = URL.matcher(text);
     if (!unix.matches() && (!url.matches() || port(url) > ClientOptions.MAX_PORT)) {
       throw Failure.usage( // The text is not shown, because it may have a password.
           "the source's URL must be redis://[[USER]:PASSWORD@]HOST[:PORT], or rediss:// for TLS,"
-              + " or unix:///PATH. It names no database: all are imported.");
+              + " or unix:///PATH. It names no database.");
     }
     boolean isTls = url.matches() && !url.group(1).isEmpty();
-    if (!isTls && given.needsTls()) {
+    if (!isTls && given.isNeeded()) {
       throw Failure.usage("--source-cert, --source-key and --source-sni need a rediss:// URL");
     }
     if (unix.matches()) {
@@ -47,7 +47,7 @@ final class SourceUrl {
     }
     String host = Objects.requireNonNullElse(url.group(3), url.group(4));
     return withLogin(
-        ClientOptions.of(host, port(url)).withTls(isTls ? given.tls() : null), url.group(2));
+        ClientOptions.of(host, port(url)).withTls(isTls ? given.read() : null), url.group(2));
   }
 
   private static ClientOptions withLogin(ClientOptions options, @Nullable String ofUrl) {

@@ -16,21 +16,28 @@ import org.jspecify.annotations.Nullable;
  * Turns one value into the commands that create it, in the order of its elements. Confined to one
  * thread.
  *
- * <p>A value that is too large for one batch is built under another name, and renamed when it is
- * whole. So no client sees a part of it, and an import that resumes simply begins it again.
+ * <p>A value that is too large for one batch comes in parts. The sink builds it under another name,
+ * and renames it when it is whole. So no client sees a part of it.
  */
-final class ValueCommands implements ValueVisitor {
-  private static final int PART_BYTES = 256 << 10;
-  private static final byte[] SET = Words.word("SET");
+public final class ValueCommands implements ValueVisitor {
+  /** Takes the commands. The second word of each is the key, and the sink may change it. */
+  public interface Sink {
+    /** More commands will follow. */
+    void onPart(List<List<byte[]>> commands);
 
-  private final BatchWriter writer;
-  private final int database;
+    /** The last commands, or the only ones. */
+    void onEnd(List<List<byte[]>> commands);
+  }
+
+  private static final int PART_BYTES = 256 << 10;
+  static final byte[] SET = Words.word("SET");
+
   private final byte[] key;
   private final long expiry;
-  private final Runnable onEnd;
+  private final Sink sink;
 
-  /** The commands that are not written yet. The second word of each is a key. */
-  private final List<List<byte[]>> commands = new ArrayList<>();
+  /** The commands that the sink does not have yet. */
+  private List<List<byte[]>> commands = new ArrayList<>();
 
   /** The command that takes the next element; null if a new one must begin. */
   private @Nullable List<byte[]> open;
@@ -44,15 +51,10 @@ final class ValueCommands implements ValueVisitor {
   private byte[] group = {};
   private Object[] consumer = {};
 
-  /**
-   * @param onEnd called when all commands are with the writer
-   */
-  ValueCommands(BatchWriter writer, int database, byte[] key, long expiry, Runnable onEnd) {
-    this.writer = writer;
-    this.database = database;
+  public ValueCommands(byte[] key, long expiry, Sink sink) {
     this.key = key;
     this.expiry = expiry;
-    this.onEnd = onEnd;
+    this.sink = sink;
   }
 
   @Override
@@ -185,18 +187,12 @@ final class ValueCommands implements ValueVisitor {
   public void end() {
     pending.close();
     boolean isSmallString = type == ValueType.STRING && !isLarge && commands.size() == 1;
-    if (isSmallString && expiry == NO_EXPIRY) {
-      writer.addString(database, key, commands.remove(0).get(2));
-    } else if (isSmallString) {
+    if (expiry != NO_EXPIRY && isSmallString) {
       commands.get(0).addAll(Words.of("PXAT", expiry));
     } else if (expiry != NO_EXPIRY) {
       command("PEXPIREAT", key, expiry);
     }
-    write();
-    if (isLarge) {
-      writer.add(database, Words.of("RENAME", Unsupported.PARTIAL_KEY, key));
-    }
-    onEnd.run();
+    sink.onEnd(commands);
   }
 
   /** The command for the next element. */
@@ -228,20 +224,10 @@ final class ValueCommands implements ValueVisitor {
   private void maybeWritePart() {
     if (heldBytes >= PART_BYTES && (isLarge || hasStringPart || commands.size() > 1)) {
       isLarge = true;
-      write();
-      writer.boundary();
+      sink.onPart(commands);
+      commands = new ArrayList<>();
+      open = null;
+      heldBytes = 0;
     }
-  }
-
-  private void write() {
-    for (List<byte[]> command : commands) {
-      if (isLarge) {
-        command.set(1, Unsupported.PARTIAL_KEY);
-      }
-      writer.add(database, command);
-    }
-    commands.clear();
-    open = null;
-    heldBytes = 0;
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The size of a page follows the elements before it. So a page of elements that are suddenly far
  * larger needs more memory.
  */
-final class ValuePages {
+public final class ValuePages {
   static final String JSON_TYPE = "ReJSON-RL";
 
   private static final int MAX_PAGE_ELEMENTS = 2000;
@@ -37,14 +37,14 @@ final class ValuePages {
   private long pageBytes;
   private boolean hasFieldExpiries = true;
 
-  ValuePages(RetryingClient server, int database, byte[] key) {
+  public ValuePages(RetryingClient server, int database, byte[] key) {
     this.server = server;
     this.database = database;
     this.key = key;
   }
 
   /** The type for a reply to TYPE; null if Heartwood has none. */
-  static @Nullable ValueType typeNamed(String name) {
+  public static @Nullable ValueType typeNamed(String name) {
     return switch (name) {
       case "string" -> ValueType.STRING;
       case "list" -> ValueType.LIST;
@@ -57,12 +57,12 @@ final class ValuePages {
     };
   }
 
-  static String describeType(String name) {
+  public static String describeType(String name) {
     return "a value of the type " + name;
   }
 
   /** False if the key is absent or unsupported. */
-  boolean read(long expiry, FileVisitor file) {
+  public boolean read(long expiry, FileVisitor file) {
     String name = Words.text(call("TYPE", key));
     ValueType type = typeNamed(name);
     if (type == null) {

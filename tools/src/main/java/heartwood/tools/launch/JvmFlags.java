@@ -119,7 +119,7 @@ public final class JvmFlags {
   List<String> of(List<String> arguments) {
     String command = arguments.isEmpty() ? "" : arguments.get(0);
     return switch (command) {
-      case "server", "redis-server", "demo" ->
+      case "server", "redis-server", "demo", "sandbox" ->
           ofNode(NodeSize.of(Machine.detect(), 1, () -> isMetered(arguments)), nodeFlags());
       case "recover", "restore", "verify" -> ofTool(LESS_INLINING + " " + replayHeap(), "");
       case "simulate" -> ofTool("", "");
@@ -130,9 +130,11 @@ public final class JvmFlags {
     };
   }
 
-  /** Whether a server or {@code demo} will apply only entries with a command budget. */
+  /** Whether the command's node will apply only entries with a command budget. */
   private boolean isMetered(List<String> arguments) {
-    if (arguments.get(0).equals("demo")) {
+    if (arguments.get(0).equals("sandbox")) {
+      return true; // It replays like a restore.
+    } else if (arguments.get(0).equals("demo")) {
       // Only with --dir may the demo continue with data of an earlier release.
       return arguments.stream().noneMatch(word -> word.startsWith("--dir"));
     }

@@ -145,10 +145,10 @@ class BackupTest {
   }
 
   @Test
-  void oldBackupReportsItsExpiredKeysAndKeepsThemReadable() throws Exception {
+  void oldBackupReportsItsExpiredKeysAndKeepsThemAndItsHistoryReadable() throws Exception {
     try (TestNode node =
         new TestNode(source, Clock.offset(Clock.systemUTC(), Duration.ofDays(-30)))) {
-      node.run("SET session s EX 86400", "SET kept k");
+      node.run("SET session s EX 86400", "CLIENT SETNAME v1", "SET kept earlier", "SET kept k");
       backUp(node);
     }
 
@@ -159,6 +159,7 @@ class BackupTest {
       Await.until("the key is swept", () -> node.info("expired_keys") == 1);
       assertThat(node.call("MGET", "session", "kept")).isEqualTo("(nil) k");
       assertThat(node.call("AT", "#restored", "GET", "session")).isEqualTo("s");
+      assertThat(node.call("HISTORY", "kept", "WITHAUTHOR")).contains("earlier -1 default v1");
     }
   }
 

@@ -21,17 +21,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A single node in this JVM, with one connection to it. */
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
   static final Duration BOUND = Duration.ofMinutes(2);
 
   private final ServerNode node;
-  final RedisClient client;
+  public final RedisClient client;
 
-  TestNode(Path directory, String... flags) throws ConfigException {
+  public TestNode(Path directory, String... flags) throws ConfigException {
     this(directory, Clock.systemUTC(), flags);
   }
 
-  TestNode(Path directory, Clock clock, String... flags) throws ConfigException {
+  public TestNode(Path directory, Clock clock, String... flags) throws ConfigException {
     node =
         BootPeriod.skip(
             ServerNode.start(ConfigReader.read(SingleNode.flags(directory, flags)), null, clock));
@@ -42,33 +42,33 @@ final class TestNode implements AutoCloseable {
     return ClientOptions.of("127.0.0.1", node.port()).withTimeout(BOUND);
   }
 
-  String port() {
+  public String port() {
     return String.valueOf(node.port());
   }
 
   /** The reply as text, with spaces between the elements of an array. */
-  String call(String... words) {
+  public String call(String... words) {
     return Unchecked.get(() -> text(client.call(words)));
   }
 
   /** Runs commands that must succeed. Their words are divided by spaces. */
-  void run(String... lines) {
+  public void run(String... lines) {
     for (String line : lines) {
       assertThat(call(line.split(" ", -1))).as(line).doesNotStartWith("(error)");
     }
   }
 
   /** The last revision, as a moment. */
-  String now() {
+  public String now() {
     return "@" + call("TIMELINE", "NOW").split(" ", -1)[0];
   }
 
-  long info(String field) {
+  public long info(String field) {
     Reply info = Unchecked.get(() -> client.call("INFO", "everything"));
     return Long.parseLong(Replied.fields(info).get(field));
   }
 
-  static String text(Reply reply) {
+  public static String text(Reply reply) {
     if (reply instanceof Reply.Array array) {
       return array.elements().stream().map(TestNode::text).collect(Collectors.joining(" "));
     } else if (reply instanceof Reply.BulkString bulk) {

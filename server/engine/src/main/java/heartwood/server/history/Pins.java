@@ -45,7 +45,10 @@ public final class Pins {
    * @param user as {@link Rights#user} gives it
    * @param isAdmin whether the user was an administrator when it made the pin
    */
-  public record Owner(int user, boolean isAdmin) {}
+  public record Owner(int user, boolean isAdmin) {
+    /** No user has this number. Its pin gives way to the disks, and also to max-data-bytes. */
+    public static final Owner RESTORE = new Owner(-2, false);
+  }
 
   /**
    * @param name printable ASCII without spaces
@@ -67,6 +70,11 @@ public final class Pins {
 
     public boolean isOwnedBy(int user) {
       return owner != null && owner.user() == user;
+    }
+
+    /** Whether the pin keeps the history that a restore has brought along. */
+    public boolean isOfRestore() {
+      return Owner.RESTORE.equals(owner);
     }
 
     /** Whether the pin keeps its moment whatever the settings of history say. */

@@ -322,7 +322,9 @@ public enum Feature {
    */
   UNDO_PARTS(12),
   /** A leader can move the horizon to a revision, to free a known amount of space. */
-  HISTORY_CUTS(12);
+  HISTORY_CUTS(12),
+  /** The pin of a restore keeps the backup's history, however old that is. */
+  RESTORED_HISTORY(12);
 
   private final int since;
 

@@ -63,8 +63,16 @@ final class Retention {
     long sinceMillis = stampMillis - settings.retentionMillis();
     long held = lowestHeld(stampMillis);
     long pinned = held;
+    boolean isRetentionSet =
+        settings.retentionMillis() != HistorySettings.DEFAULT.retentionMillis();
     for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
-      pinned = pin.revision() >= past.horizon() ? Math.min(pinned, pin.revision()) : pinned;
+      if (!pin.isOfRestore()) {
+        pinned = pin.revision() >= past.horizon() ? Math.min(pinned, pin.revision()) : pinned;
+      } else if (isRetentionSet && past.horizon() < past.revisionAt(sinceMillis)) {
+        // The operator has chosen only the history within the retention. The rest gives way.
+        isRetentionSet = false;
+        pinned = Math.min(pinned, past.revisionAt(sinceMillis));
+      }
     }
     long keptBytes = settings.maxBytes() == 0 ? Long.MAX_VALUE : settings.maxBytes();
     return new Keeping(
@@ -73,7 +81,7 @@ final class Retention {
         settingSpanBytes(settings),
         DiskLimit.read(store.read()).isForbidden(),
         settings.isOff() ? 0 : keptBytes,
-        settings.retentionMillis() != HistorySettings.DEFAULT.retentionMillis(),
+        isRetentionSet,
         past.horizon() > past.revisionAt(sinceMillis),
         horizonKeeping(sinceMillis, spanBytes(settings))
             > Math.max(past.horizon(), horizonAt(settings, stampMillis)),
@@ -158,11 +166,15 @@ final class Retention {
   private long lowestPinned(HistorySettings settings, long stampMillis) {
     long ofAdmins = Long.MAX_VALUE;
     long ofOthers = Long.MAX_VALUE;
+    long sinceMillis = stampMillis - settings.retentionMillis() - Pins.MAX_EXTRA_MILLIS;
     for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
       if (pin.isUnbounded()) {
         ofAdmins = Math.min(ofAdmins, pin.revision());
       } else {
         ofOthers = Math.min(ofOthers, pin.revision());
+      }
+      if (pin.isOfRestore() && Feature.RESTORED_HISTORY.isIn(store.rules())) {
+        sinceMillis = Math.min(sinceMillis, pin.stampMillis());
       }
     }
     if (ofOthers >= ofAdmins) {
@@ -170,7 +182,7 @@ final class Retention {
     }
     long bound =
         horizonKeeping(
-            stampMillis - settings.retentionMillis() - Pins.MAX_EXTRA_MILLIS,
+            sinceMillis,
             Math.min(
                 diskSpanBytes(), 2 * Math.min(settingSpanBytes(settings), Long.MAX_VALUE / 2)));
     return Math.min(ofAdmins, Math.max(ofOthers, bound));

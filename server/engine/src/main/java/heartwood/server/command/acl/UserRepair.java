@@ -3,10 +3,12 @@ package heartwood.server.command.acl;
 import heartwood.server.command.Login;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.LostRows;
+import heartwood.server.users.PasswordHash;
 import heartwood.storage.ReadTxn;
+import java.util.HexFormat;
 import java.util.List;
 
-/** Makes sure that lost or outdated rows of users open no access. Stateless. */
+/** Makes sure that lost, outdated or copied rows of users open no access. Stateless. */
 public final class UserRepair {
   /** Leaves out the numbers of lost users, because logged commands still carry them. */
   private static final int SKIPPED_NUMBERS = 1 << 20;
@@ -40,6 +42,23 @@ public final class UserRepair {
         UserRows.put(keyspace, user.name(), UserFormat.encode(user.with(List.of("off"))));
       }
     }
+  }
+
+  /**
+   * Makes every access need a password. Users without one are turned off, and the default user gets
+   * all rights.
+   *
+   * @param requirepass the default user's password, or its hash
+   */
+  public static void requirePasswords(Keyspace keyspace, String requirepass) {
+    UserRows.markChanged(keyspace, UserRows.head(keyspace).nextNumber());
+    for (User user : UserTable.of(keyspace.reads()).all()) {
+      if (user.needsNoPassword()) {
+        UserRows.put(keyspace, user.name(), UserFormat.encode(user.with(List.of("off"))));
+      }
+    }
+    String hash = "#" + HexFormat.of().formatHex(PasswordHash.of(requirepass));
+    UserRows.put(keyspace, Login.DEFAULT_NAME, UserFormat.encode(User.DEFAULT.with(List.of(hash))));
   }
 
   private static int lastNumber(ReadTxn rows) {

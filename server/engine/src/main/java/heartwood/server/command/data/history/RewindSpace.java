@@ -136,7 +136,7 @@ final class RewindSpace {
   private long olderHistoryBytes(long neededBytes) {
     boolean isPinned =
         Pins.all(keyspace.reads(), keyspace.context().stampMillis()).stream()
-            .anyMatch(pin -> pin.revision() < revision);
+            .anyMatch(pin -> pin.revision() < revision && !pin.isOfRestore());
     if (isPinned || DiskLimit.read(keyspace.reads()).isForbidden()) {
       return 0;
     }

@@ -1,0 +1,137 @@
+package heartwood.tools.copy;
+
+import heartwood.resp.Reply;
+import heartwood.server.command.Moment;
+import heartwood.server.command.Timeline;
+import heartwood.storage.Hash64;
+import heartwood.tools.client.Words;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an unfinished copy has written, as a hash in the target. A repeated run must skip those keys
+ * even if they are missing again: clients may have consumed a queue since. History could not tell
+ * that for every key, and a local file could not change together with the keys. Confined to one
+ * thread.
+ *
+ * <pre>
+ *   start     the revision before the first write
+ *   moment    the option --at, with a relative time made absolute
+ *   partial   the key that is being built
+ *   any other field: a hash of 8 bytes for each key of one transaction
+ * </pre>
+ */
+final class Journal {
+  /** An abandoned journal expires. */
+  private static final long KEEP_MILLIS = TimeUnit.DAYS.toMillis(7);
+
+  private static final String START = "start";
+  private static final String MOMENT = "moment";
+  private static final String PARTIAL = "partial";
+
+  private final Target target;
+  private final Map<String, String> notes = new HashMap<>();
+
+  /** The hashes of the keys of earlier runs, sorted. */
+  private final long[] written;
+
+  private final boolean isResumed;
+
+  private Journal(Target target) {
+    this.target = target;
+    LongStream.Builder hashes = LongStream.builder();
+    String cursor = "0";
+    do {
+      List<Reply> page = Words.list(target.call("HSCAN", target.ownKey(), cursor, "COUNT", 100));
+      cursor = Words.text(page.get(0));
+      List<Reply> fields = Words.list(page.get(1));
+      for (int i = 0; i < fields.size(); i += 2) {
+        read(Words.text(fields.get(i)), fields.get(i + 1), hashes);
+      }
+    } while (!cursor.equals("0"));
+    written = hashes.build().sorted().toArray();
+    isResumed = notes.containsKey(START);
+  }
+
+  /** Reads the journal of an interrupted run, if there is one. Writes nothing. */
+  static Journal open(Target target, @Nullable String at) {
+    Journal journal = new Journal(target);
+    String moment =
+        at != null && Moment.parse(at) instanceof Moment.Ago ago
+            ? Timeline.iso(System.currentTimeMillis() - ago.millis())
+            : Objects.requireNonNullElse(at, "");
+    journal.notes.putIfAbsent(MOMENT, moment);
+    return journal;
+  }
+
+  private void read(String field, Reply value, LongStream.Builder hashes) {
+    if (List.of(START, MOMENT, PARTIAL).contains(field)) {
+      notes.put(field, Words.text(value));
+    } else {
+      for (ByteBuffer bytes = ByteBuffer.wrap(Words.bytes(value));
+          bytes.remaining() >= Long.BYTES; ) {
+        hashes.add(bytes.getLong());
+      }
+    }
+  }
+
+  boolean isResumed() {
+    return isResumed;
+  }
+
+  /** The moment to read: that of the first run. */
+  String moment() {
+    return notes.getOrDefault(MOMENT, "");
+  }
+
+  /** Whether an earlier run has written a key. */
+  boolean has(byte[] key) {
+    return isResumed && Arrays.binarySearch(written, hashOf(key)) >= 0;
+  }
+
+  private static long hashOf(byte[] key) {
+    return Hash64.hash(0, key);
+  }
+
+  /** Creates the journal, or cleans up after its last run. Returns the revision of its start. */
+  String begin() {
+    String start = notes.computeIfAbsent(START, absent -> String.valueOf(target.lastRevision()));
+    List<List<byte[]>> commands = writes(START, start, MOMENT, moment());
+    if (notes.containsKey(PARTIAL)) {
+      commands.add(Words.of("DEL", notes.get(PARTIAL)));
+    }
+    target.transact(commands);
+    return start;
+  }
+
+  /** The commands that record keys, for the transaction that writes them. */
+  List<List<byte[]>> recordWritten(List<byte[]> keys) {
+    ByteBuffer hashes = ByteBuffer.allocate(keys.size() * Long.BYTES);
+    keys.forEach(key -> hashes.putLong(hashOf(key)));
+    return writes(UUID.randomUUID(), hashes.array());
+  }
+
+  /** The same for the name under which a large key is built. */
+  List<List<byte[]>> recordPartial(String name) {
+    return writes(PARTIAL, name);
+  }
+
+  private List<List<byte[]>> writes(Object... fields) {
+    List<byte[]> set = Words.of("HSET", target.ownKey());
+    set.addAll(Words.of(fields));
+    return new ArrayList<>(List.of(set, Words.of("PEXPIRE", target.ownKey(), KEEP_MILLIS)));
+  }
+
+  void delete() {
+    target.transact(List.of(Words.of("DEL", target.ownKey())));
+  }
+}

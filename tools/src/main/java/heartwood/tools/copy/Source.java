@@ -1,0 +1,109 @@
+package heartwood.tools.copy;
+
+import heartwood.resp.Reply;
+import heartwood.server.command.Moment;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.ServerError;
+import heartwood.tools.client.Words;
+import heartwood.tools.console.Failure;
+import heartwood.tools.importing.RemoteValues;
+import heartwood.tools.importing.Shards;
+import heartwood.tools.importing.SourceOptions;
+import java.util.List;
+import java.util.Map;
+
+/** One database of the servers that a copy reads. Confined to one thread. */
+final class Source implements AutoCloseable {
+  private final Shards shards;
+  private final int database;
+  private final boolean isHeartwood;
+  private final List<RemoteValues> values;
+  private boolean isFrozen;
+
+  private Source(Shards shards, int database) {
+    this.shards = shards;
+    this.database = database;
+    isHeartwood = server(0).info("server").containsKey("heartwood_version");
+    values = shards.servers().stream().map(RemoteValues::new).toList();
+  }
+
+  static Source connect(String url, SourceOptions options, int database) {
+    Shards shards = Shards.connect(url, options);
+    try {
+      return new Source(shards, database);
+    } catch (Failure e) {
+      shards.close();
+      throw e;
+    }
+  }
+
+  String name() {
+    return shards.name();
+  }
+
+  int database() {
+    return database;
+  }
+
+  /** More than one for a Redis Cluster. */
+  int shardCount() {
+    return values.size();
+  }
+
+  RetryingClient server(int shard) {
+    return shards.servers().get(shard);
+  }
+
+  RemoteValues values(int shard) {
+    return values.get(shard);
+  }
+
+  boolean isHeartwood() {
+    return isHeartwood;
+  }
+
+  /** Whether all reads see one moment, so that no key can change between two of them. */
+  boolean isFrozen() {
+    return isFrozen;
+  }
+
+  /** Returns the moment's revision and time, for the user. */
+  String freezeAt(String moment) {
+    if (!isHeartwood) {
+      throw Failure.usage("--at needs a source with history, but " + name() + " is no Heartwood");
+    }
+    Reply reply = server(0).call("TIMELINE", "RESOLVE", moment);
+    ServerError error = ServerError.of(reply);
+    if (!error.message().isEmpty()) {
+      String advice =
+          error.is("COMPACTED")
+              ? "\nFor an older moment, copy from heartwood sandbox ARCHIVE --at MOMENT."
+              : "";
+      throw Failure.failed("--at: " + error.message() + advice);
+    }
+    String revision = "@" + Words.number(Words.list(reply).get(0));
+    // A time also hides the keys that had expired by then, which its revision would show.
+    boolean isFixed = Moment.parse(moment) instanceof Moment.Time;
+    shards.servers().forEach(server -> server.freezeAt(isFixed ? moment : revision));
+    isFrozen = true;
+    return revision + ", written at " + Words.text(Words.list(reply).get(2));
+  }
+
+  /** A key that moves to another shard during a SCAN may be missed. */
+  void requireSameShards() {
+    shards.requireSameSlots("repeat this command");
+  }
+
+  /** The other databases that have keys. */
+  List<Integer> otherDatabases() {
+    return RemoteValues.keyCounts(server(0)).entrySet().stream()
+        .filter(each -> each.getKey() != database && each.getValue() > 0)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    shards.close();
+  }
+}

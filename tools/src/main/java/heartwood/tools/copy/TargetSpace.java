@@ -1,0 +1,75 @@
+package heartwood.tools.copy;
+
+import heartwood.resp.Reply;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.tools.client.Words;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Progress;
+import java.util.Map;
+
+/**
+ * Refuses a copy that does not fit. It would stop halfway, and the cluster would then refuse its
+ * applications' writes too. Stateless.
+ */
+final class TargetSpace {
+  /** Rows that share a page leave about a third of it empty. */
+  private static final double PAGE_EXPANSION = 1.5;
+
+  private static final long MB = 1 << 20;
+
+  private TargetSpace() {}
+
+  /**
+   * @param valueBytes the source's estimate of the keys. Replaced values stay in the history, so
+   *     they free nothing
+   */
+  static void require(Target target, long valueBytes) {
+    long neededBytes = (long) (valueBytes * PAGE_EXPANSION);
+    Map<String, String> info = target.info("history");
+    long quotaBytes = number(info, "max_data_bytes");
+    long dataBytes = number(info, "data_bytes");
+    long keptBytes = dataBytes - (isHistoryKept(target) ? 0 : number(info, "history_bytes"));
+    if (quotaBytes > 0 && keptBytes + neededBytes > quotaBytes) {
+      long advisedMegabytes = (dataBytes + 2 * neededBytes) / MB + 1;
+      throw shortage(
+          neededBytes,
+          "max-data-bytes",
+          quotaBytes - keptBytes,
+          "Raise it first: CONFIG SET max-data-bytes " + advisedMegabytes + "mb");
+    }
+    // That capacity is what data may take from history. It is 0 until the node has measured it.
+    long capacityBytes = number(info, "history_capacity_bytes");
+    boolean isFull = "disk".equals(info.get("space_limited_by"));
+    long freeBytes = capacityBytes > 0 || isFull ? capacityBytes : number(info, "disk_free_bytes");
+    if (neededBytes > freeBytes && (freeBytes > 0 || isFull)) {
+      throw shortage(
+          neededBytes,
+          "the disk of " + target,
+          freeBytes,
+          "Enlarge the disks first, or copy fewer keys.");
+    }
+  }
+
+  /** Whether a pin or a chosen setting stops history from giving way to the quota. */
+  private static boolean isHistoryKept(Target target) {
+    HistorySettings usual = HistorySettings.DEFAULT;
+    return !(target.call("TIMELINE", "INFO") instanceof Reply.Array info)
+        || Words.number(Words.field(info, "pins")) > 0
+        || Words.number(Words.field(info, "history-retention-ms")) != usual.retentionMillis()
+        || Words.number(Words.field(info, "history-max-bytes")) != usual.maxBytes();
+  }
+
+  private static long number(Map<String, String> info, String name) {
+    return Long.parseLong(info.getOrDefault(name, "0"));
+  }
+
+  private static Failure shortage(long neededBytes, String limit, long freeBytes, String remedy) {
+    return Failure.failed(
+        "the copy does not fit, so nothing was written. It needs about %s, and %s leaves %s. %s"
+            .formatted(
+                Progress.bytesText(neededBytes),
+                limit,
+                Progress.bytesText(Math.max(0, freeBytes)),
+                remedy));
+  }
+}

@@ -1,0 +1,18 @@
+/**
+ * {@code heartwood copy}: brings chosen keys from a Redis or Heartwood into a cluster that keeps
+ * serving. It is a client of both, and writes only with ordinary commands.
+ *
+ * <pre>
+ *   Source ─► Preview ─► Plan ─► Copier ─┬─ DUMP ─► RESTORE ─────┬─► Target
+ *                                        └─ pages ─► LargeKey ───┘   with its Journal
+ * </pre>
+ *
+ * <p>The preview writes the names into a temporary file, so the run takes exactly the keys that
+ * were checked, and memory does not grow with them. Each transaction also records its keys in the
+ * {@code Journal}, so a repeated run skips them. Everything runs on the main thread. Begin with
+ * {@link heartwood.tools.copy.CopyCommand}.
+ */
+@NullMarked
+package heartwood.tools.copy;
+
+import org.jspecify.annotations.NullMarked;

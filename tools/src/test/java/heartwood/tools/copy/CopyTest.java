@@ -1,0 +1,208 @@
+package heartwood.tools.copy;
+
+import static heartwood.tools.backup.ToolRun.failing;
+import static heartwood.tools.backup.ToolRun.succeeding;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.config.ConfigException;
+import heartwood.testsupport.Await;
+import heartwood.testsupport.Printed;
+import heartwood.tools.Main;
+import heartwood.tools.backup.TestNode;
+import heartwood.tools.backup.ToolRun;
+import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Stdio;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class CopyTest {
+  private static final String LARGE_LIST =
+      "for i = 1, 1500 do redis.call('rpush', KEYS[1], string.rep('x', 1000) .. i) end";
+
+  @AutoClose private TestNode source;
+  @AutoClose private TestNode target;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws ConfigException {
+    source = new TestNode(directory.resolve("source"));
+    target = new TestNode(directory.resolve("target"));
+  }
+
+  @BeforeEach
+  void clear() {
+    source.run("SELECT 0", "FLUSHALL");
+    target.run(
+        "SELECT 0", "FLUSHALL", "CONFIG SET max-data-bytes 0", "CONFIG SET rollback-on-error no");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 1500})
+  void everyTypeArrivesWithItsExpiriesAndThePrintedUndoTakesItBack(int elementCount) {
+    source.run("SELECT 5");
+    target.run("SELECT 5", "SET k:hash mine", "SET other mine");
+    List<String> reads = EveryType.write(source, elementCount);
+    source.run("SET unchosen 1");
+
+    String text = succeeding(copy("--match", "k:*", "--db", 5, "--replace", "--yes"));
+
+    assertThat(text).contains("to create: 6 keys", "to overwrite: 1 key", "Copied 7 keys.");
+    assertThat(target.call("DBSIZE")).isEqualTo("8");
+    for (String read : reads) {
+      assertThat(EveryType.read(target, read))
+          .as(read)
+          .isEqualTo(EveryType.read(source, read))
+          .doesNotContain("(error)");
+    }
+
+    target.run("SET later 1");
+    succeeding(printedUndo(text));
+    assertThat(target.call("KEYS", "*").split(" ", -1))
+        .containsExactlyInAnyOrder("k:hash", "other", "later");
+    assertThat(target.call("GET", "k:hash")).isEqualTo("mine");
+  }
+
+  @Test
+  void nothingIsWrittenWithoutConsentAndPresentKeysStay() {
+    source.run("MSET a old b old");
+    target.run("SET a mine");
+    String before = target.now();
+
+    assertThat(succeeding(copy("--match", "*", "--dry-run")))
+        .contains("to create: 1 key, namely \"b\"");
+    assertThat(answering("n", () -> {}, copy("--match", "*")).requireExit(ExitCode.FAILED))
+        .contains("Nothing was written");
+    assertThat(failing(copy("--match", "c*", "--yes"))).contains("no such key");
+    assertThat(target.call("TIMELINE", "DIFF", before, "now")).isEqualTo("0 ");
+
+    answering("y", () -> {}, copy("--match", "*")).requireExit(ExitCode.OK);
+    assertThat(target.call("MGET", "a", "b")).isEqualTo("mine old");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no", "yes"})
+  void keyThatAClientCreatesAfterThePreviewStays(String rollbackOnError) {
+    target.run("CONFIG SET rollback-on-error " + rollbackOnError);
+    source.run("MSET a old b old c old");
+    source.call("EVAL", LARGE_LIST, "1", "large");
+
+    ToolRun run = answering("y", () -> target.run("MSET b new large new"), copy("--match", "*"));
+
+    assertThat(run.requireExit(ExitCode.OK))
+        .contains("Copied 2 keys.", "created them meanwhile: 2 keys");
+    assertThat(target.call("MGET", "a", "b", "c", "large")).isEqualTo("old new old new");
+    assertThat(target.call("DBSIZE")).isEqualTo("4");
+  }
+
+  @Test
+  void repeatedRunSkipsAQueueThatClientsHaveConsumedSince() {
+    source.run("RPUSH queue job", "ACL SETUSER reader reset on >p ~* +@all -watch");
+    source.call("EVAL", LARGE_LIST, "1", "large");
+    Object[] command = {
+      "copy",
+      "redis://reader:p@127.0.0.1:" + source.port(),
+      "-p",
+      target.port(),
+      "--match",
+      "*",
+      "--yes"
+    };
+    assertThat(failing(command)).contains("NOT COPIED: 1 key", "+watch");
+    assertThat(target.call("LPOP", "queue")).isEqualTo("job");
+
+    source.run("ACL SETUSER reader +watch");
+
+    assertThat(succeeding(command))
+        .contains("written by the interrupted run: 1 key", "Copied 1 key.");
+    assertThat(target.call("KEYS", "*")).isEqualTo("large");
+  }
+
+  @Test
+  void momentGivesOldValuesAndLeavesOutThoseThatHaveExpired(@TempDir Path directory)
+      throws IOException {
+    source.run("MSET a old b old unlisted old");
+    source.run("SET session old PX 1");
+    String moment = "@" + source.call("HISTORY", "session", "REV", "COUNT", "1").split(" ", -1)[0];
+    source.run("FLUSHALL", "SET a new");
+    target.run("SET session mine");
+    Await.until("the expiry", () -> source.call("EXISTS", "session").equals("0"));
+    Path keys = Files.writeString(directory.resolve("keys"), "a\r\nb\r\nsession\r\nnever\r\n");
+
+    String text = succeeding(copy("--keys", keys, "--at", moment, "--replace", "--yes"));
+
+    assertThat(text)
+        .contains("TTL has passed: 1 key", "not in the source: 1 key, namely \"never\"");
+    assertThat(target.call("MGET", "a", "b", "session", "unlisted"))
+        .isEqualTo("old old mine (nil)");
+  }
+
+  @Test
+  void missingRightStopsTheCopyBeforeItsFirstWrite() {
+    source.run("MSET order:1 a price:1 b");
+    target.run("ACL SETUSER app reset on >p ~order:* +@all");
+    Object[] all = copy("--match", "*", "--user", "app", "-a", "p", "--yes");
+    assertThat(failing(all)).contains("ACL SETUSER: ~heartwood:copy:*");
+    target.run("ACL SETUSER app ~heartwood:copy:*");
+
+    assertThat(failing(all)).contains("forbidden to this user: 1 key, namely \"price:1\"");
+    assertThat(target.call("DBSIZE")).isEqualTo("0");
+
+    succeeding(copy("--match", "order:*", "--user", "app", "-a", "p", "--yes"));
+    assertThat(target.call("KEYS", "*")).isEqualTo("order:1");
+  }
+
+  @Test
+  void quotaStopsTheCopyBeforeItsFirstWrite() {
+    source.run("SET small 1", "SETRANGE large 30000000 x");
+    target.run("CONFIG SET max-data-bytes 30mb");
+
+    assertThat(failing(copy("--match", "*", "--yes")))
+        .contains("does not fit", "CONFIG SET max-data-bytes");
+    assertThat(target.call("DBSIZE")).isEqualTo("0");
+  }
+
+  private Object[] copy(Object... options) {
+    return Stream.concat(
+            Stream.of("copy", "redis://127.0.0.1:" + source.port(), "-p", target.port()),
+            Stream.of(options))
+        .toArray();
+  }
+
+  private static Object[] printedUndo(String text) {
+    String line =
+        text.substring(text.lastIndexOf("heartwood rewind") + "heartwood ".length()).strip();
+    return (line + " --yes").split(" ", -1);
+  }
+
+  /** Runs a command whose question is answered after something else has happened. */
+  private static ToolRun answering(String answer, Runnable meanwhile, Object[] words) {
+    InputStream in =
+        new ByteArrayInputStream((answer + "\n").getBytes(UTF_8)) {
+          @Override
+          public synchronized int read(byte[] bytes, int offset, int length) {
+            meanwhile.run();
+            return super.read(bytes, offset, length);
+          }
+        };
+    Printed text = new Printed();
+    String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
+    int exitCode = Stdio.redirect(in, text, text, () -> Main.execute(arguments));
+    return new ToolRun(exitCode, text.toString());
+  }
+}
