@@ -105,12 +105,12 @@ def recover_one_incident(rig: Rig, seed: int, key_count: int) -> None:
         rig.until("the incident has left the history", lambda: node.info("history_horizon_revision") > after + len(later), 0.2)
         node.call("CONFIG", "SET", "history-retention", "24h")  # The undo of the copy needs its own history.
         spoiled = orders(node)
-        archiver.stop()
+        archiver.kill()
         run(*rig.heartwood, "archive", "--to", archive, "-p", node.port, "--once")
 
         sandbox = Sandbox(rig, "sandbox", archive, "--at", f"@{after}")
         writers = [json.loads(line) for line in sandbox.tool("writers", "--json", "--since", "#restored-history").splitlines()]
-        assert any(row["client"] == "cleanup" for row in writers), writers
+        assert any(row["clients"] == ["cleanup"] for row in writers), writers
         assert sandbox.call("HISTORY", chance.choice(harmed), "COUNT", 1, "WITHAUTHOR")[0][-1] == b"cleanup"
         listing = sandbox.tool("diff", "--list", "--json", "--client", "cleanup", "--from", f"@{before}", "--to", f"@{after}")
         named = {json.loads(line)["key"] for line in listing.splitlines()}
@@ -162,7 +162,7 @@ def sandbox_safety(rig: Rig) -> None:
     def facts() -> object:
         members = [[member[i] for i in (1, 3)] for member in source.call("RAFT", "MEMBERS")]
         status = json.loads(run(*rig.heartwood, "status", "--json", "--cluster-dir", folder))
-        return members, status["healthy"], [[node.info(name) for name in ("raft_digest", "raft_term", "backup_last_time")] for node in cluster]
+        return members, status["healthy"], [[node.info(name) for name in ("raft_state_digest", "raft_term", "backup_last_time")] for node in cluster]
 
     def start(name: str) -> Sandbox:
         # The variables of a production node must not reach the sandbox.

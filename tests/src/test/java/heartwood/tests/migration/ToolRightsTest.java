@@ -126,7 +126,8 @@ class ToolRightsTest extends MigrationRig {
 
       requireEachRule(heartwood, "copy", line);
 
-      assertThat(runWith(heartwood, rulesOf("copy"), "copy", line).expect(0)).contains("Copied");
+      List<String> rules = Stream.concat(rulesOf("copy").stream(), Stream.of("~*")).toList();
+      assertThat(runWith(heartwood, rules, "copy", line).expect(0)).contains("Copied");
     }
   }
 
