@@ -61,8 +61,7 @@ public final class SandboxCommand implements Callable<Integer> {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description =
-          "The port for clients; 0: any free one. The dashboard takes the next port, if that is free. Default: 6400, if it is free.")
+      description = "The port for clients; 0: any free one.  Default: 6400, if it is free.")
   private @Nullable Integer port;
 
   @Option(
@@ -132,15 +131,9 @@ public final class SandboxCommand implements Callable<Integer> {
 
   /** The restore may take long, so free ports are chosen only after it. */
   private ServerConfig withPorts(ServerConfig config) throws IOException {
-    int clients = port != null && port != 0 ? port : freeOr(port == null ? DEFAULT_PORT : 0);
+    int clients = port != null ? port : FreePorts.isFree(HOST, DEFAULT_PORT) ? DEFAULT_PORT : 0;
     return config
-        .with(Directives.PROXY_PORT, clients)
-        .with(Directives.ADMIN_PORT, freeOr(clients + 1));
-  }
-
-  private static int freeOr(int wanted) throws IOException {
-    boolean isUsable =
-        wanted > 0 && wanted <= ClientOptions.MAX_PORT && FreePorts.isFree(HOST, wanted);
-    return isUsable ? wanted : FreePorts.any(HOST);
+        .with(Directives.PROXY_PORT, clients == 0 ? FreePorts.any(HOST) : clients)
+        .with(Directives.ADMIN_PORT, FreePorts.any(HOST));
   }
 }
