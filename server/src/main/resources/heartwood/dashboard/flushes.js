@@ -68,7 +68,10 @@ export class FlushNotice {
       return;
     }
     const canUndo = firstLossOf(flush) > this.#horizonRevision;
+    const { leftKeys } = flush.change;
+    say(byId('flush-undo'), leftKeys ? 'Review them…' : 'Undo it…');
     say(byId('flush-text'), `${flush.text} at ${timeOf(flush.atMillis)}.`
+      + (leftKeys ? ` An undo has restored all but ${counted(leftKeys, 'key')}, which clients had written again.` : '')
       + (canUndo ? '' : ' History no longer has these keys: restore them from a backup.')
       + (canUndo && flush.change.hasOtherWrites && flush.kind === 'flush' ? ' The undo also takes back the other writes of its transaction or script.' : '')
       + (others.length > 0 ? ` ${othersText(others)} not undone either.` : ''));

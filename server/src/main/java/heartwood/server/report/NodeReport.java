@@ -391,6 +391,7 @@ public record NodeReport(
    *     connections, also wrote keys
    * @param connection the first one of a mass deletion; otherwise null
    * @param commands see {@link MassDeletion#commands}; null for the other kinds
+   * @param leftKeys the keys of a flush that its undo has left in conflict; otherwise null
    */
   public record Change(
       String user,
@@ -401,8 +402,9 @@ public record NodeReport(
       boolean isUndone,
       boolean hasOtherWrites,
       @Nullable String connection,
-      @Nullable List<String> commands) {
-    /** A change that is no mass deletion. */
+      @Nullable List<String> commands,
+      @Nullable Long leftKeys) {
+    /** A change that has none of the optional members. */
     public Change(
         String user,
         List<Integer> databases,
@@ -411,7 +413,17 @@ public record NodeReport(
         long revision,
         boolean isUndone,
         boolean hasOtherWrites) {
-      this(user, databases, keys, firstRevision, revision, isUndone, hasOtherWrites, null, null);
+      this(
+          user,
+          databases,
+          keys,
+          firstRevision,
+          revision,
+          isUndone,
+          hasOtherWrites,
+          null,
+          null,
+          null);
     }
   }
 

@@ -9,6 +9,7 @@ import heartwood.server.report.NodeReport.Event;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -29,6 +30,7 @@ final class DataEvents {
 
   /**
    * @param emptied the databases that a flush has emptied, and that were not rewound since
+   * @param leftCounts for some of those, the keys that the last undo has left damaged
    */
   private record Series(
       long id,
@@ -37,7 +39,27 @@ final class DataEvents {
       long firstRevision,
       long revision,
       long stampMillis,
-      Set<Integer> emptied) {}
+      Set<Integer> emptied,
+      Map<Integer, Long> leftCounts) {
+    Series(
+        long id,
+        Total total,
+        String user,
+        long firstRevision,
+        long revision,
+        long stampMillis,
+        Set<Integer> emptied) {
+      this(id, total, user, firstRevision, revision, stampMillis, emptied, new HashMap<>());
+    }
+
+    /** Null unless each database has had an undo, and some keys are left. */
+    @Nullable Long leftCount() {
+      return emptied.isEmpty() || !leftCounts.keySet().containsAll(emptied)
+          ? null
+          : Long.valueOf(
+              emptied.stream().mapToLong(database -> leftCounts.getOrDefault(database, 0L)).sum());
+    }
+  }
 
   /** The newest last. */
   private final ArrayDeque<Series> series = new ArrayDeque<>();
@@ -100,7 +122,10 @@ final class DataEvents {
   void onUndo(Undo undo) {
     for (Series each : series) {
       if (undo.toRevision() < each.revision && each.revision <= undo.untilRevision()) {
-        each.emptied.remove(undo.database());
+        each.leftCounts.put(undo.database(), undo.leftCount());
+        if (undo.leftCount() == 0) {
+          each.emptied.remove(undo.database());
+        }
       }
     }
   }
@@ -137,7 +162,10 @@ final class DataEvents {
             each.firstRevision,
             each.revision,
             total.kind() == Kind.FLUSH && each.emptied.isEmpty(),
-            total.hasOtherWrites()));
+            total.hasOtherWrites(),
+            null,
+            null,
+            each.leftCount()));
   }
 
   private static String textOf(Series each) {

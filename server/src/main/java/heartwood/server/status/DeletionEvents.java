@@ -55,6 +55,7 @@ final class DeletionEvents {
             notice.isUndone,
             deletion.hasOtherWrites(),
             deletion.connection(),
-            deletion.commands()));
+            deletion.commands(),
+            null));
   }
 }

@@ -2,13 +2,15 @@
 
 import { quoted } from '../bytes.js';
 import { html, say, set } from '../svg.js';
+import { count } from '../words.js';
 import { conflictPages, makeMerged, makeRows, makeWrites, mergeOf } from './damage.js';
-import { UNFIT, drawRecommendation, isRight } from './diagnosis.js';
+import { confirmDrop } from './dropping.js';
 import { button, byId, counted } from './elements.js';
 import { drawGroups } from './groups.js';
 import { commandOf, hasParts } from './plan.js';
 import { batchesOf, copyBeside, treat } from './rewind.js';
 import { searchedBytes } from './scan.js';
+import { BLOCKED, UNFIT, drawRecommendation, isRight, judge } from './verdict.js';
 
 const LISTED_KEYS = 200;
 const LISTED_REMEDIES = 10;
@@ -41,13 +43,13 @@ export function drawConflicts(plan, { conflicts, conflictCount }, write, open, a
   function draw() {
     drawTitle(plan, conflicts, conflictCount - conflicts.length, write === null);
     drawRecommendation(plan, conflicts, open);
-    drawObstacles(conflicts, addresses);
+    byId('conflict-obstacles').replaceChildren(...makeObstacles(conflicts, addresses), ...makeDeliveries(conflicts, write === null));
     drawGroups(conflicts, { list, treat: write && treatGroup, isOfParts: hasParts(plan) });
   }
   say(byId('groups-error'), '');
   say(byId('conflicts-note'), [
     hasParts(plan) ? 'Open a key to see its values. This undo changes only the chosen fields and paths.'
-      : write ? 'Decide on a group, or open a key. Each button acts at once.' : 'After the run, you can decide on each group or key.',
+      : write ? 'Decide on a group, or open a key.' : 'After the run, you can decide on each group or key.',
     conflicts.length > LISTED_KEYS ? `Below the groups are ${LISTED_KEYS} of the keys, the most affected first. Choose a group to list its keys.` : '',
     conflictCount > conflicts.length ? `The groups have only the first ${counted(conflicts.length, 'key')}: narrow the pattern for the rest.` : ''
   ].join(' '));
@@ -62,9 +64,10 @@ function drawTitle(plan, conflicts, unlistedCount, isPreview) {
   const keptCount = conflicts.filter(({ state }) => state === 'kept').length;
   const overwrittenCount = plan.onConflict === 'restore' ? 0 : open.filter(isRight).length;
   const left = open.length + unlistedCount - overwrittenCount;
-  const [blockedCount, doubtCount] = ['undo', 'doubt'].map(name => (plan.onConflict === 'restore' ? 0 : open.filter(({ cause }) => cause === name).length));
-  const unfitCount = open.filter(({ cause }) => UNFIT.includes(cause)).length;
-  const writtenCount = left - blockedCount - doubtCount - unfitCount;
+  const countOf = problems => (plan.onConflict === 'restore' ? 0 : open.filter(({ problem }) => problems.includes(problem)).length);
+  const [blockedCount, unfitCount, doubtCount, passedCount] = [BLOCKED, UNFIT, ['doubt'], ['group']].map(countOf);
+  const unjudgedCount = plan.onConflict === 'restore' ? 0 : countOf(['unknown']) + unlistedCount;
+  const writtenCount = left - blockedCount - unfitCount - doubtCount - passedCount - unjudgedCount;
   const fate = plan.onConflict === 'restore' ? '. Those writes would be lost.' : `, and ${isPreview ? 'would stay' : writtenCount === 1 ? 'stays' : 'stay'} wrong.`;
   const were = keyCount => counted(keyCount, 'key was', 'keys were');
   say(byId('conflicts-title'), [
@@ -72,6 +75,8 @@ function drawTitle(plan, conflicts, unlistedCount, isPreview) {
     blockedCount > 0 && `An earlier undo is in the way in ${counted(blockedCount, 'key')}.`,
     unfitCount > 0 && `This undo cannot repair ${counted(unfitCount, 'key')}.`,
     doubtCount > 0 && `${counted(doubtCount, 'key is', 'keys are')} in doubt.`,
+    passedCount > 0 && `Consumer groups miss entries of ${counted(passedCount, 'stream')}.`,
+    unjudgedCount > 0 && `${were(unjudgedCount)} not judged, and may be wrong.`,
     overwrittenCount > 0 && `${were(overwrittenCount)} overwritten by good writes.`,
     keptCount > 0 && `${were(keptCount)} kept.`,
     left + overwrittenCount === 0 && 'No conflict is left.'
@@ -85,18 +90,32 @@ function drawTitle(plan, conflicts, unlistedCount, isPreview) {
  *
  * @param {Conflict[]} conflicts
  */
-function drawObstacles(conflicts, addresses) {
+function makeObstacles(conflicts, addresses) {
   const byCommand = new Map(conflicts.filter(({ state, obstacle }) => obstacle && !state)
     .map(({ obstacle }) => [commandOf(obstacle.remedy, addresses), obstacle]));
-  byId('conflict-obstacles').replaceChildren(...[...byCommand].slice(0, LISTED_REMEDIES).map(([command, { revision, remedy }]) =>
+  return [...[...byCommand].slice(0, LISTED_REMEDIES).map(([command, { revision, remedy }]) =>
     html('p', { class: 'note' }, `The undo at @${revision} took other writes. `,
       remedy.onConflict === 'restore' ? 'To go back before both as far as history reaches, and drop the good writes to all of the key since:' : 'To get past it:',
       html('br', {}), html('code', {}, command))),
-  byCommand.size > LISTED_REMEDIES ? html('p', { class: 'note' }, 'Then open this undo again, to list the other keys.') : '');
+  byCommand.size > LISTED_REMEDIES ? html('p', { class: 'note' }, 'Then open this undo again, to list the other keys.') : ''];
 }
 
 /**
- * Treats keys of one database, and gives those that are settled their state.
+ * Names the consumer groups that have passed restored entries, each with the command that delivers those.
+ *
+ * @param {Conflict[]} conflicts
+ */
+function makeDeliveries(conflicts, isPreview) {
+  const all = conflicts.flatMap(({ database, key, groups = [] }) => groups.map(group => ({ database, key, ...group })));
+  return [...all.slice(0, LISTED_REMEDIES).map(({ database, key, name, id, missedCount, twiceCount }) => html('p', { class: 'note' },
+    `The consumer group ${quoted(name)} has passed restored entries of ${quoted(key)}. ${isPreview ? 'After the undo, this' : 'This'} command in database ${database} `
+    + `gives it ${count(missedCount)} that it has missed, and ${count(twiceCount)} a second time:`,
+    html('br', {}), html('code', {}, ['XGROUP', 'SETID', key, name, id].map(quoted).join(' ')))),
+  all.length > LISTED_REMEDIES ? html('p', { class: 'note' }, 'Run these, and open this undo again, to list the other groups.') : ''];
+}
+
+/**
+ * Treats keys of one database, has the server judge them again, and gives those that are settled their state.
  *
  * @param {Conflict[]} conflicts
  */
@@ -105,21 +124,26 @@ async function treatAll(plan, conflicts, onConflict, write) {
     conflicts.forEach(conflict => Object.assign(conflict, { state: 'kept' }));
     return;
   }
+  const treatment = { ...plan, database: conflicts[0].database, onConflict, requeues: plan.requeues && onConflict !== 'restore' };
+  if (onConflict === 'restore' && !await confirmDrop(treatment, conflicts)) {
+    return;
+  }
   let gone = null;
   await write(async () => {
     for (const batch of batchesOf(plan, conflicts)) {
-      const results = await treat({ ...plan, database: batch[0].database, onConflict, requeues: plan.requeues && onConflict !== 'restore' }, batch.map(({ key }) => key));
+      const results = await treat(treatment, batch.map(({ key }) => key));
+      const treated = [];
       batch.forEach((conflict, i) => {
         const { outcome, conflictCount } = results[i];
+        const isClean = outcome !== 'skipped' && (onConflict === 'restore' || (conflictCount === 0 && conflict.type !== 'stream'));
         if (GONE.includes(outcome)) {
           gone = `${quoted(conflict.key)} was not changed, because its old value is gone: ${outcome}.`;
-        } else if (onConflict === 'restore' || conflictCount === 0) {
-          conflict.state = outcome;
         } else {
-          const remedy = conflict.remedy === 'subtract' && onConflict === 'merge' ? 'subtract' : undefined;
-          Object.assign(conflict, { isMerged: true, remedy, loss: conflictCount, cause: onConflict === 'subtract' ? 'amended' : conflict.cause });
+          treated.push(Object.assign(conflict, results[i], { isMerged: true, problem: isClean ? null : 'unknown', groups: [] }));
         }
       });
+      await judge(treatment, treated.filter(conflict => !isRight(conflict)));
+      treated.filter(isRight).forEach(conflict => Object.assign(conflict, { state: onConflict === 'restore' ? conflict.outcome : 'repaired' }));
     }
   });
   if (gone) {
@@ -148,7 +172,7 @@ export function drawMerges(plan, { merges, restores }) {
   return keys.length;
 }
 
-const titleOf = ({ key, database, type }) => [html('code', {}, quoted(key)), html('span', { class: 'quiet' }, `db ${database} · ${type}`)];
+const titleOf = ({ key, database, type }) => [html('code', {}, quoted(key)), html('span', { class: 'quiet' }, `db ${database}${type ? ` · ${type}` : ''}`)];
 
 class ConflictLine {
   #plan;
@@ -207,7 +231,7 @@ class ConflictLine {
       ...this.#advice(whole, canMerge, parts).map(text => html('p', { class: 'note' }, text)),
       makeWrites(this.#plan, this.#conflict),
       canMerge && !(this.#conflict.isMerged && this.#write) ? makeMerged(this.#plan, this.#conflict) : '',
-      this.#write ? this.#makeTreatments(canMerge && !this.#conflict.isMerged && !UNFIT.includes(this.#conflict.cause), whole?.[2]) : '');
+      this.#write ? this.#makeTreatments(canMerge && !this.#conflict.isMerged && !UNFIT.includes(this.#conflict.problem), whole?.[2]) : '');
   }
 
   /** Reads the conflicts of the key in pages. Only the last page may be empty. */
@@ -239,7 +263,7 @@ class ConflictLine {
       !obstacle && kinds.includes('doubt') && 'A later write depended on the wrong value, so a merge may not undo everything.',
       isCounter && BigInt(now[4][0]) < BigInt(before[4][0]) && 'If this is a counter and you keep it, it can hand out old ids again.',
       canMerge && parts.length > 0 && this.#conflict.isRecreated && 'The key was created again. If it is another record now, a merge blends the two.',
-      canMerge && !this.#conflict.isMerged && !UNFIT.includes(this.#conflict.cause) && (parts.length ? 'A merge restores all other parts, and leaves the listed ones as they are now.'
+      canMerge && !this.#conflict.isMerged && !UNFIT.includes(this.#conflict.problem) && (parts.length ? 'A merge restores all other parts, and leaves the listed ones as they are now.'
         : 'No part is in conflict: a merge restores the parts that the bad writes changed, and keeps the later writes.')
     ].filter(Boolean);
   }
@@ -251,9 +275,9 @@ class ConflictLine {
     const isWhole = !hasParts(this.#plan);
     return html('div', { class: 'tools' },
       isWhole ? choice('keep', 'Keep', () => this.#treat('keep')) : '',
-      this.#conflict.cause === 'incremented' ? choice('subtract', 'Subtract the bad writes', () => this.#treat('subtract')) : '',
+      this.#conflict.problem === 'incremented' ? choice('subtract', 'Subtract the bad writes', () => this.#treat('subtract')) : '',
       canMerge ? choice('merge', 'Merge', () => this.#treat('merge')) : '',
-      isWhole ? choice('restore', before ? 'Restore, and drop later writes' : 'Restore: delete the key', () => this.#treat('restore')) : '',
+      isWhole && !isRight(this.#conflict) && this.#conflict.problem !== 'group' ? choice('restore', before ? 'Restore, and drop later writes…' : 'Restore: delete the key…', () => this.#treat('restore')) : '',
       ...(before ? [choice('copy', 'Copy the old value to', () => this.#copy(before[3], searchedBytes(name.value))), name] : []));
   }
 
@@ -262,8 +286,8 @@ class ConflictLine {
     this.#onTreated();
     if (this.#conflict.state) {
       this.#settle(this.#conflict.state);
-    } else {
-      say(this.#state, `merged, ${counted(this.#conflict.loss, 'conflict')} left`);
+    } else if (onConflict !== 'restore') {
+      say(this.#state, `merged, ${counted(this.#conflict.conflictCount, 'conflict')} left`);
       await this.#read();
     }
   }

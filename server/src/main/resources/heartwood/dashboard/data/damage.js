@@ -45,7 +45,7 @@ export function conflictPages(plan, { database, key }, mode, ...options) {
 
 /** @param {import('./plan.js').Plan} plan */
 export const conflictWords = (plan, key, onConflict) =>
-  ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, ...patternWords(plan), ...optionWords({ ...plan, onConflict })];
+  ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, ...(plan.key === undefined ? patternWords(plan) : []), ...optionWords({ ...plan, onConflict })];
 
 /**
  * @param {Unit[]} units
@@ -89,9 +89,13 @@ export const makeWrites = (plan, target) =>
 export const mergeOf = plan => (plan.onConflict === 'subtract' ? 'SUBTRACT' : 'MERGE');
 
 export const makeMerged = (plan, target, isRestored = false) =>
-  makeSection('merged', isRestored ? 'The undo changes this' : 'A merge changes this, and keeps the rest', conflictPages(plan, target, mergeOf(plan), 'PREVIEW'),
-    async ([kind, name, merged, , now], decoder) => makeChange(nameText => labelOf(kind, nameText), name, [now, merged].map(value => value && textOf(kind, value)),
-      await mapInTurn([now, merged], value => decodeValue(decoder, target, kind, name, value)), decoder));
+  makeChanges(isRestored ? 'The undo changes this' : 'A merge changes this, and keeps the rest', plan, target, mergeOf(plan));
+
+export const makeRestored = (plan, target) => makeChanges(clipped(quoted(target.key)), plan, target, 'RESTORE');
+
+const makeChanges = (title, plan, target, mode) => makeSection('merged', title, conflictPages(plan, target, mode, 'PREVIEW'),
+  async ([kind, name, merged, , now], decoder) => makeChange(nameText => labelOf(kind, nameText), name, [now, merged].map(value => value && textOf(kind, value)),
+    await mapInTurn([now, merged], value => decodeValue(decoder, target, kind, name, value)), decoder));
 
 const makeSection = (name, title, readPage, makeItem) => html('section', { class: name }, html('h4', {}, title), pagedList(async cursor => {
   const [next, items] = await readPage(cursor);

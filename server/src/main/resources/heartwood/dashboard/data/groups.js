@@ -1,27 +1,32 @@
-// The conflicts of an undo by prefix and cause, with the treatments of each group.
+// The conflicts of an undo by prefix and problem, with the treatments of each group.
 
 import { quoted, readable } from '../bytes.js';
 import { html, say, set } from '../svg.js';
-import { UNFIT } from './diagnosis.js';
 import { button, byId, counted } from './elements.js';
 
 const SHOWN_GROUPS = 100;
 const NAMED_FIELDS = 3;
 const FIELD_LETTERS = 40;
 
-/** The reply for a named key has no cause. */
+/** The words for the server's problems, and for the keys that have none. */
 const CAUSES = {
   overwritten: 'overwritten: right, unless computed from the bad value',
+  kept: 'changed since, also in other parts than the bad writes',
   incremented: 'incremented since',
   amended: 'changed since',
   doubt: 'uncertain: a later write may depend on a bad write',
-  undo: 'an earlier undo is in the way',
+  blocked: 'an earlier undo is in the way',
+  entangled: 'an earlier undo took other writes',
+  group: 'a consumer group has passed the restored entries',
   move: 'may hold the only copy of moved data',
+  'in-flight': 'the deleted list held jobs that workers may have finished',
   queue: 'deleted, and pushed to since: requeueing gives the old elements back',
   commands: 'a transaction or script also ran other commands on the key: choose a field or path',
   existence: 'the undo would have to create or delete the key, which an undo of fields or paths never does',
   ids: 'the deleted list held ids that are in use again: leave its queue out, and add the old jobs under new ids',
-  unknown: 'written since'
+  expired: 'the old value has expired',
+  'not-renewed': 'the old value has expired, and cannot be renewed',
+  unknown: 'not judged'
 };
 
 /**
@@ -46,7 +51,8 @@ export function drawGroups(conflicts, actions) {
 function groupsOf(conflicts) {
   const groups = new Map();
   for (const conflict of conflicts) {
-    const { database, cause, key } = conflict;
+    const { database, key } = conflict;
+    const cause = conflict.problem ?? 'overwritten';
     const prefix = key.slice(0, key.indexOf(':') + 1);
     const id = `${database} ${cause} ${prefix}`;
     groups.set(id, groups.get(id) ?? { database, prefix, cause, conflicts: [] });
@@ -64,28 +70,23 @@ function makeGroup({ database, prefix, cause, conflicts }, { list, treat, isOfPa
     await treat(conflicts, value).catch(error => say(byId('groups-error'), error.message));
     byId('conflicts').inert = false;
   }, text);
-  const canMerge = !['overwritten', 'move', 'undo', ...UNFIT].includes(cause) && conflicts.some(({ isMerged, type }) => !isMerged && type !== 'list');
   const name = button({ title: 'List these keys below' }, () => {
     byId('conflict-groups').querySelectorAll('[aria-current]').forEach(other => set(other, { 'aria-current': null }));
     set(name, { 'aria-current': true });
     list(conflicts);
   }, html('b', {}, counted(conflicts.length, 'key')), ' ', prefix ? html('code', {}, `${quoted(prefix)}*`) : 'without a prefix',
-  html('span', { class: 'quiet' }, `db ${database} · ${causeText(cause, conflicts)}${fieldsText(conflicts)}`));
+  html('span', { class: 'quiet' }, `db ${database} · ${CAUSES[cause] ?? cause}${fieldsText(conflicts)}`));
   return html('li', { 'data-group': `${quoted(prefix)} ${cause}` }, name, !treat ? '' : html('span', {},
-    cause === 'incremented' ? choice('subtract', 'Subtract the bad writes') : canMerge ? choice('merge', 'Merge') : '',
+    cause === 'incremented' ? choice('subtract', 'Subtract the bad writes') : cause === 'kept' ? choice('merge', 'Merge') : '',
     // A restore would replace right values by old ones.
-    isOfParts ? '' : choice('keep', 'Keep'), isOfParts || cause === 'overwritten' ? '' : choice('restore', 'Restore, and drop later writes')));
+    isOfParts ? '' : choice('keep', 'Keep'), isOfParts || cause === 'overwritten' || cause === 'group' ? '' : choice('restore', 'Restore, and drop later writes…')));
 }
-
-/** @param {Conflict[]} conflicts */
-const causeText = (cause, conflicts) =>
-  CAUSES[cause] + (cause === 'move' && conflicts.some(({ type }) => type === 'list') ? ', or held jobs that workers may have finished' : '');
 
 /** @param {Conflict[]} conflicts */
 function fieldsText(conflicts) {
   const fields = [...new Set(conflicts.flatMap(conflict => conflict.fields ?? []))];
   if (fields.length === 0) {
-    return conflicts.every(({ remedy }) => remedy === 'merge') && conflicts.some(({ isRepairable }) => isRepairable) ? ', but in other parts than the bad writes' : '';
+    return '';
   }
   const names = fields.slice(0, NAMED_FIELDS).map(name => readable(name).slice(0, FIELD_LETTERS)).join(', ');
   return ` · conflicts in ${fields.length === 1 ? 'the field' : 'the fields'} ${names}${fields.length > NAMED_FIELDS ? ' and more' : ''}`;

@@ -6,13 +6,13 @@ import { html, say, set } from '../svg.js';
 import { count } from '../words.js';
 import { findReach } from './authors.js';
 import { drawConflicts, drawMerges } from './conflicts.js';
-import { UNFIT, diagnose, isRight } from './diagnosis.js';
 import { byId, counted, timeOf } from './elements.js';
 import { drawExpired } from './expired.js';
 import { commandOf, hasParts, hasSelector } from './plan.js';
 import { Tally, isHeldAfter, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
 import { drawForm, planOfForm } from './scope.js';
 import { makePreview } from './summary.js';
+import { BLOCKED, UNFIT, judgeAll, outcomesOf, verdictText } from './verdict.js';
 import { writerList } from './writers.js';
 
 /** The pin of a preview whose tab is closed, and that of a run that can be resumed. */
@@ -78,6 +78,7 @@ export class RestoreDialog {
     if (this.#job?.state === 'running') {
       return;
     }
+    byId('drop').close();
     const old = this.#job;
     const job = this.#job = { plan, state: 'comparing', tally: new Tally(), reach: { others: '', leftOut: [] }, pinned: null, undo: null, isStopped: false };
     this.#listener.onPlan(plan.needsKeys ? null : plan); // A reload must not get around the check.
@@ -105,7 +106,10 @@ export class RestoreDialog {
       for (const run = pages(plan, true, job.tally); job === this.#job && !(await run.next()).done;) {
         this.#draw(job, `Comparing: ${counted(job.tally.total, 'key')} so far…`);
       }
-      await diagnose(plan, job.tally.conflicts, () => job === this.#job);
+      await judgeAll(plan, job.tally, keyCount => {
+        this.#draw(job, `Judging: ${counted(keyCount, 'key')} so far…`);
+        return job === this.#job;
+      });
       const summary = job === this.#job ? await makePreview(plan, keyCount => {
         this.#draw(job, `Summing up: ${counted(keyCount, 'key')} so far…`);
         return job === this.#job;
@@ -146,7 +150,10 @@ export class RestoreDialog {
       job.undo = await undoOf(plan, job.before);
       const isComplete = !job.isStopped || plan.key !== undefined;
       if (isComplete) {
-        await diagnose(plan, needsDecisions(job) ? job.tally.conflicts : [], () => !job.isStopped);
+        await judgeAll(plan, job.tally, judgedCount => {
+          this.#draw(job, `Judging: ${counted(judgedCount, 'key')} so far…`);
+          return !job.isStopped && plan.onConflict !== 'restore';
+        });
         this.#unfinished.delete(idOf(plan));
         sessionStorage.removeItem(startOf(plan));
         await (needsDecisions(job) ? pin(plan, PREVIEW_PIN_SECONDS) : this.#release(job));
@@ -215,6 +222,7 @@ export class RestoreDialog {
     }
     this.#release(this.#job);
     this.#job = null;
+    byId('drop').close();
     byId('restore').close();
     this.#listener.onPlan(null);
   }
@@ -245,6 +253,7 @@ export class RestoreDialog {
     const hasRun = ['running', 'done', 'interrupted'].includes(state);
     set(byId('restore'), { 'data-state': state });
     say(byId('restore-status'), text);
+    say(byId('restore-verdict'), plan.key === undefined && tally.total > 0 && (state === 'previewed' || state === 'done') ? verdictText(plan, tally, !hasRun) : '');
     byId('restore-beginning').hidden = plan.to !== 0 || hasRun;
     say(byId('restore-others'), hasRun ? '' : [job.reach.others, ...plan.warnings ?? []].filter(Boolean).join(' '));
     byId('restore-summary').hidden = hasRun;
@@ -282,20 +291,8 @@ const idOf = ({ to, until }) => `${to}-${until}`;
 /** Under this name the tab keeps the revision at which an unfinished run began, so that one undo takes back all its parts. */
 const startOf = plan => `heartwood-run-${idOf(plan)}`;
 
-/**
- * The keys that stay damaged. A key whose damage good writes have overwritten is right.
- *
- * @param {Plan} plan
- * @param {Tally} tally
- */
-function damagedCount(plan, { lines, conflicts, conflictCount, expiredCount }) {
-  const lost = ['trimmed', 'purged', 'excluded', 'former_cache'];
-  return lines.filter(({ outcome }) => lost.includes(outcome)).reduce((total, line) => total + line.keyCount, expiredCount)
-    + (plan.onConflict === 'restore' ? 0 : conflictCount - conflicts.filter(isRight).length);
-}
-
 function shortfallText({ plan, preview, tally }) {
-  const keyCount = damagedCount(plan, tally) - damagedCount(plan, preview);
+  const keyCount = outcomesOf(plan, tally).wrong - outcomesOf(plan, preview).wrong;
   return keyCount > 0 ? ` This falls short of the preview: ${counted(keyCount, 'key')} changed meanwhile.` : '';
 }
 
@@ -327,7 +324,7 @@ function writesText(plan) {
  */
 function linesOf(tally, hasRun, { onExpired }) {
   const rank = line => Object.keys(OUTCOMES).indexOf(line.outcome);
-  const hasDoubts = tally.conflicts.some(({ cause }) => ['doubt', 'undo', ...UNFIT].includes(cause));
+  const hasDoubts = tally.conflicts.some(({ problem }) => ['doubt', ...BLOCKED, ...UNFIT].includes(problem));
   const textOf = outcome => (outcome === 'skipped' && hasDoubts ? 'kept (in conflict)'
     : outcome === 'deleted' && onExpired === 'delete' && !hasRun ? 'to delete (they did not exist, or would have expired)' : OUTCOMES[outcome].at(hasRun ? -1 : 0));
   return tally.lines.toSorted((one, other) => one.database - other.database || rank(one) - rank(other))

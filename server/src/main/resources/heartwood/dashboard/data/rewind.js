@@ -18,14 +18,11 @@ const KEPT_CONFLICTS = 200_000;
 const BATCH_BYTES = 2000;
 const KEPT_MERGES = 200;
 
-/** Among so many keys in doubt, it looks for an earlier undo that is in the way. */
-const EXPLAINED_DOUBTS = 1000;
-
 /** The outcomes of keys that get another value, or are deleted. */
-const CHANGED = ['restored', 'merged', 'deleted'];
+export const CHANGED = ['restored', 'merged', 'deleted'];
 
 /** The outcomes of keys without history. Several pages may report such a key. */
-const MISSING = ['trimmed', 'purged', 'excluded', 'former_cache'];
+export const MISSING = ['trimmed', 'purged', 'excluded', 'former_cache'];
 
 /** How many of a key's newest versions are searched for the one that a restore has written. */
 const SEARCHED_VERSIONS = 1000;
@@ -40,13 +37,17 @@ const TIMEOUT_SECONDS = 600;
  * @property {number} database
  * @property {string} key
  * @property {string} type
+ * @property {string} outcome of its last REWIND, as are the next three
+ * @property {number} conflictCount
  * @property {number} loss how many of its elements stay damaged
+ * @property {string} cause
  * @property {boolean} isRecreated
- * @property {string} cause as REWIND names it, `undo` if an earlier undo is in the way, or `queue` if requeueing repairs it
- * @property {{revision: number, remedy: Plan}} [obstacle] that undo, and the plan that gets past it
- * @property {string} [remedy] merge, subtract or requeue, if that restores more of the key
- * @property {boolean} [isRepairable] whether the remedy leaves no damage
+ * @property {boolean} isCountedChanged whether the tally counts it among the changed keys
+ * @property {string | null} problem why the server calls it possibly wrong, or `unknown` until it has judged the key. Null if it is right
+ * @property {boolean} [isRepairable] whether another choice leaves no damage
  * @property {string[]} [fields] the first fields that are both damaged and written since
+ * @property {{revision: number, remedy: Plan}} [obstacle] an earlier undo that is in the way, and the plan that gets past it
+ * @property {{name: string, id: string, missedCount: number, twiceCount: number}[]} [groups] the consumer groups that have passed restored entries
  * @property {boolean} [isMerged]
  * @property {string} [state] how the user has settled it
  */
@@ -58,6 +59,8 @@ export class Tally {
   /** @type {Conflict[]} */
   conflicts = [];
   conflictCount = 0;
+  /** @type {Conflict[]} the streams without a conflict. Their consumer groups may still miss entries */
+  streams = [];
   revivedCount = 0;
   /** @type {string | null} the first cache key. A node lists only some, so none is counted */
   cacheKey = null;
@@ -72,12 +75,17 @@ export class Tally {
   #missing = new Set();
 
   /** Takes what REWIND replies for a key. */
-  add(database, [key, outcome, , type, conflictCount, loss, recreated, cause = 'unknown', revived = 0]) {
+  add(database, [key, outcome, , type, conflictCount, loss, recreated, cause = 'none', revived = 0]) {
+    const conflict = { database, key, type, outcome, conflictCount, loss, cause, isRecreated: recreated === 1, isCountedChanged: CHANGED.includes(outcome),
+      problem: cause === 'overwritten' && type !== 'stream' ? null : 'unknown' };
     this.revivedCount += revived;
     this.expiredCount += outcome === 'expired' && loss > 0 ? 1 : 0;
+    if (type === 'stream' && conflictCount === 0 && outcome !== 'expired' && !MISSING.includes(outcome) && this.streams.length < KEPT_CONFLICTS) {
+      this.streams.push(conflict);
+    }
     if (conflictCount > 0 && (outcome !== 'expired' || cause === 'overwritten' || cause === 'doubt')) {
       if (this.conflictCount++ < KEPT_CONFLICTS) {
-        this.conflicts.push({ database, key, type, loss, cause, isRecreated: recreated === 1 });
+        this.conflicts.push(conflict);
       }
     } else if (outcome === 'merged' && this.merges.length < KEPT_MERGES) {
       this.merges.push({ database, key, type });
@@ -151,32 +159,12 @@ export async function* pages(plan, isDryRun, tally) {
       yield;
     } while (cursor !== '0');
   }
-  const doubts = plan.onConflict === 'restore' ? [] : tally.conflicts.filter(({ cause }) => cause === 'doubt');
-  for (const conflict of doubts.slice(0, EXPLAINED_DOUBTS)) {
-    await findObstacle(plan, conflict);
-  }
 }
 
 /** @param {Plan} plan */
 function pageCommand(plan) {
   const [match, pattern, ...excluded] = patternWords(plan);
   return ['REWIND', match, pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, ...excluded, ...optionWords(plan)];
-}
-
-/**
- * @param {Plan} plan
- * @param {Conflict} conflict
- */
-async function findObstacle(plan, conflict) {
-  const { database, key } = conflict;
-  const words = ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, ...optionWords(plan), 'OBSTACLE'];
-  const [, [row]] = await call(words, { database, mayBeLarge: true }).catch(() => ['0', []]); // The key then stays a doubt.
-  if (row) {
-    const [revision, to, until, action] = row;
-    const remedy = action === 'restore' ? { database, pattern: literal(key), to, until, onConflict: 'restore' }
-      : { ...plan, to, until, blockedIn: `@${plan.to},@${plan.until}` };
-    Object.assign(conflict, { cause: 'undo', obstacle: { revision, remedy } });
-  }
 }
 
 /** @param {Plan} plan */
@@ -221,7 +209,10 @@ export async function treat(plan, keys) {
   } else {
     results = await callOnce([...keyCommand({ ...plan, key }).toSpliced(2, 0, ...others), ...optionWords(plan)], options);
   }
-  return keys.map((_, i) => ({ outcome: results[i]?.[1] ?? 'unchanged', conflictCount: results[i]?.[4] ?? 0 }));
+  return keys.map((_, i) => {
+    const [, outcome = 'unchanged', , , conflictCount = 0, loss = 0] = results[i] ?? [];
+    return { outcome, conflictCount, loss, cause: 'none' }; // The reply for a named key has no cause.
+  });
 }
 
 /**

@@ -11,6 +11,9 @@ import { shown } from './revision.js';
 const SHOWN_ROWS = 200;
 const MAX_LETTERS = 80;
 
+/** A request has at most 1,000 words. */
+const PAGE_KEYS = 200;
+
 /** A page cannot end within a key, and one key may be very large. */
 const TIMEOUT_SECONDS = 600;
 
@@ -28,11 +31,14 @@ export const hasSummaries = () => callAll([['TIMELINE', 'SUMMARY', 'now', 'now']
  * @param {import('../commands.js').Words} words those after SUMMARY
  * @param {number} database
  * @param {(keyCount: number) => boolean} onProgress ends the reading early when it is false. The summary then has no rows
+ * @param {string[]} [keys] the only ones to read
  */
-export async function readSummary(words, database, onProgress) {
+export async function readSummary(words, database, onProgress, keys = []) {
+  const left = [...keys];
   let page = { cursor: '0', visited: 0, rows: [] };
   do {
-    page = fieldsOf(await call(['TIMELINE', 'SUMMARY', ...words, 'CURSOR', page.cursor], { database, mayBeLarge: true, timeoutSeconds: TIMEOUT_SECONDS }));
+    const keyWords = [...left.splice(0, PAGE_KEYS).flatMap(key => ['KEY', key]), ...(left.length > 0 ? ['MOREKEYS'] : [])];
+    page = fieldsOf(await call(['TIMELINE', 'SUMMARY', ...words, ...keyWords, 'CURSOR', page.cursor], { database, mayBeLarge: true, timeoutSeconds: TIMEOUT_SECONDS }));
   } while (page.cursor !== '0' && onProgress(page.visited));
   return { ...page, rows: page.rows.map(fieldsOf) };
 }
@@ -42,15 +48,16 @@ export async function readSummary(words, database, onProgress) {
  *
  * @param {Plan} plan
  * @param {(keyCount: number) => boolean} onProgress
+ * @param {string[]} [keys] in place of the plan's pattern
  */
-export async function makePreview(plan, onProgress) {
+export async function makePreview(plan, onProgress, keys = plan.key === undefined ? undefined : [plan.key]) {
   if (!await hasSummaries()) {
     return [];
   }
   const words = [`@${plan.to}`, plan.until === null ? 'now' : `@${plan.until}`, 'PREVIEW', ...(plan.database === null ? ['ALLDBS'] : []),
-    ...(plan.key === undefined ? patternWords(plan) : ['KEY', plan.key]), ...optionWords(plan.until === null ? { ...plan, onConflict: 'restore' } : plan)];
+    ...(keys ? [] : patternWords(plan)), ...optionWords(plan.until === null ? { ...plan, onConflict: 'restore' } : plan)];
   try {
-    return makeTable(await readSummary(words, plan.database ?? 0, onProgress), null);
+    return makeTable(await readSummary(words, plan.database ?? 0, onProgress, keys), null);
   } catch (error) {
     return [html('p', { class: 'alarm' }, `The fields that this would change are unknown. ${error.message}`)];
   }

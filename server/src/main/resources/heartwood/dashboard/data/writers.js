@@ -54,6 +54,7 @@ const KINDS = {
  * @property {string} who
  * @property {string[]} commands
  * @property {Plan | null} undo
+ * @property {{revision: number, isComplete: boolean}} [undone] if that undo has run, and was not taken back
  *
  * @typedef {{rows: Row[], notes: string[], isPartial?: boolean}} Writers
  */
@@ -117,6 +118,7 @@ function rowOf(row) {
       connectionCount === 1 ? `connection ${row.connections[0]}` : connectionCount > 1 && counted(connectionCount, 'connection')
     ].filter(Boolean).join(' · '),
     commands: row.commands,
+    undone: undo?.undone > 0 ? { revision: undo.undone, isComplete: undo.complete === 1 } : undefined,
     undo: undo && { ...planOfRow(undo, row.db), onConflict: undo.subtract === 1 ? 'subtract' : 'merge', warnings: warningsOf(row, undo) }
   };
 }
@@ -182,10 +184,12 @@ export function writerList(range, options = {}, maxPages = FIRST_PAGES) {
 
 /** @param {Row} row */
 function makeRow(row, dataPage) {
-  const { kind, database, millis, keys, what, who, undo } = row;
+  const { kind, database, millis, keys, what, who, undone } = row;
+  const undo = undone?.isComplete ? null : row.undo;
   return html('li', { 'data-kind': kind, class: undo ? null : 'quiet' },
     html('span', {}, millis ? html('time', {}, timesText(row)) : '', ' ', html('b', {}, keys), database === 0 ? '' : ` in db ${database}`),
-    undo ? html('a', { class: 'needs-undo', href: dataPage + linkOf(undo, true) }, 'Undo…') : '',
+    undo ? html('a', { class: 'needs-undo', href: dataPage + linkOf(undo, true) }, undone ? 'Undo the rest…' : 'Undo…') : '',
     what ? html('code', {}, what) : '',
-    html('small', {}, KINDS[kind] ? `${KINDS[kind]}: ` : '', who, undo?.warnings?.length > 0 ? `. ${undo.warnings.join(' ')}` : ''));
+    html('small', {}, undone ? html('b', {}, `Undone ${undone.isComplete ? '' : 'in part '}at @${undone.revision}. `) : '',
+      KINDS[kind] ? `${KINDS[kind]}: ` : '', who, undo?.warnings?.length > 0 ? `. ${undo.warnings.join(' ')}` : ''));
 }

@@ -73,6 +73,7 @@ abstract class DataBrowserConflicts extends DataBrowserJob {
     assertThat(client.lrange("queue", 0, -1)).containsExactly("c");
 
     page.click("#conflicts [data-key=id] [value=restore]");
+    page.click("#drop-run:enabled");
     page.awaitTexts("#conflicts small", "kept|kept|restored");
     assertThat(browser.text("#conflicts-title")).startsWith("2 keys");
     assertThat(client.get("id")).isEqualTo("500");
@@ -167,7 +168,7 @@ abstract class DataBrowserConflicts extends DataBrowserJob {
   }
 
   @Test
-  void threeHundredConflictsAreSettledInFiveClicks() {
+  void threeHundredConflictsAreSettledInSixClicks() {
     List<String> prefixes = List.of("sold:", "price:", "log:");
     prefixes.forEach(prefix -> fill(100, i -> Stream.of(prefix + i, "100"), "MSET"));
     String before = now().substring(1);
@@ -184,6 +185,7 @@ abstract class DataBrowserConflicts extends DataBrowserJob {
         "200 keys were written since, and stay wrong. 100 keys were overwritten");
     page.click("[data-group='sold: incremented'] [value=subtract]");
     page.click("#conflicts:not([inert]) [data-group='log: amended'] [value=restore]");
+    page.click("#drop-run:enabled");
     page.click("#conflicts:not([inert]) [data-group='price: overwritten'] [value=keep]");
     page.awaitTexts("#conflicts-title", "100 keys were kept. No conflict is left.");
     closeDialog();
@@ -223,6 +225,7 @@ abstract class DataBrowserConflicts extends DataBrowserJob {
     load("undo=" + flush);
 
     page.click("[data-group='\"\" amended'] [value=restore]");
+    page.click("#drop-run:enabled");
 
     page.awaitCount("[data-group]", 1);
     assertThat(client.mget("match", "*", "other:1")).containsExactly("old", "old", "new");

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.Await;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import redis.clients.jedis.Jedis;
 
 /** Edits that meet other clients' writes, the passing of time, or a lost reply. */
 abstract class DataBrowserRaces extends DataBrowserJob {
@@ -132,6 +134,35 @@ abstract class DataBrowserRaces extends DataBrowserJob {
     assertThat(write("#edit-save")).isEmpty();
 
     assertThat(text("JSON.GET k")).isEqualTo("{\"hits\":3,\"plan\":\"pro\"}");
+  }
+
+  @Test
+  void keyThatIsWrittenWithoutPauseCanStillBeEdited() throws InterruptedException {
+    run("HSET k hits 1 plan free");
+    load("key=k");
+    page.click(ELEMENT);
+    browser.write("#edit-text", "pro");
+    run("HINCRBY k hits 1");
+    AtomicBoolean isDone = new AtomicBoolean();
+    Thread writer =
+        new Thread(
+            () -> {
+              try (Jedis busy = connect()) {
+                while (!isDone.get()) {
+                  busy.hincrBy("k", "hits", 1);
+                }
+              }
+            });
+    writer.start();
+    try {
+      assertThat(write("#edit-save")).contains("still the same");
+      assertThat(write("#edit-save")).isEmpty();
+    } finally {
+      isDone.set(true);
+      writer.join();
+    }
+
+    assertThat(client.hget("k", "plan")).isEqualTo("pro");
   }
 
   @Test

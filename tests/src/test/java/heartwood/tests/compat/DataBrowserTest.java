@@ -76,6 +76,13 @@ class DataBrowserTest {
   }
 
   @Nested
+  class Verdicts extends DataBrowserVerdicts {
+    Verdicts() {
+      super(rig);
+    }
+  }
+
+  @Nested
   class Deletion extends DataBrowserDeletion {
     Deletion() {
       super(rig);

@@ -79,14 +79,6 @@ record Conflict(
         Words.list(parts.get(4)).stream().map(Words::bytes).toList());
   }
 
-  boolean isIncremented() {
-    return cause == Cause.INCREMENTED;
-  }
-
-  boolean isOfDeletedList() {
-    return before != null && before.type.equals("list") && after == null;
-  }
-
   /** For example {@code field "cents" was "900", became absent, and is now "5".}. */
   String text() {
     String part = name == null ? "the value" : kind + " " + KeyText.quote(name);

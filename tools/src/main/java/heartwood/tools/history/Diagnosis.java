@@ -1,26 +1,20 @@
 package heartwood.tools.history;
 
 import heartwood.rdb.KeyText;
-import heartwood.server.history.rewind.Cause;
+import heartwood.resp.Reply;
+import heartwood.server.history.rewind.KeyJudge;
 import heartwood.server.history.rewind.Obstacle;
-import heartwood.server.history.rewind.OnExpired;
-import heartwood.server.history.rewind.ValueRestorer.Outcome;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
+import heartwood.server.history.rewind.Problem;
+import heartwood.server.history.rewind.UndoScope;
+import heartwood.tools.client.Words;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a key is possibly wrong after an undo, and why. Immutable.
- *
- * <p>A key's result does not say which other choice would repair it. And {@code keep} judges a key
- * as a whole, so it cannot tell whether the good writes touched the damaged fields. This class
- * therefore asks what a merge, a subtraction and a requeue would do.
+ * The server's verdict on one key: whether it is possibly wrong after an undo, and why. Immutable.
  *
  * @param problem null if the key's value is right
  * @param example a part that stays wrong, if one was read
@@ -32,150 +26,63 @@ record Diagnosis(
     @Nullable Conflict example,
     @Nullable Obstacle obstacle,
     List<PassedGroup> groups) {
-  /** A longer page could take megabytes for each key. */
-  private static final int PAGE_CONFLICTS = 20;
-
-  /** What the other choices would do to a key. */
-  private record Trials(
-      Rewind.Page merged, Rewind.Page untouched, Rewind.Page subtracted, Rewind.Page requeued) {}
-
-  /** Whether a key may be wrong although its result shows no damage, so it must be examined. */
+  /** Whether a key's result may hide a problem, so that the server must judge it. */
   static boolean mayHideLoss(Rewind.Key key) {
     return key.type().equals("stream") || (key.type().equals("list") && key.hasConflicts());
   }
 
   /**
-   * Examines keys of one database, in a few round trips.
+   * Has the server judge keys of one database, in one round trip.
    *
    * @param isBlind whether the undo may select good writes. Undoing more of them is no remedy
    */
   static List<Diagnosis> of(Rewind rewind, List<Rewind.Key> keys, boolean isBlind) {
-    boolean keeps = rewind.onConflict() == OnConflict.KEEP;
-    Rewind merge = keeps ? rewind.with(OnConflict.MERGE) : rewind;
-    IntPredicate stays = i -> staysInConflict(rewind, keys.get(i));
-    // A client's write turns an untouched part into a conflict. In this order, one read sees it.
-    List<Rewind.Page> untouched = pages(merge, keys, true, stays.and(i -> keeps));
-    List<Rewind.Page> merged = pages(merge, keys, false, stays);
-    List<Rewind.Page> subtracted =
-        pages(
-            rewind.with(OnConflict.SUBTRACT),
-            keys,
-            false,
-            i -> merged.get(i).rows().stream().anyMatch(Conflict::isIncremented));
-    List<Rewind.Page> requeued =
-        pages(
-            rewind.withRequeue(),
-            keys,
-            false,
-            stays.and(i -> !rewind.requeues() && keys.get(i).type().equals("list")));
-    List<List<PassedGroup>> groups = rewind.passedGroups(keys);
+    List<Reply> replies = rewind.verdicts(keys);
+    return IntStream.range(0, keys.size())
+        .mapToObj(i -> of(rewind, keys.get(i), replies.get(i), isBlind))
+        .toList();
+  }
 
-    List<Diagnosis> all = new ArrayList<>();
-    for (int i = 0; i < keys.size(); i++) {
-      Trials trials =
-          new Trials(merged.get(i), untouched.get(i), subtracted.get(i), requeued.get(i));
-      all.add(of(rewind, keys.get(i), trials, groups.get(i), isBlind));
+  private static Diagnosis of(Rewind rewind, Rewind.Key key, Reply reply, boolean isBlind) {
+    if (!(reply instanceof Reply.Array page)) {
+      Diagnosis guess = byResult(rewind, key, isBlind);
+      // A node of release 0.11.0 does not know the option. Any other error may hide a group.
+      boolean mayHideGroup =
+          key.type().equals("stream")
+              && rewind.onConflict().merges()
+              && !String.valueOf(Words.error(reply)).startsWith("ERR syntax");
+      return guess.problem == null && mayHideGroup
+          ? new Diagnosis(key, Problem.DOUBT, null, null, List.of())
+          : guess;
     }
-    return all;
+    List<Reply> row = Words.list(Words.list(page.elements().get(1)).get(0));
+    Problem problem =
+        row.get(0) instanceof Reply.Null
+            ? null
+            : Problem.valueOf(Words.text(row.get(0)).toUpperCase(Locale.ROOT).replace('-', '_'));
+    return new Diagnosis(
+        key,
+        withoutBlindRemedy(problem, isBlind),
+        Words.list(row.get(3)).stream().map(Conflict::of).findFirst().orElse(null),
+        Rewind.obstacleIn(row.get(4)),
+        Words.list(row.get(5)).stream().map(PassedGroup::of).toList());
   }
 
   /** Judges a key by its result alone. */
   static Diagnosis byResult(Rewind rewind, Rewind.Key key, boolean isBlind) {
-    Rewind.Page none = Rewind.Page.UNREAD;
-    return of(rewind, key, new Trials(none, none, none, none), List.of(), isBlind);
-  }
-
-  private static List<Rewind.Page> pages(
-      Rewind rewind, List<Rewind.Key> keys, boolean isPreview, IntPredicate isWanted) {
-    List<Integer> wanted = IntStream.range(0, keys.size()).filter(isWanted).boxed().toList();
-    List<Rewind.Page> read =
-        rewind.firstPages(wanted.stream().map(keys::get).toList(), isPreview, PAGE_CONFLICTS);
-    List<Rewind.Page> all = new ArrayList<>(Collections.nCopies(keys.size(), Rewind.Page.UNREAD));
-    for (int i = 0; i < wanted.size(); i++) {
-      all.set(wanted.get(i), read.get(i));
-    }
-    return all;
-  }
-
-  private static boolean staysInConflict(Rewind rewind, Rewind.Key key) {
-    return rewind.onConflict() == OnConflict.RESTORE
-        ? key.outcome() == Outcome.SKIPPED
-        : key.hasConflicts();
-  }
-
-  private static Diagnosis of(
-      Rewind rewind, Rewind.Key key, Trials trials, List<PassedGroup> groups, boolean isBlind) {
-    Conflict example =
-        Stream.concat(trials.merged.damaged().stream(), trials.untouched.rows().stream())
-            .findFirst()
-            .orElse(null);
-    Problem problem = problemOf(rewind, key, trials);
     Obstacle obstacle = key.hasConflicts() ? rewind.obstacle(key) : null;
-    boolean hasRemedy = problem == Problem.KEPT || problem == Problem.INCREMENTED;
-    if (obstacle != null && !obstacle.restoresKey()) {
-      problem = Problem.BLOCKED;
-    } else if (obstacle != null && problem != null && !hasRemedy) {
-      problem = Problem.ENTANGLED;
-    } else if (hasRemedy && isBlind) {
-      problem = Problem.UNSELECTED;
-    } else if (problem == Problem.MOVE && example != null && example.isOfDeletedList()) {
-      problem = Problem.IN_FLIGHT;
-    }
-    if (groups.contains(PassedGroup.UNKNOWN)) {
-      Problem doubt = problem == null ? Problem.DOUBT : problem;
-      return new Diagnosis(key, doubt, example, obstacle, List.of());
-    }
-    return new Diagnosis(key, problem, example, obstacle, groups);
+    Problem problem =
+        KeyJudge.guess(
+            UndoScope.Policy.valueOf(rewind.onConflict().name()),
+            rewind.onExpired(),
+            new KeyJudge.Result(
+                key.outcome(), key.type(), key.conflictCount(), key.loss(), key.cause()),
+            obstacle);
+    return new Diagnosis(key, withoutBlindRemedy(problem, isBlind), null, obstacle, List.of());
   }
 
-  private static @Nullable Problem problemOf(Rewind rewind, Rewind.Key key, Trials trials) {
-    Problem expired = rewind.onExpired() == OnExpired.RENEW ? Problem.NOT_RENEWED : Problem.EXPIRED;
-    return switch (key.outcome()) {
-      case TRIMMED -> Problem.TRIMMED;
-      case PURGED -> Problem.PURGED;
-      case EXCLUDED -> Problem.EXCLUDED;
-      case FORMER_CACHE -> Problem.FORMER_CACHE;
-      case EXPIRED -> key.loss() > 0 ? expired : null;
-      default -> staysInConflict(rewind, key) ? problemOfConflict(rewind, key, trials) : null;
-    };
-  }
-
-  private static @Nullable Problem problemOfConflict(Rewind rewind, Rewind.Key key, Trials trials) {
-    boolean keeps = rewind.onConflict() == OnConflict.KEEP;
-    if (trials.requeued.isEmpty()) {
-      return Problem.QUEUE;
-    } else if (!trials.requeued.damaged().isEmpty()) {
-      return Problem.of(worstCause(trials.requeued));
-    } else if (key.cause() == Cause.OVERWRITTEN) {
-      return null;
-    } else if (!trials.merged.isRead() || (keeps && !trials.untouched.isRead())) {
-      return guess(rewind.onConflict(), key);
-    } else if (trials.subtracted.isRead()
-        && trials.subtracted.damaged().size() < trials.merged.damaged().size()) {
-      return Problem.INCREMENTED;
-    } else if (keeps && !trials.untouched.isEmpty()) {
-      return Problem.KEPT;
-    } else if (!trials.merged.damaged().isEmpty()) {
-      return Problem.of(worstCause(trials.merged));
-    }
-    // A merge takes a write that arrives while it runs for an amendment. History knows better.
-    boolean isOverwritten =
-        key.outcome().isWrite()
-            && key.cause() == Cause.AMENDED
-            && trials.merged.rows().size() >= key.conflictCount();
-    return (keeps || isOverwritten) && trials.merged.isLast() ? null : Problem.of(key.cause());
-  }
-
-  private static Cause worstCause(Rewind.Page page) {
-    return page.rows().stream().map(Conflict::cause).max(Comparator.naturalOrder()).orElseThrow();
-  }
-
-  private static Problem guess(OnConflict choice, Rewind.Key key) {
-    if (key.cause() == Cause.INCREMENTED && choice != OnConflict.SUBTRACT) {
-      return Problem.INCREMENTED;
-    }
-    boolean mayMerge = choice == OnConflict.KEEP && !List.of("list", "string").contains(key.type());
-    return mayMerge ? Problem.KEPT : Problem.of(key.cause());
+  private static @Nullable Problem withoutBlindRemedy(@Nullable Problem problem, boolean isBlind) {
+    return isBlind && problem != null && problem.needsOtherPolicy() ? Problem.UNSELECTED : problem;
   }
 
   /** Empty if the key is repaired, or right already. */

@@ -12,9 +12,6 @@ import java.util.List;
  * @param twiceCount the entries that the group then gets a second time
  */
 record PassedGroup(byte[] name, String id, long missedCount, long twiceCount) {
-  /** Stands for the groups of a stream whose history could not be read. */
-  static final PassedGroup UNKNOWN = new PassedGroup(new byte[0], "", 0, 0);
-
   static PassedGroup of(Reply row) {
     List<Reply> parts = Words.list(row);
     return new PassedGroup(

@@ -8,6 +8,7 @@ import heartwood.rdb.KeyText;
 import heartwood.resp.ByteText;
 import heartwood.server.history.rewind.Obstacle;
 import heartwood.server.history.rewind.OnExpired;
+import heartwood.server.history.rewind.Problem;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ShellWord;
 import java.util.ArrayList;
@@ -77,6 +78,47 @@ record Remedies(String connect, String address, boolean hasDiff) {
             database,
             plan.toRevision(),
             plan.untilRevision());
+  }
+
+  /** Explains a problem, and leads to its commands. */
+  static String textOf(Problem problem) {
+    return switch (problem) {
+      case KEPT -> "Clients have written other parts since, so the whole key stays. To merge:";
+      case INCREMENTED -> "Clients have added to a wrong number. To subtract the selected writes:";
+      case QUEUE -> "Clients have pushed to a deleted list. To give it its old elements back:";
+      case UNSELECTED ->
+          "Clients have written these since, and nothing says which earlier writes were wrong."
+              + " To choose them:";
+      case COMMANDS ->
+          "A transaction or script also ran other commands on these. To choose a field:";
+      case EXPIRED ->
+          "The old values have expired, and reviving a lock or a token can do harm. To delete the keys,"
+              + " or to renew them, as for sessions:";
+      case NOT_RENEWED ->
+          "History does not prove that these have existed ever since, so their sessions may have"
+              + " ended. To delete them:";
+      case BLOCKED -> "An earlier undo is in the way. To get past it:";
+      case ENTANGLED ->
+          "An earlier undo took other writes. To go back before both, and DROP the key's good writes"
+              + " since:";
+      case GROUP ->
+          "A consumer group has passed the restored entries. To deliver them after the undo:";
+      case IDS ->
+          "The deleted list held ids that are in use again, so leave its queue out with --exclude."
+              + " To get the old jobs:";
+      case IN_FLIGHT ->
+          "The deleted list held jobs that workers may have finished. To copy it for a check:";
+      case MOVE -> "These hold moved data whose source does not come back. To inspect one:";
+      case EXISTENCE -> "An undo of parts would have to create or delete these. To inspect one:";
+      case AMENDED -> "Later writes have built on the selected ones. To inspect one:";
+      case DOUBT -> "A later write may depend on a selected one. To inspect one:";
+      case TRIMMED ->
+          "history-max-versions-per-key has trimmed their history. A backup may have them:";
+      case PURGED -> "Their history was purged. A backup may have them:";
+      case EXCLUDED -> "They have no history, by history-exclude-pattern. A backup may have them:";
+      case FORMER_CACHE ->
+          "They have no history, because they were cache keys. A backup may have them:";
+    };
   }
 
   /**

@@ -80,25 +80,6 @@ record Rewind(
     }
   }
 
-  /**
-   * The first conflicts of a key.
-   *
-   * @param isRead false if the node was not asked, or replied with an error
-   */
-  record Page(List<Conflict> rows, boolean isRead, boolean isLast) {
-    static final Page UNREAD = new Page(List.of(), false, false);
-
-    /** Whether the key is known to have no rows at all. */
-    boolean isEmpty() {
-      return isRead && isLast && rows.isEmpty();
-    }
-
-    /** The conflicts that no good write has overwritten. */
-    List<Conflict> damaged() {
-      return rows.stream().filter(each -> each.cause() != Cause.OVERWRITTEN).toList();
-    }
-  }
-
   static boolean isEmpty(RetryingClient cluster, int database, long revision) {
     return cluster.callIn(database, "AT", "@" + revision, "DBSIZE")
             instanceof Reply.IntegerReply size
@@ -222,59 +203,24 @@ record Rewind(
     };
   }
 
-  /**
-   * Reads a page for each key of one database, in one round trip.
-   *
-   * @param isPreview whether to list the parts that the undo restores, in place of the conflicts
-   */
-  List<Page> firstPages(List<Key> keys, boolean isPreview, int pageSize) {
+  /** The server's verdict on each key of one database, or an error. It takes one round trip. */
+  List<Reply> verdicts(List<Key> keys) {
     List<List<byte[]>> commands = new ArrayList<>();
     for (Key key : keys) {
-      List<byte[]> command = conflictsOf(key, pageSize);
-      command.addAll(Words.of(isPreview ? "PREVIEW" : "WITHCAUSES", "MATCH", selection.pattern()));
+      List<byte[]> command = conflictsOf(key, 1);
+      command.addAll(
+          Words.of(
+              "VERDICT",
+              key.outcome().name(),
+              key.type(),
+              key.conflictCount(),
+              key.loss(),
+              key.cause().word()));
+      command.addAll(Words.of("MATCH", selection.pattern()));
       selection.addKeys(command, selection.batchOf(key.name()));
       commands.add(command);
     }
-    return keys.isEmpty()
-        ? List.of()
-        : cluster.callAll(keys.get(0).database(), commands).stream().map(Rewind::pageOf).toList();
-  }
-
-  private static Page pageOf(Reply reply) {
-    if (!(reply instanceof Reply.Array page)) {
-      return Page.UNREAD;
-    }
-    return new Page(
-        Words.list(page.elements().get(1)).stream().map(Conflict::of).toList(),
-        true,
-        Words.text(page.elements().get(0)).equals(FIRST_CURSOR));
-  }
-
-  /** The groups that miss restored entries, for each key of one database, in one round trip. */
-  List<List<PassedGroup>> passedGroups(List<Key> keys) {
-    List<Key> streams = keys.stream().filter(this::mayHavePassedGroups).toList();
-    List<List<byte[]>> commands = streams.stream().map(key -> conflictsOf(key, 1)).toList();
-    commands.forEach(command -> command.add(Words.word("GROUPS")));
-    Iterator<Reply> replies =
-        streams.isEmpty()
-            ? Collections.emptyIterator()
-            : cluster.callAll(streams.get(0).database(), commands).iterator();
-    return keys.stream()
-        .map(key -> mayHavePassedGroups(key) ? groupsIn(replies.next()) : List.<PassedGroup>of())
-        .toList();
-  }
-
-  /** Only a merge puts old entries behind a group's current position. */
-  private boolean mayHavePassedGroups(Key key) {
-    return key.type().equals("stream") && onConflict.merges();
-  }
-
-  /** A node of release 0.11.0 does not know the option. */
-  private static List<PassedGroup> groupsIn(Reply reply) {
-    if (!(reply instanceof Reply.Array page)) {
-      return isError(reply, List.of("ERR syntax")) ? List.of() : List.of(PassedGroup.UNKNOWN);
-    }
-    return Words.list(page.elements().get(1)).stream().map(PassedGroup::of).toList();
+    return keys.isEmpty() ? List.of() : cluster.callAll(keys.get(0).database(), commands);
   }
 
   /** The bad writes to a key that stays damaged, the newest first. */
@@ -293,10 +239,13 @@ record Rewind(
     }
     List<byte[]> command = conflictsOf(key, 1);
     command.add(Words.word("OBSTACLE"));
-    if (!(call(key.database(), command) instanceof Reply.Array page)) {
-      return null;
-    }
-    List<Reply> rows = Words.list(page.elements().get(1));
+    return call(key.database(), command) instanceof Reply.Array page
+        ? obstacleIn(page.elements().get(1))
+        : null;
+  }
+
+  static @Nullable Obstacle obstacleIn(Reply list) {
+    List<Reply> rows = Words.list(list);
     if (rows.isEmpty()) {
       return null;
     }

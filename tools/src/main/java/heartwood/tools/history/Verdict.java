@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import static java.util.stream.Collectors.joining;
 
 import heartwood.rdb.KeyText;
+import heartwood.server.history.rewind.Problem;
 import heartwood.server.history.rewind.ValueRestorer.Outcome;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -160,7 +161,8 @@ final class Verdict {
         (problem, keys) -> {
           Diagnosis first = keys.named.get(0);
           lines.add(
-              "%s, %s: %s. %s".formatted(problem.word(), keys.count(), keys.names(), problem.text));
+              "%s, %s: %s. %s"
+                  .formatted(problem.word(), keys.count(), keys.names(), Remedies.textOf(problem)));
           List<String> details = new ArrayList<>(remedies.ofAll(advised, problem, first.key()));
           keys.remedies.forEach(details::addAll);
           if (keys.hasMoreRemedies) {

@@ -3,8 +3,8 @@
  * {@code changes} and {@code erase}.
  *
  * <p>For an undo, begin at {@link heartwood.tools.history.RewindRun}. {@code Rewind} sends its
- * requests, {@code Diagnosis} judges each key, {@code Verdict} sums the keys up, and {@code
- * Remedies} words the printed commands.
+ * requests, {@code Diagnosis} has the server judge each key, {@code Verdict} sums the keys up, and
+ * {@code Remedies} words the printed commands.
  */
 @NullMarked
 package heartwood.tools.history;

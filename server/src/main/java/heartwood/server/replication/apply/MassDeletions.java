@@ -169,8 +169,10 @@ public final class MassDeletions {
 
   /** Takes a completed rewind of a whole database. */
   void onUndo(DestructiveWrites.Undo undo) {
-    undos.add(undo);
-    mayHaveUndone = true;
+    if (undo.leftCount() == 0) {
+      undos.add(undo);
+      mayHaveUndone = true;
+    }
   }
 
   /** Such an undo leaves out the deleted keys that are younger than its moment, and rightly so. */

@@ -66,7 +66,7 @@ public final class PastFlushes {
     if (revisions.isEmpty()) {
       return List.of();
     }
-    List<UndoRecord> undos = undosAfter(revisions.get(revisions.size() - 1));
+    List<UndoRecord> undos = UndoRecord.after(present, revisions.get(revisions.size() - 1));
     List<Flush> flushes = new ArrayList<>();
     for (long revision : revisions) {
       Author author = authors.of(revision);
@@ -82,16 +82,6 @@ public final class PastFlushes {
   /** {@link #find} has left out undecided flushes after this revision. Long.MAX_VALUE if none. */
   public long decidedRevision() {
     return decidedRevision;
-  }
-
-  private List<UndoRecord> undosAfter(long revision) {
-    List<UndoRecord> undos = new ArrayList<>();
-    UndoRecord undo = UndoRecord.lastAt(present, present.lastRevision());
-    while (undo != null && undo.revision() > revision && undos.size() < UndoRecord.MAX_COUNT) {
-      undos.add(undo);
-      undo = UndoRecord.lastAt(present, Math.max(revision, undo.first() - 1));
-    }
-    return undos;
   }
 
   private Flush read(long revision, String user, List<UndoRecord> undos) {

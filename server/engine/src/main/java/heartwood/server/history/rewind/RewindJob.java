@@ -387,10 +387,11 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
       keyspace.indexes().restore(keyspace.at(oldestRevision(), 0), until);
     }
     job.end(targets.length);
-    if (mode.cursor() != NONE
-        && !mode.isDryRun()
-        && results.stream().anyMatch(this::staysDamaged)) {
-      keyspace.destructiveWrites().onLoss(keyspace.databases().selected());
+    if (mode.cursor() != NONE && !mode.isDryRun()) {
+      keyspace
+          .destructiveWrites()
+          .onLoss(
+              keyspace.databases().selected(), results.stream().filter(this::staysDamaged).count());
     }
     keyspace.destructiveWrites().endRewind(job.id());
     return results;

@@ -187,6 +187,17 @@ record UndoRecord(
     return records;
   }
 
+  /** The undos after a revision, newest first, for a read. At most {@link #MAX_COUNT}. */
+  static List<UndoRecord> after(Keyspace keyspace, long revision) {
+    List<UndoRecord> undos = new ArrayList<>();
+    UndoRecord undo = lastAt(keyspace, keyspace.lastRevision());
+    while (undo != null && undo.revision > revision && undos.size() < MAX_COUNT) {
+      undos.add(undo);
+      undo = lastAt(keyspace, Math.max(revision, undo.first - 1));
+    }
+    return undos;
+  }
+
   /** Whether it may have judged a key of the selected database. */
   boolean covers(byte[] key, Keyspace keyspace) {
     return (database == ANY_DATABASE || database == keyspace.databases().selected())

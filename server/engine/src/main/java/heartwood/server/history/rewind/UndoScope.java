@@ -179,6 +179,23 @@ public record UndoScope(
         requeues);
   }
 
+  /** The same damage, with another treatment of conflicts. */
+  UndoScope with(Policy otherPolicy, boolean withRequeue) {
+    return new UndoScope(
+        toRevision,
+        toStampMillis,
+        untilRevision,
+        otherPolicy,
+        onExpired,
+        selector,
+        isOnlyRewound,
+        rules,
+        patterns,
+        keys,
+        parts,
+        withRequeue);
+  }
+
   /** Whether the patterns or the listed keys keep a key out of the rewind. */
   boolean leavesOut(byte[] key, Keyspace keyspace) {
     return !keys.contain(key)

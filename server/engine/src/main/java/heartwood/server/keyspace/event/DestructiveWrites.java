@@ -1,7 +1,7 @@
 package heartwood.server.keyspace.event;
 
-import java.util.BitSet;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,8 +47,17 @@ public final class DestructiveWrites {
     }
   }
 
-  /** A rewind of all keys of a database, which undoes the revisions after one, up to another. */
-  public record Undo(int database, long toRevision, long untilRevision) {}
+  /**
+   * A rewind of all keys of a database, which undoes the revisions after one, up to another.
+   *
+   * @param leftCount the keys that it has left damaged, because clients have written them again
+   */
+  public record Undo(int database, long toRevision, long untilRevision, long leftCount) {
+    /** One that has left no key damaged so far. */
+    public Undo(int database, long toRevision, long untilRevision) {
+      this(database, toRevision, untilRevision, 0);
+    }
+  }
 
   private final Map<Kind, Total> totals = new EnumMap<>(Kind.class);
 
@@ -61,8 +70,8 @@ public final class DestructiveWrites {
   private long pendingRevision;
   private @Nullable Undo completedUndo;
 
-  /** The databases in which the latest undo has left damage that another policy could repair. */
-  private final BitSet incomplete = new BitSet();
+  /** By database, the keys in which the latest undo has left damage. */
+  private final Map<Integer, Long> leftCounts = new HashMap<>();
 
   public DestructiveWrites() {}
 
@@ -92,12 +101,12 @@ public final class DestructiveWrites {
 
   /** The first page of an undo of all keys begins. */
   public void beginFirstPage(int database) {
-    incomplete.clear(database);
+    leftCounts.remove(database);
   }
 
-  /** A page has left a key damaged, because clients have written it again. */
-  public void onLoss(int database) {
-    incomplete.set(database);
+  /** A page has left keys damaged, because clients have written them again. */
+  public void onLoss(int database, long keyCount) {
+    leftCounts.merge(database, keyCount, Long::sum);
   }
 
   /** The last page of an undo begins. It may take several revisions, and it may be abandoned. */
@@ -108,10 +117,10 @@ public final class DestructiveWrites {
 
   /** The rewind that began at a revision has written its keys. */
   public void endRewind(long beginRevision) {
-    if (beginRevision == pendingRevision
-        && pendingUndo != null
-        && !incomplete.get(pendingUndo.database())) {
-      completedUndo = pendingUndo;
+    Undo undo = pendingUndo;
+    if (beginRevision == pendingRevision && undo != null) {
+      long leftCount = leftCounts.getOrDefault(undo.database, 0L);
+      completedUndo = new Undo(undo.database, undo.toRevision, undo.untilRevision, leftCount);
     }
   }
 

@@ -6,18 +6,23 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
+import heartwood.server.command.Numbers;
 import heartwood.server.command.RevisionCauses;
 import heartwood.server.command.Timeline;
 import heartwood.server.history.KeyAuthors;
 import heartwood.server.history.KeyDiff;
 import heartwood.server.history.RevisionAuthors;
+import heartwood.server.history.rewind.Cause;
 import heartwood.server.history.rewind.ConflictPage;
+import heartwood.server.history.rewind.KeyJudge;
 import heartwood.server.history.rewind.Obstacle;
 import heartwood.server.history.rewind.PassedGroups;
+import heartwood.server.history.rewind.Problem;
 import heartwood.server.history.rewind.SelectedWrites;
 import heartwood.server.history.rewind.ShownValue;
 import heartwood.server.history.rewind.UndoScope;
 import heartwood.server.history.rewind.UndoneWrites;
+import heartwood.server.history.rewind.ValueRestorer.Outcome;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
@@ -32,15 +37,23 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The reads that prepare a REWIND: who wrote in an interval, and which conflicts a key has. */
 final class UndoCommands {
   private static final int MAX_CONFLICTS = 1000;
+  private static final int RESULT_WORDS = 5;
+
+  /** A verdict names so many fields. */
+  private static final int NAMED_FIELDS = 4;
+
   private static final Arguments SELECT = Arguments.of("SELECT", "1");
   private static final Set<String> GROUP_MOVES = Set.of("xgroup|setid", "xgroup|create");
 
@@ -223,6 +236,7 @@ final class UndoCommands {
     boolean listsWrites = false;
     boolean findsObstacle = false;
     boolean findsGroups = false;
+    KeyJudge.Result judged = null;
     TimelineCommands.PageOptions keys = new TimelineCommands.PageOptions();
     byte[] cursor = {};
     long count = TimelineCommands.DEFAULT_COUNT;
@@ -234,7 +248,8 @@ final class UndoCommands {
               && form == ConflictPage.Form.CONFLICTS
               && !listsWrites
               && !findsObstacle
-              && !findsGroups;
+              && !findsGroups
+              && judged == null;
       if (options.startsAt(args, i)) {
         i = options.take(args, i);
       } else if (takesForm && args.is(i, "withsums")) {
@@ -251,6 +266,12 @@ final class UndoCommands {
         findsObstacle = true;
       } else if (takesForm && args.is(i, "groups") && !keyspace.isWriting()) {
         findsGroups = true; // No budget bounds its search, so it is never logged.
+      } else if (takesForm
+          && args.is(i, "verdict")
+          && i + RESULT_WORDS < args.count()
+          && !keyspace.isWriting()) {
+        judged = parseResult(args, i + 1);
+        i += RESULT_WORDS;
       } else if (knowsAll && args.is(i, "match") && i + 1 < args.count()) {
         keys.pattern = new GlobPattern(args.bytes(++i));
       } else if (knowsAll && args.is(i, "exclude") && i + 1 < args.count()) {
@@ -271,6 +292,7 @@ final class UndoCommands {
         options
             .scope(to.revision(), to.stampMillis(), interval.until().revision(), isOnlyRewound)
             .within(keys.pattern, keys.excluded);
+    IntPredicate movesGroup = each -> GROUP_MOVES.contains(RevisionCauses.name(each, table));
     if (listsWrites) {
       Predicate<byte[]> mayRead = key -> keyspace.rights().mayRead(args, key);
       replyWrites(
@@ -281,16 +303,24 @@ final class UndoCommands {
           reply);
       return;
     } else if (findsGroups) {
-      IntPredicate movesGroup = each -> GROUP_MOVES.contains(RevisionCauses.name(each, table));
-      replyGroups(
-          new PassedGroups(keyspace, scope, operations, args.bytes(2), movesGroup).find(), reply);
+      List<PassedGroups.Group> groups =
+          new PassedGroups(keyspace, scope, operations, args.bytes(2), movesGroup).find();
+      beginOnlyPage(reply);
+      replyGroups(groups, reply);
+      return;
+    } else if (judged != null) {
+      replyFinding(
+          new KeyJudge(keyspace, scope, operations, args.bytes(2), judged).judge(movesGroup),
+          reply);
       return;
     }
     ConflictPage conflicts = new ConflictPage(keyspace, scope, operations, args.bytes(2), form);
     if (!conflicts.accepts(cursor)) {
       throw new CommandException(Errors.INVALID_CURSOR);
     } else if (findsObstacle) {
-      replyObstacle(conflicts.obstacle(), reply);
+      Obstacle obstacle = conflicts.obstacle();
+      beginOnlyPage(reply);
+      replyObstacle(obstacle, reply);
       return;
     }
     byte[] next = conflicts.page(cursor, count);
@@ -302,9 +332,55 @@ final class UndoCommands {
     }
   }
 
-  private static void replyGroups(List<PassedGroups.Group> groups, ReplySink reply) {
+  private static KeyJudge.Result parseResult(Arguments args, int first) {
+    return new KeyJudge.Result(
+        parseWord(Outcome.values(), args, first),
+        args.text(first + 1),
+        Numbers.requireLong(args, first + 2),
+        Numbers.requireLong(args, first + 3),
+        parseWord(Cause.values(), args, first + 4));
+  }
+
+  private static <T extends Enum<T>> T parseWord(T[] words, Arguments args, int argument) {
+    return Stream.of(words)
+        .filter(each -> args.is(argument, each.name().toLowerCase(Locale.ROOT)))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new CommandException(
+                    "ERR VERDICT takes a key's result, type, conflicts, loss and cause, as REWIND replies them"));
+  }
+
+  private static void beginOnlyPage(ReplySink reply) {
     reply.array(2);
     reply.bulk("0");
+  }
+
+  private static void replyFinding(KeyJudge.Finding finding, ReplySink reply) {
+    Problem problem = finding.problem();
+    ConflictPage.Conflict example = finding.example();
+    List<byte[]> fields =
+        finding.damaged().stream()
+            .filter(each -> each.kind().equals("field"))
+            .map(each -> Objects.requireNonNull(each.name()))
+            .limit(NAMED_FIELDS)
+            .toList();
+    beginOnlyPage(reply);
+    reply.array(1);
+    reply.array(6);
+    replyText(problem == null ? null : problem.word(), reply);
+    reply.integer(finding.isRepairable() ? 1 : 0);
+    reply.array(fields.size());
+    fields.forEach(reply::bulk);
+    reply.array(example == null ? 0 : 1);
+    if (example != null) {
+      replyConflict(example, ConflictPage.Form.WITH_CAUSES, reply);
+    }
+    replyObstacle(finding.obstacle(), reply);
+    replyGroups(finding.groups(), reply);
+  }
+
+  private static void replyGroups(List<PassedGroups.Group> groups, ReplySink reply) {
     reply.array(groups.size());
     for (PassedGroups.Group group : groups) {
       reply.array(4);
@@ -316,8 +392,6 @@ final class UndoCommands {
   }
 
   private static void replyObstacle(@Nullable Obstacle obstacle, ReplySink reply) {
-    reply.array(2);
-    reply.bulk("0");
     reply.array(obstacle == null ? 0 : 1);
     if (obstacle != null) {
       reply.array(4);

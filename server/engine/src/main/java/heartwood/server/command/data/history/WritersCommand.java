@@ -16,6 +16,10 @@ import heartwood.server.command.RevisionCauses;
 import heartwood.server.command.Timeline;
 import heartwood.server.history.KeyPatterns;
 import heartwood.server.history.rewind.ConnectionRange;
+import heartwood.server.history.rewind.LaterUndos;
+import heartwood.server.history.rewind.Parts;
+import heartwood.server.history.rewind.Removal;
+import heartwood.server.history.rewind.WriteSelector;
 import heartwood.server.history.writers.RowSelector;
 import heartwood.server.history.writers.Window;
 import heartwood.server.history.writers.WriteLog;
@@ -122,6 +126,13 @@ final class WritersCommand {
 
   private void reply(WriterSearch.Result result, Timeline.Point until, boolean isBeforeHorizon) {
     Window window = result.window();
+    long firstEnd =
+        result.rows().stream()
+            .filter(row -> hasOptions && row.selector() != null)
+            .mapToLong(WriterRow::lastRevision)
+            .min()
+            .orElse(keyspace.lastRevision());
+    LaterUndos undos = new LaterUndos(keyspace, firstEnd);
     reply.map(hasOptions ? 11 : 10);
     field(reply, "from", outsideGaps(window.from()));
     field(reply, "from-ms", window.fromMillis());
@@ -142,10 +153,10 @@ final class WritersCommand {
     }
     reply.bulk("rows");
     reply.array(result.rows().size());
-    result.rows().forEach(row -> replyRow(row, window));
+    result.rows().forEach(row -> replyRow(row, window, undos));
   }
 
-  private void replyRow(WriterRow row, Window window) {
+  private void replyRow(WriterRow row, Window window, LaterUndos undos) {
     long firstMillis = keyspace.stampOf(row.firstRevision());
     long lastMillis = keyspace.stampOf(row.lastRevision());
     reply.map(18);
@@ -179,14 +190,14 @@ final class WritersCommand {
     if (selector == null) {
       reply.nullArray();
     } else {
-      replyUndo(row, selector);
+      replyUndo(row, selector, undos);
     }
   }
 
-  private void replyUndo(WriterRow row, RowSelector selector) {
+  private void replyUndo(WriterRow row, RowSelector selector, LaterUndos undos) {
     Author author = selector.author();
     String client = author == null ? null : author.client();
-    reply.map(hasOptions ? 15 : 9);
+    reply.map(hasOptions ? 17 : 9);
     field(reply, "to", outsideGaps(row.firstRevision() - 1));
     field(reply, "until", row.lastRevision());
     field(reply, "match", selector.match().bytes());
@@ -205,7 +216,29 @@ final class WritersCommand {
       field(reply, "subtract", row.hasIncrement() ? 1 : 0);
       field(reply, "others", selector.otherWriteCount());
       field(reply, "lookalikes", selector.hasLookalikes() ? 1 : 0);
+      LaterUndos.Run run = undos.find(writesOf(row, selector));
+      field(reply, "undone", run == null ? 0 : run.revision());
+      field(reply, "complete", run != null && run.isComplete() ? 1 : 0);
     }
+  }
+
+  private static LaterUndos.Writes writesOf(WriterRow row, RowSelector selector) {
+    Author author = selector.author();
+    String client = author == null ? null : author.client();
+    return new LaterUndos.Writes(
+        row.database(),
+        row.firstRevision(),
+        row.lastRevision(),
+        new WriteSelector(
+            author == null ? null : author.user(),
+            client == null ? null : new String(KeyPatterns.globOf(RedisText.ascii(client)), UTF_8),
+            selector.addresses(),
+            selector.connections(),
+            selector.commands(),
+            selector.isOnlyDeleted() ? Removal.DELETED : Removal.NONE),
+        selector.match(),
+        selector.excluded(),
+        new Parts(selector.fields().stream().map(GlobPattern::new).toList(), List.of()));
   }
 
   /** A revision that a restore has skipped is no moment. */
