@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The rights that a subcommand needs, as examples of the requests that it sends. It asks a node
@@ -73,33 +74,33 @@ public final class ToolRights {
   /** The keys in which a copy keeps its own state begin with this. */
   public static final String COPY_PREFIX = "heartwood:copy:";
 
-  /** A copy also asks about each key that it writes. */
+  /** A few writes stand for their category. A copy also asks about each key that it writes. */
   public static final ToolRights COPY =
       new ToolRights(
-          "~" + COPY_PREFIX + "*",
-          "INFO",
-          "TIME",
-          "TIMELINE NOW",
-          "CLIENT SETNAME name",
-          "MULTI",
-          "ONCE token EXEC",
-          "EXISTS " + COPY_PREFIX,
-          "RESTORE " + COPY_PREFIX + " 0 payload",
-          "HSET " + COPY_PREFIX + " field value",
-          "HSCAN " + COPY_PREFIX + " 0",
-          "PEXPIRE " + COPY_PREFIX + " 1",
-          "DEL " + COPY_PREFIX);
-
-  /** A few of the commands that build a large key stand for their category. */
-  public static final ToolRights COPY_LARGE =
-      COPY.and(
-          "APPEND " + COPY_PREFIX + " value",
-          "RPUSH " + COPY_PREFIX + " element",
-          "SADD " + COPY_PREFIX + " member",
-          "ZADD " + COPY_PREFIX + " 1 member",
-          "XADD " + COPY_PREFIX + " * field value",
-          "PERSIST " + COPY_PREFIX,
-          "RENAME " + COPY_PREFIX + " " + COPY_PREFIX);
+              "~" + COPY_PREFIX + "*",
+              "INFO",
+              "TIME",
+              "TIMELINE NOW",
+              "CLIENT SETNAME name",
+              "MULTI",
+              "ONCE token EXEC")
+          .and(
+              Stream.of(
+                      "TIMELINE WATCH @0 KEY",
+                      "EXISTS KEY",
+                      "HSCAN KEY 0",
+                      "DEL KEY",
+                      "RENAME KEY KEY",
+                      "PEXPIRE KEY 1",
+                      "SET KEY value",
+                      "HSET KEY field value",
+                      "RPUSH KEY element",
+                      "SADD KEY member",
+                      "ZADD KEY 1 member",
+                      "XADD KEY * field value",
+                      "RESTORE KEY 0 payload")
+                  .map(request -> request.replace("KEY", COPY_PREFIX))
+                  .toArray(String[]::new));
 
   /** An import that only lists what it would do. */
   public static final ToolRights IMPORT_CHECK =

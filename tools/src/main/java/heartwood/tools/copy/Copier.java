@@ -1,12 +1,7 @@
 package heartwood.tools.copy;
 
-import heartwood.rdb.DumpPayload;
-import heartwood.rdb.MemoryLimit;
-import heartwood.rdb.RdbException;
-import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
 import heartwood.tools.client.ServerError;
-import heartwood.tools.client.Words;
 import heartwood.tools.console.Progress;
 import heartwood.tools.importing.RemoteValues;
 import java.io.IOException;
@@ -14,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.UUID;
 
 /**
  * Writes the keys of a plan: small ones in batches, and large ones one by one. Confined to one
@@ -25,7 +20,6 @@ final class Copier {
   private static final int BATCH_KEYS = 1000;
 
   private static final long BATCH_BYTES = 1 << 20;
-  private static final ValueVisitor IGNORED = new ValueVisitor() {};
 
   private final Source source;
   private final Target target;
@@ -82,75 +76,74 @@ final class Copier {
 
   private void copyBatch(Progress progress) {
     Iterator<byte[]> wanted = batch.iterator();
-    List<List<byte[]>> restores = new ArrayList<>();
+    List<SmallKey> keys = new ArrayList<>();
     for (RemoteValues.Dump dump : source.values(batchShard).dump(source.database(), batch)) {
       for (byte[] key = wanted.next(); !Arrays.equals(key, dump.key()); key = wanted.next()) {
         outcome.vanished.add(key);
       }
-      byte[] payload = restorable(dump.payload());
-      if (dump.expiry() != ValueVisitor.NO_EXPIRY && dump.expiry() <= target.nowMillis()) {
-        outcome.vanished.add(dump.key()); // RESTORE would delete a key that it should replace.
-      } else if (payload == null) {
+      SmallKey key = SmallKey.of(dump);
+      if (!target.isLiveUntil(dump.expiry())) {
+        outcome.vanished.add(dump.key()); // Writing it would delete a key that it should replace.
+      } else if (key == null) {
         copyInPages(batchShard, dump.key(), progress);
       } else {
-        restores.add(Words.of("RESTORE", dump.key(), dump.expiry(), payload, "ABSTTL"));
+        keys.add(key);
       }
     }
     wanted.forEachRemaining(outcome.vanished::add);
-    if (replaces) {
-      restores.forEach(command -> command.add(Words.word("REPLACE")));
+    if (!keys.isEmpty()) {
+      write(keys);
     }
-    write(restores);
     progress.add(batch.size());
     batch.clear();
     batchBytes = 0;
   }
 
-  /** Null if the source has no payload for the key, or one of a form that Heartwood cannot read. */
-  private static byte @Nullable [] restorable(Reply reply) {
-    if (!(reply instanceof Reply.BulkString)) {
-      return null;
-    }
-    try {
-      byte[] bytes = DumpPayload.downgrade(Words.bytes(reply));
-      DumpPayload.of(bytes, 0, bytes.length).read(MemoryLimit.NONE, IGNORED);
-      return bytes;
-    } catch (RdbException e) {
-      return null;
-    }
-  }
-
-  private void write(List<List<byte[]>> restores) {
-    if (restores.isEmpty()) {
-      return;
-    }
-    List<List<byte[]>> commands = new ArrayList<>(restores);
-    commands.addAll(journal.recordWritten(restores.stream().map(each -> each.get(1)).toList()));
-    Reply reply = target.transact(commands);
-    if (Target.isRolledBack(reply) && restores.size() > 1) {
-      write(restores.subList(0, restores.size() / 2));
-      write(restores.subList(restores.size() / 2, restores.size()));
-      return;
-    }
-    for (int i = 0; i < restores.size(); i++) {
-      count(
-          restores.get(i).get(1), reply instanceof Reply.Array all ? all.elements().get(i) : reply);
-    }
-  }
-
-  private void count(byte[] key, Reply reply) {
-    ServerError error = ServerError.of(reply);
-    if (error.message().isEmpty() || error.is("EXECUTED")) {
-      outcome.writtenCount++;
-    } else if (error.message().contains("BUSYKEY")) {
-      outcome.appeared.add(key);
+  /** If one key cancels the transaction, halving finds that key. */
+  private void write(List<SmallKey> keys) {
+    List<byte[]> names = keys.stream().map(SmallKey::name).toList();
+    UUID id = UUID.randomUUID();
+    List<List<byte[]>> commands = new ArrayList<>();
+    keys.forEach(key -> commands.addAll(key.commands()));
+    commands.addAll(journal.recordWritten(id, names));
+    Reply reply = target.transactUnlessExists(replaces ? List.of() : names, commands);
+    if (reply instanceof Reply.Array replies) {
+      List<byte[]> written = countWritten(keys, replies.elements().iterator());
+      if (written.size() < keys.size()) {
+        target.transact(journal.recordWritten(id, written));
+      }
+    } else if (ServerError.of(reply).is("EXECUTED")) {
+      outcome.writtenCount += keys.size();
+    } else if (keys.size() > 1) {
+      write(keys.subList(0, keys.size() / 2));
+      write(keys.subList(keys.size() / 2, keys.size()));
+    } else if (reply instanceof Reply.SimpleError error) {
+      outcome.failed.add(names.get(0), error.message());
     } else {
-      outcome.failed.add(key, error.message());
+      outcome.appeared.add(names.get(0));
     }
+  }
+
+  /** Returns the keys whose commands have all succeeded. */
+  private List<byte[]> countWritten(List<SmallKey> keys, Iterator<Reply> replies) {
+    List<byte[]> written = new ArrayList<>();
+    for (SmallKey key : keys) {
+      String error = null;
+      for (int i = 0; i < key.commands().size(); i++) {
+        error = replies.next() instanceof Reply.SimpleError failure ? failure.message() : error;
+      }
+      if (error == null) {
+        written.add(key.name());
+      } else {
+        outcome.failed.add(key.name(), error);
+      }
+    }
+    outcome.writtenCount += written.size();
+    return written;
   }
 
   private void copyInPages(int shard, byte[] key, Progress progress) {
-    new LargeKey(source, shard, key, new PartialKey(target, journal, progress))
+    new LargeKey(source, shard, key, target, new PartialKey(target, journal, progress))
         .copy(replaces, outcome);
   }
 }

@@ -113,11 +113,15 @@ final class Journal {
     return start;
   }
 
-  /** The commands that record keys, for the transaction that writes them. */
-  List<List<byte[]>> recordWritten(List<byte[]> keys) {
+  /**
+   * The commands that record keys, for the transaction that writes them.
+   *
+   * @param id a later record with the same one replaces this one
+   */
+  List<List<byte[]>> recordWritten(UUID id, List<byte[]> keys) {
     ByteBuffer hashes = ByteBuffer.allocate(keys.size() * Long.BYTES);
     keys.forEach(key -> hashes.putLong(hashOf(key)));
-    return writes(UUID.randomUUID(), hashes.array());
+    return writes(id, hashes.array());
   }
 
   /** The same for the name under which a large key is built. */

@@ -22,10 +22,12 @@ final class LargeKey implements FileVisitor {
   private final int shard;
   private final RetryingClient server;
   private final byte[] key;
+  private final Target target;
   private final PartialKey partial;
   private @Nullable String unsupported;
 
-  LargeKey(Source source, int shard, byte[] key, PartialKey partial) {
+  LargeKey(Source source, int shard, byte[] key, Target target, PartialKey partial) {
+    this.target = target;
     this.source = source;
     this.shard = shard;
     this.key = key;
@@ -61,7 +63,7 @@ final class LargeKey implements FileVisitor {
       return false;
     } else if (unsupported != null) {
       outcome.failed.add(key, unsupported);
-    } else if (!isRead || !partial.isLiveUntil(expiry)) {
+    } else if (!isRead || !partial.exists() || !target.isLiveUntil(expiry)) {
       partial.delete();
       outcome.vanished.add(key);
     } else if (partial.tryRename(key, expiry, replaces)) {

@@ -69,9 +69,8 @@ final class PartialKey implements ValueCommands.Sink {
     onPart(part);
   }
 
-  /** Whether there is a value, and the given expiry has not passed. */
-  boolean isLiveUntil(long expiry) {
-    return exists && (expiry == ValueVisitor.NO_EXPIRY || expiry > target.nowMillis());
+  boolean exists() {
+    return exists;
   }
 
   boolean lacksPendingEntries() {
@@ -87,7 +86,7 @@ final class PartialKey implements ValueCommands.Sink {
             : Words.of("PEXPIREAT", name, expiry));
     commands.add(Words.of(replaces ? "RENAME" : "RENAMENX", name, key));
     commands.add(Words.of("DEL", name));
-    commands.addAll(journal.recordWritten(List.of(key)));
+    commands.addAll(journal.recordWritten(UUID.randomUUID(), List.of(key)));
     return !run(commands).get(1).equals(new Reply.IntegerReply(0));
   }
 

@@ -38,7 +38,6 @@ final class Preview {
   private final KeyCount unreadable = new KeyCount();
   private final KeyCount forbidden = new KeyCount();
   private long bytes;
-  private boolean hasLargeKey;
 
   Preview(Source source, Target target, Journal journal, boolean replaces) {
     this.source = source;
@@ -126,9 +125,7 @@ final class Preview {
     keys = replaces ? keys : filter(keys, isMissing, new KeyCount());
     long[] sizes = KeySizes.of(source.server(shard), source.database(), keys);
     for (int i = 0; i < keys.size(); i++) {
-      Plan.Key key = new Plan.Key(shard, keys.get(i), sizes[i]);
-      plan.add(key);
-      hasLargeKey |= key.isLarge();
+      plan.add(new Plan.Key(shard, keys.get(i), sizes[i]));
       bytes += sizes[i] == Long.MAX_VALUE ? 0 : sizes[i];
     }
   }
@@ -143,7 +140,7 @@ final class Preview {
     for (int i = 0; i < keys.size(); i++) {
       if (!(expiries.get(i) instanceof Reply.IntegerReply expiry)) {
         unreadable.add(keys.get(i), ServerError.of(expiries.get(i)).message());
-      } else if (expiry.value() >= 0 && expiry.value() <= target.nowMillis()) {
+      } else if (expiry.value() > 0 && !target.isLiveUntil(expiry.value())) {
         expired.add(keys.get(i));
       } else {
         live.add(keys.get(i));
@@ -175,9 +172,10 @@ final class Preview {
         .callAll(source.database(), keys.stream().map(key -> Words.of(command, key)).toList());
   }
 
+  /** WATCH reads a key, so this asks about a command that both reads and writes. */
   private List<Boolean> mayWrite(List<byte[]> keys) {
     return target
-        .callAll(keys.stream().map(key -> Words.of("ACL", "CHECK", "RESTORE", key, 0, "")).toList())
+        .callAll(keys.stream().map(key -> Words.of("ACL", "CHECK", "RENAME", key, key)).toList())
         .stream()
         .map(reply -> !(reply instanceof Reply.Array))
         .toList();
@@ -253,9 +251,7 @@ final class Preview {
               + Plural.of(forbidden.count(), "key")
               + ", so nothing was written. Choose fewer keys, or add a pattern for them with ACL SETUSER.");
     }
-    if (hasLargeKey) {
-      target.require(ToolRights.COPY_LARGE);
-    }
+
     if (bytes > 0) {
       TargetSpace.require(target, bytes);
     }

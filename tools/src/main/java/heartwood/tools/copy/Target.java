@@ -1,5 +1,6 @@
 package heartwood.tools.copy;
 
+import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.Member;
@@ -21,17 +22,16 @@ final class Target implements AutoCloseable {
   private static final String CLIENT_PREFIX = "heartwood-copy-";
 
   private final RetryingClient cluster;
-  private final List<ClientOptions> addresses;
+
   private final int database;
   private final String runName;
 
   /** The cluster's clock minus this machine's. Tokens and expiries are judged by the former. */
   private final long clockOffsetMillis;
 
-  private Target(
-      RetryingClient cluster, List<ClientOptions> addresses, int database, String runName) {
+  private Target(RetryingClient cluster, int database, String runName) {
     this.cluster = cluster;
-    this.addresses = addresses;
+
     this.database = database;
     this.runName = runName;
     cluster.returnQuotaErrors();
@@ -47,7 +47,7 @@ final class Target implements AutoCloseable {
         proxyPorts(given).stream().map(each -> each.withName(CLIENT_PREFIX + runName)).toList();
     RetryingClient cluster = RetryingClient.connectToCluster(addresses);
     try {
-      return new Target(cluster, addresses, database, runName);
+      return new Target(cluster, database, runName);
     } catch (Failure e) {
       cluster.close();
       throw e;
@@ -84,7 +84,12 @@ final class Target implements AutoCloseable {
     return ToolRights.COPY_PREFIX + runName;
   }
 
-  long nowMillis() {
+  /** Whether a key with this expiry would exist now. */
+  boolean isLiveUntil(long expiry) {
+    return expiry == ValueVisitor.NO_EXPIRY || expiry > nowMillis();
+  }
+
+  private long nowMillis() {
     return System.currentTimeMillis() + clockOffsetMillis;
   }
 
@@ -94,10 +99,6 @@ final class Target implements AutoCloseable {
 
   Map<String, String> info(String section) {
     return cluster.info(section);
-  }
-
-  void require(ToolRights rights) {
-    rights.require(addresses);
   }
 
   /** Only for a command that may be repeated. */
@@ -117,7 +118,16 @@ final class Target implements AutoCloseable {
    * @throws Failure if the cluster refuses it, as for rights or space
    */
   Reply transact(List<List<byte[]>> commands) {
-    List<List<byte[]>> pipeline = new ArrayList<>(commands.size() + 2);
+    return transactUnlessExists(List.of(), commands);
+  }
+
+  /** Like {@link #transact}, but does nothing and returns null if one of the keys exists. */
+  Reply transactUnlessExists(List<byte[]> keys, List<List<byte[]>> commands) {
+    List<List<byte[]>> pipeline = new ArrayList<>(commands.size() + 3);
+    if (!keys.isEmpty()) {
+      pipeline.add(Words.of("TIMELINE", "WATCH", "@0"));
+      pipeline.get(0).addAll(keys);
+    }
     pipeline.add(Words.of("MULTI"));
     pipeline.addAll(commands);
     pipeline.add(Words.of("ONCE", nowMillis() + "-" + UUID.randomUUID(), "EXEC"));
@@ -133,7 +143,7 @@ final class Target implements AutoCloseable {
   }
 
   /** Whether one failed command has cancelled a transaction, as under rollback-on-error. */
-  static boolean isRolledBack(Reply reply) {
+  private static boolean isRolledBack(Reply reply) {
     return ServerError.of(reply).message().startsWith("EXECABORT Transaction rolled back");
   }
 

@@ -3,7 +3,7 @@
  * serving. It is a client of both, and writes only with ordinary commands.
  *
  * <pre>
- *   Source ─► Preview ─► Plan ─► Copier ─┬─ DUMP ─► RESTORE ─────┬─► Target
+ *   Source ─► Preview ─► Plan ─► Copier ─┬─ DUMP ─► SmallKey ────┬─► Target
  *                                        └─ pages ─► LargeKey ───┘   with its Journal
  * </pre>
  *

@@ -1,0 +1,58 @@
+package heartwood.tools.copy;
+
+import heartwood.rdb.DumpPayload;
+import heartwood.rdb.MemoryLimit;
+import heartwood.rdb.RdbException;
+import heartwood.rdb.ValueType;
+import heartwood.rdb.ValueVisitor;
+import heartwood.resp.Reply;
+import heartwood.tools.client.Words;
+import heartwood.tools.importing.RemoteValues;
+import heartwood.tools.importing.ValueCommands;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands that write one small key. Each RESTORE is a line in the audit log of every node, so
+ * it serves only streams, which no other command copies exactly, and documents, which it checks
+ * before it replaces anything. Immutable.
+ */
+@SuppressWarnings("ArrayRecordComponent") // Nothing compares or changes it.
+record SmallKey(byte[] name, List<List<byte[]>> commands) {
+  /** Null if the source has no payload for the key, or one that Heartwood cannot read. */
+  static @Nullable SmallKey of(RemoteValues.Dump dump) {
+    if (!(dump.payload() instanceof Reply.BulkString)) {
+      return null;
+    }
+    Collected collected = new Collected();
+    try {
+      byte[] bytes = DumpPayload.downgrade(Words.bytes(dump.payload()));
+      DumpPayload payload = DumpPayload.of(bytes, 0, bytes.length);
+      if (payload.type() == ValueType.STREAM || payload.type() == ValueType.JSON) {
+        payload.read(MemoryLimit.NONE, new ValueVisitor() {});
+        collected.all.add(
+            Words.of("RESTORE", dump.key(), dump.expiry(), bytes, "ABSTTL", "REPLACE"));
+      } else {
+        payload.read(MemoryLimit.NONE, new ValueCommands(dump.key(), dump.expiry(), collected));
+      }
+    } catch (RdbException e) {
+      return null;
+    }
+    return new SmallKey(dump.key(), collected.all);
+  }
+
+  private static final class Collected implements ValueCommands.Sink {
+    final List<List<byte[]>> all = new ArrayList<>();
+
+    @Override
+    public void onPart(List<List<byte[]>> commands) {
+      all.addAll(commands);
+    }
+
+    @Override
+    public void onEnd(List<List<byte[]>> commands) {
+      all.addAll(commands);
+    }
+  }
+}
