@@ -34,7 +34,7 @@ record BadWrite(
     Map<String, Object> members = new LinkedHashMap<>();
     members.put("revision", revision);
     members.put("command", command);
-    members.put("changes", changes.stream().map(ChangeLine::membersOf).toList());
+    members.put("changes", changes.stream().map(ChangeLines::membersOf).toList());
     List<Map<String, Object>> keys = new ArrayList<>();
     for (List<Reply> other : others) {
       Map<String, Object> key = new LinkedHashMap<>(Map.of("db", Words.number(other.get(0))));

@@ -1,26 +1,24 @@
 package heartwood.tools.history;
 
-import static heartwood.tools.history.RewindCommand.require;
-
-import heartwood.resp.Reply;
 import heartwood.server.command.feed.FeedName;
-import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.MomentOption;
-import heartwood.tools.client.RespConnection;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
-import heartwood.tools.client.Words;
 import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Progress;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.help.Page;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +27,7 @@ import picocli.CommandLine.Option;
 /** {@code heartwood changes}: prints the change feed. Confined to the main thread. */
 @Command(
     name = "changes",
-    description = "Prints the changes of keys as JSON lines, and can wait for new ones.",
+    description = "Prints the changes of keys as JSON lines or CSV, and can wait for new ones.",
     footer = {
       "Without --from or --after it begins with the oldest change that is kept, or with --follow at the next change.",
       "A moment is a time ago (-5m), a revision (@48213), a timestamp (2026-11-21T03:15:55Z) or the name of a pin (#before-deploy).",
@@ -38,13 +36,11 @@ import picocli.CommandLine.Option;
 @Page(
     examples = "heartwood changes --match 'user:*' --from -10m --follow",
     groups = {
-      "The interval: --from --until --after --follow",
-      "Which keys: --match --db --escaped",
-      "The lines: --diff --with-connection --progress"
+      "The interval: --from --until --after --follow --cursor-file",
+      "Which keys: --match --field --db --escaped",
+      "The lines: --diff --with-connection --progress --csv --raw"
     })
 public final class ChangesCommand implements Callable<Integer> {
-  private static final int BLOCK_MILLIS = 1000;
-
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Option(names = "--from", paramLabel = "MOMENT", description = "Begin after this moment.")
@@ -59,8 +55,23 @@ public final class ChangesCommand implements Callable<Integer> {
   @Option(names = "--after", paramLabel = "ID", description = "Resume after a line with this id.")
   private @Nullable String after;
 
-  @Option(names = "--match", paramLabel = "PATTERN", description = "Only keys with this pattern.")
-  private String pattern = "*";
+  @Option(
+      names = "--cursor-file",
+      paramLabel = "FILE",
+      description = "Keep the position here. A later run resumes from it, whatever --from says.")
+  private @Nullable Path cursorFile;
+
+  @Option(
+      names = "--match",
+      paramLabel = "PATTERN",
+      description = "Only keys with this pattern. May be repeated.")
+  private List<String> patterns = new ArrayList<>();
+
+  @Option(
+      names = "--field",
+      paramLabel = "PATTERN",
+      description = "Only these fields and members, also of JSON. Implies --diff. May be repeated.")
+  private List<String> fields = new ArrayList<>();
 
   @Mixin private Escapes escapes = new Escapes();
 
@@ -83,16 +94,67 @@ public final class ChangesCommand implements Callable<Integer> {
       description = "Add the address and connection of each write.")
   private boolean showsSenders;
 
-  /** The connection whose cluster was last checked, and the incarnation of the first one. */
-  private @Nullable RespConnection checked;
+  @Option(names = "--csv", description = "Print CSV, with a row for each changed field.")
+  private boolean isCsv;
 
-  private @Nullable String incarnation;
-
-  private boolean mayCallExists = true;
-  private boolean mayReadKey = true;
+  @Option(names = "--raw", description = "With --csv: do not escape what begins like a formula.")
+  private boolean isRaw;
 
   @Override
   public Integer call() throws IOException {
+    requireValidOptions();
+    ChangeFilter filter = new ChangeFilter(patterns, fields, escapes);
+    connect.fallBackToLocalCluster();
+    List<ClientOptions> nodes = connect.all();
+    boolean hasDiffs = showsDiffs || isCsv || filter.namesFields();
+    (hasDiffs || showsSenders ? ToolRights.CHANGES.and("TIMELINE SHOW now") : ToolRights.CHANGES)
+        .in(database)
+        .require(nodes);
+    try (CursorFile cursor = cursorFile == null ? null : CursorFile.open(cursorFile, selection());
+        RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
+      FeedClient feed =
+          new FeedClient(
+              cluster,
+              database,
+              FeedName.prefix(hasDiffs, showsSenders || isCsv),
+              filter.feedPattern(),
+              cursor == null ? Failure::failed : cursor::compacted);
+      if (cursor != null) {
+        cursor.requireCluster(feed.incarnation());
+      }
+      long last = feed.revisionOf(until == null ? "now" : until);
+      String saved = cursor == null ? null : cursor.id();
+      String id = saved != null ? saved : firstId(feed, last);
+
+      RecordOutput out = new RecordOutput();
+      boolean isAppending = cursor != null && out.isAppending();
+      if (isAppending) {
+        out.endTornRecord(isCsv);
+      }
+      ChangeFormat format =
+          isCsv
+              ? new ChangeTable(
+                  out, filter, new WholeStrings(cluster, database), isRaw, !isAppending)
+              : new ChangeLines(out, filter, showsProgress);
+      try (Progress progress =
+          Progress.beginCount("reading", Progress.UNKNOWN, "change", "changes")) {
+        // The line would mix with the rows on a terminal.
+        LongConsumer onPage = isCsv && out.isFile() && !follows ? progress::add : count -> {};
+        new FeedPrinter(feed, filter, format, out, cursor, onPage)
+            .print(id, follows ? FeedPrinter.ENDLESS : last);
+      }
+      if (format instanceof ChangeTable table) {
+        table.warnings().forEach(Stdio.err()::println);
+      }
+    } catch (RecordOutput.ClosedException e) {
+      if (cursorFile != null) {
+        throw e;
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private void requireValidOptions() {
     if (from != null && after != null) {
       throw Failure.usage("give either --from or --after");
     }
@@ -102,133 +164,29 @@ public final class ChangesCommand implements Callable<Integer> {
     if (until != null) {
       MomentOption.requirePlausible("--until", until);
     }
-    if (after != null && !after.matches("\\d+-\\d+")) {
+    if (after != null && !after.matches("\\d{1,18}-\\d{1,18}")) {
       throw Failure.usage("--after '" + after + "' (expected: an id such as 48213-1)");
     }
-    connect.fallBackToLocalCluster();
-    List<ClientOptions> nodes = connect.all();
-    (showsDiffs || showsSenders ? ToolRights.CHANGES.and("TIMELINE SHOW now") : ToolRights.CHANGES)
-        .in(database)
-        .require(nodes);
-    try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
-      requireSameCluster(cluster);
-      long last = revisionOf(cluster, until == null ? "now" : until);
-      String id = after != null ? after : follows ? (last + 1) + "-0" : "0";
-      if (from != null) {
-        long first = revisionOf(cluster, from);
-        if (until != null && first > last) {
-          throw Failure.usage("--from is later than --until");
-        }
-        id = (first + 1) + "-0";
-      }
-      print(cluster, id, follows ? Long.MAX_VALUE : last);
-      return ExitCode.OK;
+    if (isRaw && !isCsv) {
+      throw Failure.usage("--raw needs --csv");
+    }
+    if (showsProgress && isCsv) {
+      throw Failure.usage("give either --progress or --csv. To resume CSV, use --cursor-file");
     }
   }
 
-  private static long revisionOf(RetryingClient cluster, String moment) {
-    Reply found = require(cluster.call("TIMELINE", "RESOLVE", moment), "TIMELINE RESOLVE");
-    return Words.number(Words.list(found).get(0));
+  private String selection() {
+    return database + " " + new TreeSet<>(patterns) + new TreeSet<>(fields) + escapes.option();
   }
 
-  /** Prints until the last revision, or until the output is closed. */
-  private void print(RetryingClient cluster, String firstId, long lastRevision) throws IOException {
-    PrintWriter out = Stdio.outWriter();
-    String id = firstId;
-    while (!isClosed(out) && !Thread.interrupted()) {
-      List<Reply> entries = read(cluster, id);
-      if (entries.isEmpty() && !follows) {
-        return;
-      }
-      for (Reply entry : entries) {
-        ChangeLine line = new ChangeLine(entry);
-        if (line.revision() > lastRevision) {
-          out.flush();
-          return;
-        }
-        if (showsProgress || !line.isProgress()) {
-          printEntry(cluster, line, out);
-        }
-        id = line.id();
-      }
+  private String firstId(FeedClient feed, long last) {
+    if (from == null) {
+      return after != null ? after : follows ? FeedPrinter.endOf(last) : FeedPrinter.OLDEST;
     }
-  }
-
-  /** A large diff takes several lines, so that none needs much memory. */
-  private void printEntry(RetryingClient cluster, ChangeLine first, PrintWriter out)
-      throws IOException {
-    ChangeLine line = first;
-    String cursor = first.cursor();
-    while (!cursor.equals(ChangeLine.NO_CURSOR) && !isClosed(out)) {
-      Reply page =
-          require(
-              cluster.call("TIMELINE", "SHOW", "@" + first.revision(), "CURSOR", cursor),
-              "TIMELINE SHOW");
-      requireSameCluster(cluster);
-      GlobPattern glob = new GlobPattern(escapes.pattern(pattern));
-      for (Reply key : Words.list(Words.field(page, "keys"))) {
-        // The pages of a reset have all keys of its database.
-        if (Words.field(key, "key") instanceof Reply.BulkString name
-            && glob.matches(Words.bytes(name))) {
-          ChangeLine next = new ChangeLine(line, key);
-          line.markContinued();
-          out.println(line.json());
-          line = next;
-        }
-      }
-      cursor = Words.text(Words.field(page, "cursor"));
+    long first = feed.revisionOf(from);
+    if (until != null && first > last) {
+      throw Failure.usage("--from is later than --until");
     }
-    out.println(line.json());
-  }
-
-  /** Both streams swallow a broken pipe. Asking them also flushes them. */
-  private static boolean isClosed(PrintWriter out) {
-    return out.checkError() || Stdio.out().checkError();
-  }
-
-  /** Ids are the same on all nodes, so a read may be repeated on any of them. */
-  private List<Reply> read(RetryingClient cluster, String id) throws IOException {
-    List<byte[]> xread = follows ? Words.of("XREAD", "BLOCK", BLOCK_MILLIS) : Words.of("XREAD");
-    String name = FeedName.prefix(showsDiffs, showsSenders) + pattern;
-    byte[] feed = escapes.pattern(name);
-    xread.addAll(Words.of("STREAMS", feed, id));
-    Reply reply = cluster.callAll(database, List.of(xread)).get(0);
-    if (mayReadKey && isKey(cluster, feed)) {
-      throw Failure.failed("the key " + name + " hides the feed of that name: rename or delete it");
-    }
-    requireSameCluster(cluster);
-    return require(reply, "XREAD") instanceof Reply.Null
-        ? List.of()
-        : Words.list(Words.list(Words.list(reply).get(0)).get(1));
-  }
-
-  /** Without the right to EXISTS, it reads two streams at once. Only a feed refuses that. */
-  private boolean isKey(RetryingClient cluster, byte[] feed) {
-    if (mayCallExists
-        && cluster.callAll(database, List.of(Words.of("EXISTS", feed))).get(0)
-            instanceof Reply.IntegerReply count) {
-      return count.value() > 0;
-    }
-    mayCallExists = false;
-    List<byte[]> probe = Words.of("XREAD", "STREAMS", feed, feed, "$", "$");
-    String error = Words.error(cluster.callAll(database, List.of(probe)).get(0));
-    // A user who may not read such a key gets NOPERM for the feed too, if the key exists.
-    mayReadKey = error == null || !error.startsWith("NOPERM");
-    return error == null || error.startsWith("WRONGTYPE");
-  }
-
-  /** A cluster that was recovered or restored uses some ids again, for other changes. */
-  private void requireSameCluster(RetryingClient cluster) throws IOException {
-    if (cluster.connection() == checked) {
-      return;
-    }
-    Reply info = require(cluster.call("TIMELINE", "INFO"), "TIMELINE INFO");
-    String found = Words.text(Words.field(info, "incarnation"));
-    if (incarnation != null && !incarnation.equals(found)) {
-      throw Failure.failed(
-          cluster + " belongs to a cluster that was recovered or replaced: earlier ids are void");
-    }
-    incarnation = found;
-    checked = cluster.connection();
+    return FeedPrinter.endOf(first);
   }
 }

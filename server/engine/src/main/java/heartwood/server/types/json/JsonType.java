@@ -138,7 +138,7 @@ public enum JsonType implements DataType, TreeType, DocumentType {
   }
 
   /** The part of a path that selects a member. */
-  static String stepTo(byte[] name) {
+  public static String stepTo(byte[] name) {
     String text = new String(name, UTF_8);
     // A string in a path has only these two escapes.
     String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"");

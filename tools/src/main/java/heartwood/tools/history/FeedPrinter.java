@@ -1,0 +1,75 @@
+package heartwood.tools.history;
+
+import heartwood.resp.Reply;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints an interval of the change feed, page by page. Confined to one thread.
+ *
+ * <p>Invariant: the cursor file is never ahead of the output. So a run that is killed repeats some
+ * changes, and misses none.
+ */
+record FeedPrinter(
+    FeedClient feed,
+    ChangeFilter filter,
+    ChangeFormat format,
+    RecordOutput out,
+    @Nullable CursorFile cursor,
+    LongConsumer onPage) {
+  static final String OLDEST = "0";
+  static final long ENDLESS = Long.MAX_VALUE;
+
+  /** The position after all changes of a revision. */
+  static String endOf(long revision) {
+    return (revision + 1) + "-0";
+  }
+
+  void print(String firstId, long lastRevision) throws IOException {
+    String id = firstId;
+    if (lastRevision == ENDLESS) {
+      save(id); // Otherwise a restart before the first change would begin later.
+    }
+    while (!Thread.interrupted()) {
+      List<Reply> entries = feed.entriesAfter(id, lastRevision == ENDLESS);
+      boolean isComplete = entries.isEmpty() && lastRevision != ENDLESS;
+      String settled = null; // The last id up to which the format holds nothing back.
+      for (Reply each : entries) {
+        FeedItem entry = FeedItem.of(each);
+        if (entry.revision() > lastRevision) {
+          isComplete = true;
+          break;
+        }
+        id = entry.id();
+        if (!entry.isProgress() && filter.selects(entry)) {
+          feed.addWhole(entry, filter, format);
+        }
+        if (entry.isProgress() || entry.has("last")) {
+          format.endRevision();
+          settled = id;
+        }
+      }
+      if (id.equals(settled)) {
+        format.reach(id);
+      }
+      out.flush();
+      onPage.accept(entries.size());
+      if (isComplete) {
+        boolean beganLater = !id.equals(OLDEST) && FeedItem.revisionOf(id) > lastRevision;
+        save(beganLater ? id : endOf(lastRevision));
+        return;
+      } else if (settled != null) {
+        save(settled);
+      }
+    }
+  }
+
+  private void save(String id) throws IOException {
+    if (cursor != null) {
+      out.sync();
+      cursor.save(id);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package heartwood.tools.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.tools.console.OutputFile;
+import heartwood.tools.console.Stdio;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Standard output in UTF-8, buffered so that each write has whole records. Confined to one thread.
+ */
+final class RecordOutput {
+  /** The reader of a pipe has ended, as {@code head} does. */
+  static final class ClosedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    ClosedException(IOException cause) {
+      super("standard output was closed", cause);
+    }
+  }
+
+  private static final int BUFFER_CHARS = 64 << 10;
+  private static final Path STANDARD = Path.of("/dev/stdout");
+
+  private final OutputStream out = Stdio.rawOut();
+  private final boolean isFile = out instanceof FileOutputStream && Files.isRegularFile(STANDARD);
+  private final StringWriter buffer = new StringWriter();
+
+  /** Takes the text of a record. {@link #endRecord} must follow. */
+  StringWriter writer() {
+    return buffer;
+  }
+
+  void endRecord() throws IOException {
+    if (buffer.getBuffer().length() >= BUFFER_CHARS) {
+      flush();
+    }
+  }
+
+  void flush() throws IOException {
+    byte[] bytes = buffer.toString().getBytes(UTF_8);
+    buffer.getBuffer().setLength(0);
+    try {
+      out.write(bytes);
+      out.flush();
+    } catch (IOException e) {
+      throw isFile ? OutputFile.writeFailure("standard output", e) : new ClosedException(e);
+    }
+  }
+
+  /** Flushes, and makes the output durable if it is a file. */
+  void sync() throws IOException {
+    flush();
+    if (isFile) {
+      ((FileOutputStream) out).getFD().sync();
+    }
+  }
+
+  boolean isFile() {
+    return isFile;
+  }
+
+  /** Whether the output is a file with earlier records. */
+  boolean isAppending() throws IOException {
+    return isFile && Files.size(STANDARD) > 0;
+  }
+
+  /**
+   * Ends the file's last record if a crash or a full disk has cut it short. Otherwise it would
+   * swallow the next one, or with an open quote of CSV all that follow.
+   */
+  void endTornRecord(boolean isCsv) throws IOException {
+    int last;
+    try (RandomAccessFile file = new RandomAccessFile(STANDARD.toFile(), "r")) {
+      file.seek(file.length() - 1);
+      last = file.read();
+    } catch (IOException unreadable) {
+      return; // Only Linux lets a process read its own output.
+    }
+    if (isCsv && hasOpenQuote()) {
+      buffer.write("\"\r\n");
+    } else if (last != '\n') {
+      buffer.write('\n');
+    }
+  }
+
+  private static boolean hasOpenQuote() throws IOException {
+    boolean isOpen = false;
+    try (InputStream file = Files.newInputStream(STANDARD)) {
+      byte[] bytes = new byte[BUFFER_CHARS];
+      for (int count = file.read(bytes); count >= 0; count = file.read(bytes)) {
+        for (int i = 0; i < count; i++) {
+          isOpen ^= bytes[i] == '"';
+        }
+      }
+    }
+    return isOpen;
+  }
+}
