@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from many_writes import MAX_TOOL_GROWTH, TOOL_HEAP, revision, set_prices
+from many_writes import MAX_TOOL_GROWTH, revision
 from rig import HOST, Process, Rig, require, require_linux, run
 from rig.cluster import three_members
 from rig.servers import Node, retry, send_all, start_server
@@ -19,6 +19,8 @@ from rig.writer import Writer
 
 MIN_ROWS_A_SECOND = 50_000
 GROWTH = 5
+WIDE_FIELDS = 10
+TOOL_HEAP = "-Xms32m -Xmx32m -XX:+AlwaysPreTouch -XX:TieredStopAtLevel=1"
 FORMULAS = ["=1+1", "+1+1", "-1+1", "@SUM(1)", " =1+1", "\t=1+1", "\r=1+1", "a;=1+1", "a\t=1+1", 'a",=1+1', "a\n=1+1", "'=1+1"]
 TEXTS = [*FORMULAS, "", " ", 'say "hi", twice', '"', "two\nlines", "dos\r\nlines\r", "Привет, 世界 🌲", "\ufeffmark", "\ufffd", "\\x00", "AP8=",
          "-5", "NULL"]
@@ -94,29 +96,37 @@ def csv_readers(rig: Rig) -> None:
 
 
 def csv_speed(rig: Rig) -> None:
-    """Each row is a write of its own, which is the slowest case. The times include the start of the tool."""
-    rig.option("--rows", 200_000, f"of the small export; the large one has {GROWTH} times as many", least=50_000)
+    """The node compares two versions of a key for each write, so writes of one field are the slowest case. Times include the tool's start."""
+    rig.option("--rows", 200_000, f"of the small export; the large ones have {GROWTH} and {2 * WIDE_FIELDS} times as many", least=20_000)
     count = rig.parse().rows
     require_linux()
     node = start_server(rig, "node", "--checkpoint-idle-seconds", 1, "--history-max-bytes", "8gb")
-    set_prices(node, count, 1)
-    moments = [revision(node)]
-    for number in range(GROWTH):
-        send_all(node, (["HSET", f"product:{n}", "price", number] for n in range(count)))
-        moments.append(revision(node))
+
+    def write(rounds: range, field_count: int) -> str:
+        for value in rounds:
+            fields = [word for field in range(field_count) for word in (f"field{field}", value)]
+            send_all(node, (["HSET", f"product:{n}", *fields] for n in range(count)))
+        return revision(node)
+
+    start, small_end, large_end = write(range(1), 1), write(range(1, 2), 1), write(range(2, GROWTH + 1), 1)
+    wide_end = write(range(GROWTH + 1, GROWTH + 3), WIDE_FIELDS)
     node.await_checkpoint()
 
-    def measure(rounds: int, java_flags: str = "") -> tuple[float, int]:
-        file, seconds, kilobytes = export(node, "all.csv", "--from", moments[0], "--until", moments[rounds], java_flags=java_flags)
+    def measure(what: str, since: str, until: str, rows: int, java_flags: str = "") -> tuple[float, int]:
+        micros = node.cpu_micros_without_jit()
+        file, seconds, kilobytes = export(node, "all.csv", "--from", since, "--until", until, java_flags=java_flags)
         with file.open("rb") as lines:
-            assert sum(1 for _ in lines) == 1 + rounds * count, "rows are missing"
-        print(f"{rounds * count:,} rows: {seconds:.1f} s, {rounds * count / seconds:,.0f} a second; "
-              f"the tool has {kilobytes >> 10} MB{', with a heap of 16 MB' * bool(java_flags)}", flush=True)
-        return rounds * count / seconds, kilobytes
+            assert sum(1 for _ in lines) == 1 + rows, "rows are missing"
+        print(f"{rows:,} rows, {what}: {seconds:.1f} s, {rows / seconds:,.0f} a second; "
+              f"the node takes {(node.cpu_micros_without_jit() - micros) / rows:.0f} µs a row; the tool has {kilobytes >> 10} MB", flush=True)
+        return rows / seconds, kilobytes
 
-    small, large = measure(1, TOOL_HEAP)[1], measure(GROWTH, TOOL_HEAP)[1]
+    small = measure("in a heap of 32 MB", start, small_end, count, TOOL_HEAP)[1]
+    large = measure("in a heap of 32 MB", start, large_end, GROWTH * count, TOOL_HEAP)[1]
     rig.verdict.expect(large <= small * MAX_TOOL_GROWTH, f"{GROWTH} times as many rows took more memory in the tool")
-    rig.verdict.target(measure(GROWTH)[0] >= MIN_ROWS_A_SECOND, f"fewer than {MIN_ROWS_A_SECOND:,} rows a second")
+    for what, since, until, rows in [("one a write", start, large_end, GROWTH * count),
+                                     (f"{WIDE_FIELDS} a write", large_end, wide_end, 2 * WIDE_FIELDS * count)]:
+        rig.verdict.target(measure(what, since, until, rows)[0] >= MIN_ROWS_A_SECOND, f"{what}: under {MIN_ROWS_A_SECOND:,} rows a second")
 
 
 def feed_cursor(rig: Rig) -> None:

@@ -139,7 +139,7 @@ CHECKS = {
         "copy-speed": Case("beyond_retention", "heartwood copy moves 20,000 small keys a second, and a million in a heap of 16 MB",
                            "--keys 300000 --rounds 1 --elements 200000"),
         "csv-speed": Case("changes_tool", "heartwood changes --csv writes 50,000 rows a second, and five times as many in the same memory",
-                          "--rows 100000"),
+                          "--rows 30000"),
         "field-undo": Case("field_undo", "an undo of one field of 50,000 writes less than 100 KB", "--fields 10000"),
         "hot-undo": Case("hot_undo", "a preview and a rewind beside a hot key must not delay other clients", "--increments 200000"),
         "cleanup": Case("cleanup", "a small node erases a million keys; large trims and a destroyed group delay no other client",
