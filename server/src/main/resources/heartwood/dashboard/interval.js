@@ -12,7 +12,6 @@ import { clock } from './words.js';
 const SPANS = { Live: 0, '1 hour': 3600, '3 hours': 3 * 3600, '12 hours': 12 * 3600, '2 days': 48 * 3600 };
 
 export class Interval {
-  dataPage = 'data.html';
   #login = '';
   #hasWriters = false;
   /** The time that is drawn, as text. */
@@ -98,7 +97,7 @@ export class Interval {
         say(byId('writers-span'), chosen ? 'of the chosen interval' : `of the ${span > 3600 ? `${span / 3600} hours` : 'hour'} until ${clock(range.nowMillis)}`);
       }
       if (note.isConnected && !(isCut && range.to === range.until)) {
-        note.after(writerList(range, { dataPage: this.dataPage }));
+        note.after(writerList(range, { dataPage: 'data.html' }));
       }
     } catch (error) {
       say(note, `Unknown. ${error.message}`);

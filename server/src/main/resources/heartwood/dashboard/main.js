@@ -168,6 +168,7 @@ function drawScreenLinks() {
   for (const screen of ['overview', 'activity', 'disk', 'raft']) {
     set($(`to-${screen}`), { href: linkTo({ ...view, screen }), 'aria-current': screen === view.screen ? 'page' : null });
   }
+  set($('to-data'), { href: `data.html${view.database ? linkTo({ database: view.database }) : ''}` });
   set($('to-errors'), { href: linkTo({ ...view, screen: 'activity' }) });
 }
 

@@ -19,6 +19,10 @@ import { searchedBytes } from './data/scan.js';
  * @property {string | null} index as bytes; null for the first one
  * @property {string} query as it was typed
  * @property {string | null} key the open key, as bytes
+ * @property {string | null} format of its value: one of FORMATS; null leaves it to the value
+ * @property {string} search in its value
+ * @property {boolean} hasOnlyDifferences
+ * @property {boolean} hasSenders whether its versions name their address and connection
  * @property {string | null} at the first moment, as AT takes it; null for now
  * @property {string | null} compare the second moment
  * @property {Plan | null} plan the undo whose preview is open
@@ -26,6 +30,7 @@ import { searchedBytes } from './data/scan.js';
  */
 
 const SCREENS = ['activity', 'disk', 'raft'];
+const FORMATS = ['json', 'text', 'hex'];
 export const LISTS = ['keys', 'query', 'changes'];
 
 /** Fires `change` for each new view. Before that it fires `navigate` if the view comes from a link, Back or Forward. */
@@ -67,10 +72,12 @@ export function changeView(changes, isSameStep = false) {
  * @param {Partial<View>} parts
  */
 export function linkTo(parts) {
-  const { screen, database, span, interval, list, find, type, index, query, key, at, compare, plan, notice } = { ...viewOf(new URLSearchParams()), ...parts };
+  const { screen, database, span, interval, list, find, type, index, query, key, format, search, hasOnlyDifferences, hasSenders, at, compare, plan, notice } =
+    { ...viewOf(new URLSearchParams()), ...parts };
   const word = bytes => (bytes === null ? null : quoted(bytes));
   const single = { db: database, span, interval: interval && `${interval.from}..${interval.until}`, list: list === 'keys' && !query ? null : list,
-    find, type, index: word(index), query, key: word(key), at, compare };
+    find, type, index: word(index), query, key: word(key), ...(key === null ? {} : { format, search }),
+    differences: hasOnlyDifferences && 'only', senders: hasSenders && 'yes', at, compare };
   const fields = new URLSearchParams([...Object.entries(single).filter(([, value]) => value).map(([name, value]) => [name, String(value)]),
     ...(plan ? fieldsOfPlan(plan, notice) : [])]);
   return `#${[screen === 'overview' ? '' : screen, String(fields)].filter(Boolean).join('&')}`;
@@ -98,6 +105,10 @@ function viewOf(fields) {
     index: bytes('index'),
     query: line('query'),
     key: bytes('key'),
+    format: FORMATS.find(name => name === fields.get('format')) ?? null,
+    search: line('search'),
+    hasOnlyDifferences: fields.has('differences'),
+    hasSenders: fields.has('senders'),
     at: line('at') || null,
     compare: line('compare') || null,
     plan: planOf(fields),
@@ -142,6 +153,3 @@ function planOf(fields) {
 
 // Browsers fire this for Back and Forward, and also for a link that changes only the fragment.
 addEventListener('popstate', () => ['navigate', 'change'].forEach(name => viewChanges.dispatchEvent(new Event(name))));
-
-// Back may revive a page that the browser has kept, with the data of a login that has ended.
-addEventListener('pageshow', event => event.persisted && location.reload());

@@ -144,7 +144,9 @@ export class Moments {
       return false;
     }
     Object.assign(this, { now, horizon, first, second, error: errors[0] ?? null });
-    if (this.areKnown && isLater(first, second)) {
+    if (first.revision === 0 && second.revision === 0 && first.word !== null && second.word !== null) {
+      this.second = first; // The node cannot order the times before the first write.
+    } else if (this.areKnown && isLater(first, second)) {
       this.second = this.#isSecondMoved ? first : now;
     }
     if (this.#typedFirst !== words.at) {

@@ -17,7 +17,7 @@ import { FlushNotice } from '../flushes.js';
 import { Login } from '../login.js';
 import { TokenNeeded, status } from '../nodes.js';
 import { html, say, set } from '../svg.js';
-import { LISTS, changeView, readView, viewChanges } from '../view.js';
+import { LISTS, changeView, linkTo, readView, viewChanges } from '../view.js';
 import { ChangesPane } from './changes.js';
 import { DeleteDialog } from './deleter.js';
 import { byId, counted } from './elements.js';
@@ -58,7 +58,7 @@ const moments = new Moments(enter);
 const tree = new Tree(choose);
 const query = new QueryForm(changes => enter({ ...changes, key: null }), choose);
 const value = new ValuePane(newKey => {
-  changeView({ key: newKey ?? readView().key });
+  changeView(keyOf(newKey ?? readView().key));
   refresh();
 });
 const versions = new Versions(moments, showSimilar);
@@ -128,6 +128,7 @@ function draw(view) {
   drawn = view;
   isWaiting = false;
   drawControls(view);
+  commandBar.drawLabel();
   if (differs('span')) {
     moments.draw(view.span);
   }
@@ -140,6 +141,8 @@ function draw(view) {
   }
   if (differs('database', 'key')) {
     drawKey(view);
+  } else if (differs('format', 'search', 'hasOnlyDifferences')) {
+    value.redraw();
   }
   markUnentered();
 }
@@ -150,13 +153,20 @@ function drawControls(view) {
   byId('database').value = view.database;
   byId('span').value = view.span;
   byId('key-type').value = view.type;
+  byId('only-differences').checked = view.hasOnlyDifferences;
+  byId('show-senders').checked = view.hasSenders;
   LISTS.forEach(each => set(byId(`show-${each}`), { 'aria-pressed': each === list }));
   byId('find-form').hidden = list === 'query';
   byId('key-type').hidden = list !== 'keys';
   byId('query-form').hidden = list !== 'query';
   // The default is the text that was entered. What the user is typing stays until that changes.
-  for (const name of ['find', 'query'].filter(each => byId(each).defaultValue !== view[each])) {
-    Object.assign(byId(name), { value: view[name], defaultValue: view[name] });
+  for (const [id, text] of Object.entries({ find: view.find, query: view.query, 'value-search': view.search })) {
+    if (byId(id).defaultValue !== text) {
+      Object.assign(byId(id), { value: text, defaultValue: text });
+    }
+  }
+  for (const screen of ['overview', 'activity', 'disk', 'raft']) {
+    set(byId(`to-${screen}`), { href: `./${linkTo({ screen, database: view.database })}` });
   }
 }
 
@@ -187,6 +197,7 @@ function drawList(view) {
   const { first, second, isComparing, areKnown } = moments;
   const search = searchOf(view.find);
   byId('restore-changes').hidden = list !== 'changes' || !isComparing || !areKnown;
+  byId('show-now').hidden = areKnown;
   byId('change-writers').replaceChildren();
   markWriters({ listed: [] });
   changes.clear();
@@ -194,7 +205,7 @@ function drawList(view) {
   const isSearchOfNow = list === 'keys' && areKnown && first.word === null && search.name !== null;
   deleter.offer(isSearchOfNow ? { database, pattern: search.pattern, type } : null);
   if (!areKnown) {
-    tree.clear('The data of this time cannot be read. Enter another time, or now.');
+    tree.clear('The data of this time cannot be read.');
   } else if (list === 'keys') {
     tree.show(new KeyScan(database, first, { ...search, type }));
   } else if (list === 'query') {
@@ -270,9 +281,12 @@ function drawPanes({ list, key }) {
   byId('versions').closest('.history').classList.toggle('summed', changes.isAvailable);
 }
 
+/** A format and a search are for one key. */
+const keyOf = key => (key === readView().key ? { key } : { key, format: null, search: '' });
+
 function choose(key, isSameStep = false) {
   isStale = true;
-  if (!changeView({ key }, isSameStep) && !isWaiting) {
+  if (!changeView(keyOf(key), isSameStep) && !isWaiting) {
     drawKey(drawn);
   }
   byId('key-name').scrollIntoView({ block: 'nearest' });
@@ -322,7 +336,7 @@ async function openDuePlan() {
 /** Another view must not begin under a dialog or a text of the old one. */
 function leaveView() {
   isStale = isWaiting = isPlanDue = true;
-  ['find-form', 'query-form'].forEach(id => byId(id).reset());
+  ['find', 'query', 'value-search'].map(byId).forEach(input => { input.value = input.defaultValue; });
   if (readView().plan === null) {
     restore.leave();
   }
@@ -367,6 +381,11 @@ for (const list of LISTS) {
 }
 byId('key-type').append(...Object.entries(TYPES).map(([type, { name }]) => html('option', { value: type }, name)));
 byId('key-type').addEventListener('change', () => changeList({ type: byId('key-type').value }));
+[...byId('formats').children].forEach(each => each.addEventListener('click', () => changeView({ format: each.value })));
+byId('value-search').addEventListener('change', () => changeView({ search: byId('value-search').value }));
+byId('only-differences').addEventListener('change', () => changeView({ hasOnlyDifferences: byId('only-differences').checked }));
+byId('show-senders').addEventListener('change', () => changeView({ hasSenders: byId('show-senders').checked }));
+byId('show-now').addEventListener('click', () => moments.move({ first: null, second: null }));
 byId('show-results').addEventListener('click', () => choose(null));
 byId('refresh').addEventListener('click', () => {
   refresh();

@@ -4,6 +4,7 @@ import { quoted, readable } from '../bytes.js';
 import { call, callAll, replyOf } from '../commands.js';
 import { Decoder } from '../decode/decoder.js';
 import { html, say, set } from '../svg.js';
+import { readView } from '../view.js';
 import { count, ttlText } from '../words.js';
 import { decodeRow, makeNote, makeRow } from './cells.js';
 import { mapInTurn } from './decoded.js';
@@ -27,8 +28,6 @@ export class ValuePane {
   /** The key's values at the moments; empty while they are read. */
   #values = [];
   #key = null;
-  /** The format that the user has chosen for this key; null leaves it to the value. */
-  #format = null;
   /** Whether a part of this key was decoded. The format 'json' then also decodes, and is named so. */
   #isEncoded = false;
   /** For each part of a document that the user has folded or opened, whether it is folded. */
@@ -40,14 +39,6 @@ export class ValuePane {
 
   constructor(onWritten) {
     this.#editor = new Editor(onWritten);
-    for (const each of byId('formats').children) {
-      each.addEventListener('click', () => {
-        this.#format = each.value;
-        this.#startTable();
-      });
-    }
-    byId('value-search').addEventListener('change', () => this.#startTable());
-    byId('only-differences').addEventListener('change', () => this.#startTable());
     byId('more-rows').addEventListener('click', () => this.#fill(this.#table));
     byId('rows').addEventListener('click', ({ target }) => target.dataset.fold && this.#fold(target));
   }
@@ -61,10 +52,8 @@ export class ValuePane {
     byId('more-rows').hidden = true;
     if (this.#key !== `${database} ${key}`) {
       this.#key = `${database} ${key}`;
-      this.#format = null;
       this.#setEncoded(false);
       this.#folds.clear();
-      byId('value-search').value = '';
       this.#clear('');
     }
     say(byId('key-name'), quoted(key));
@@ -82,6 +71,11 @@ export class ValuePane {
         set(byId('value'), { 'aria-busy': false });
       }
     }
+  }
+
+  /** Draws the same values in the format and with the filters that the view has now. */
+  redraw() {
+    this.#startTable();
   }
 
   offerNewKey(database, isNow) {
@@ -116,15 +110,16 @@ export class ValuePane {
     if (values.length === 0) {
       return;
     }
+    const chosen = readView();
     const types = values.map(value => TYPES[value.type]);
     const isComparing = values.length === 2 && values[0].type === values[1].type && types[0] !== undefined;
     const formats = values.map(value => value.format);
     const canBeJson = formats.includes('json') || values.some(value => TYPES[value.type] && value.type !== 'string');
     const hasDecoded = values.some(({ decoded }) => decoded?.text !== undefined);
     this.#setEncoded(this.#isEncoded || hasDecoded);
-    const format = this.#format ?? (formats.includes('hex') && !hasDecoded ? 'hex' : canBeJson ? 'json' : 'text');
-    const search = searchedBytes(byId('value-search').value);
-    const showsAll = !isComparing || !byId('only-differences').checked;
+    const format = chosen.format ?? (formats.includes('hex') && !hasDecoded ? 'hex' : canBeJson ? 'json' : 'text');
+    const search = searchedBytes(chosen.search);
+    const showsAll = !isComparing || !chosen.hasOnlyDifferences;
     const match = this.#isEncoded && format === 'json' ? '' : search; // The node cannot search decoded text.
     const view = { format, isComparing, search, match, isFiltered: search !== '' || !showsAll, folds: this.#folds };
     const isDump = format === 'hex' && values.every(value => value.type === 'string' || value.type === 'none');

@@ -55,7 +55,8 @@ final class AddressTab implements AutoCloseable {
 
   /** Opens an address with nothing stored, as a new tab does, and logs in. */
   void open(String address) {
-    browser.evaluate("sessionStorage.clear()");
+    // A page that lost its login while it still ran would load itself again.
+    browser.evaluate("addEventListener('pagehide', () => sessionStorage.clear())");
     browser.load(address);
     browser.await("document.querySelector('#login')?.open");
     browser.write("#login-user", USER);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.json.JSONObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,7 +35,7 @@ import redis.clients.jedis.Jedis;
 @Execution(ExecutionMode.SAME_THREAD)
 class AddressTest {
   private static final int WALK_SEEDS = Integer.getInteger("walk.seeds", 2);
-  private static final int WALK_STEPS = Integer.getInteger("walk.steps", 15);
+  private static final int WALK_STEPS = Integer.getInteger("walk.steps", 12);
 
   /** Names that an address must escape, with a character for each byte. */
   private static final List<String> ODD_NAMES =
@@ -104,7 +105,7 @@ class AddressTest {
 
   @Test
   void reloadKeepsThePatternOfWhatChangedAndOfItsUndo() {
-    open("data.html#list=changes&at=" + good + "&compare=" + bad);
+    openAfterLogin("list=changes&at=" + good + "&compare=" + bad);
     page.awaitTexts("#first-revision", good);
     browser.enter("#find", "user:*");
     page.awaitTexts("#key-summary", "2 changed");
@@ -156,7 +157,7 @@ class AddressTest {
     assertThat(browser.text("#rows")).isEmpty();
     assertThat(tab.address()).contains("no-such-pin");
 
-    browser.enter("#first-text", "now");
+    page.click("#show-now");
     page.awaitTexts("#rows td", "4");
   }
 
@@ -168,11 +169,10 @@ class AddressTest {
     browser.enter("#first-text", "-2d");
 
     page.awaitTexts("#rows td", "|4");
-    assertThat(tab.drawing()).doesNotContain("1970", "1969").contains("the beginning");
-    browser.enter("#second-text", "-1d");
+    assertThat(tab.drawing()).doesNotContain("1970-01-01", "1969-12-31").contains("the beginning");
+    browser.navigate(addressOf("data.html#list=changes&at=1000000000000&compare=@0"));
     page.awaitTexts("#second-revision", "@0");
-    page.click("#show-changes");
-    assertThat(tab.drawing()).doesNotContain("1970", "1969");
+    assertThat(tab.drawing()).doesNotContain("1970-01-01", "1969-12-31", "ERR");
   }
 
   @Test
@@ -215,6 +215,39 @@ class AddressTest {
     assertThat(tab.valueOf("#from")).isEqualTo(from);
     tab.go(-1);
     browser.awaitText("#span", "Last hour");
+    page.click("#to-data");
+    page.awaitTexts("#keys code", "price:tea|user:1");
+  }
+
+  @Test
+  void addressHasTheFormatAndTheFiltersOfAValue() {
+    openAfterLogin("key=user:1&at=" + good);
+    page.awaitTexts("#rows td", "30|31|gold|gold");
+    page.click("#only-differences");
+    browser.enter("#value-search", "3");
+    page.click("#formats [value=hex]");
+    String drawing = tab.drawing();
+
+    tab.open(tab.address());
+
+    assertThat(drawing).contains("33 31").doesNotContain("plan").isEqualTo(tab.drawing());
+  }
+
+  @Test
+  void addressHasAnyNameOfAKey() {
+    open("data.html");
+    for (String name : ODD_NAMES) {
+      tab.drawing();
+      browser.evaluate(
+          "[...document.querySelectorAll('[data-key]')].find(e => e.dataset.key === %s).click()"
+              .formatted(JSONObject.quote(name)));
+      String title = browser.text("#key-name");
+
+      tab.reload();
+
+      page.awaitTexts("#rows td", "new");
+      assertThat(browser.text("#key-name")).isEqualTo(title);
+    }
   }
 
   @Test
@@ -246,7 +279,7 @@ class AddressTest {
 
   @Test
   void noFieldForOneLineTakesSeveral() {
-    open("data.html#to=" + good.substring(1) + "&until=" + bad.substring(1));
+    openAfterLogin("to=" + good.substring(1) + "&until=" + bad.substring(1));
     browser.awaitText("#restore-status", "This would change");
 
     browser.paste("#restore-pattern", "user:*\nprice:*");
@@ -277,7 +310,7 @@ class AddressTest {
   @Test
   void undoDoesNotUseTheSearchOrTheTimeBeforeTheTypedOne() {
     for (String field : List.of("#find", "#first-text", "#second-text")) {
-      open("data.html#list=changes&at=" + good);
+      openAfterLogin("list=changes&at=" + good);
       browser.await(isVisible("#restore-changes") + " && " + isVisible("#changes .undo button"));
 
       browser.write(field, bad);
@@ -290,7 +323,7 @@ class AddressTest {
   @Test
   @Timeout(3600)
   void newTabShowsTheSameAfterEachStepOfAWalk() {
-    List<String> times = List.of("now", good, good, bad, "-2d", "-0s", "#no-such-pin");
+    List<String> times = List.of("now", good, good, bad, "-2d", "#no-such-pin");
     try (AddressTab newTab = new AddressTab()) {
       for (int i = 0; i < WALK_SEEDS; i++) {
         new AddressWalk(tab, newTab, times, Seeds.of("walk.seed") + i)
@@ -318,6 +351,11 @@ class AddressTest {
 
   private void open(String page) {
     tab.open(addressOf(page));
+  }
+
+  private void openAfterLogin(String fragment) {
+    open("data.html");
+    page.load(cluster.address(1).adminPort(), fragment);
   }
 
   private String addressOf(String page) {

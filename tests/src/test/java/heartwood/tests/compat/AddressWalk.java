@@ -38,7 +38,8 @@ final class AddressWalk {
           "#versions [data-revision]",
           "#versions .step",
           "#versions .similar",
-          "#show-results",
+          "#show-results, #show-now",
+          "#formats button, #only-differences, #show-senders",
           "#result-heads button",
           "#result-rows button, #changes .example button",
           "#changes .undo button",
@@ -145,7 +146,7 @@ final class AddressWalk {
     if (count("#restore-close") > 0) {
       return tryClick("#restore-close");
     }
-    return switch (random.nextInt(22)) {
+    return switch (random.nextInt(24)) {
       case 0, 1 -> tryChoose("#database", List.of("0", "0", "3", "3", "9"));
       case 2, 3 -> tryEnter("#find", SEARCHES);
       case 4, 5 -> tryEnter("#first-text", times);
@@ -153,6 +154,7 @@ final class AddressWalk {
       case 7 -> tryEnter("#query", QUERIES);
       case 8 -> tryChoose("#key-type", List.of("", "hash", "string"));
       case 9 -> tryChoose("#span", List.of("0", "3600"));
+      case 10 -> tryEnter("#value-search", List.of("3", "gold"));
       default -> tryClick(oneOf(BUTTONS));
     };
   }
