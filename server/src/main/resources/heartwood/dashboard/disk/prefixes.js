@@ -7,7 +7,7 @@ const MANY_LINES = 30;
 const MAX_CHILDREN = 8;
 const PARTS = 100;
 const KEY_END = '\u0100';
-const UUIDS = '\u0101';
+export const UUIDS = '\u0101';
 const ANY_UUID = '00000000-0000-0000-0000-000000000000';
 
 /** The kinds of groups other than prefixes. */
@@ -30,7 +30,7 @@ const isUuid = name => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(name);
 
 /** What is in none of a line's children. */
 export function restOf(line) {
-  const rest = empty(line.prefix);
+  const rest = empty('');
   FIELDS.forEach(field => { rest[field] = line.children.reduce((left, child) => left - child[field], line[field]); });
   return rest;
 }

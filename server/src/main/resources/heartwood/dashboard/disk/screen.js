@@ -8,7 +8,7 @@ import { byId, counted } from '../data/elements.js';
 import { html, say } from '../svg.js';
 import { readView } from '../view.js';
 import { bytes, clock, count } from '../words.js';
-import { PrefixTotals, patternOf, restOf } from './prefixes.js';
+import { PrefixTotals, UUIDS, patternOf, restOf } from './prefixes.js';
 
 const FILES = {
   'State file': 'state_bytes', 'Free pages in it': 'state_free_bytes', 'Not in it yet': 'used_memory_overlay', Log: 'log_file_bytes', 'Free disk space': 'disk_free_bytes'
@@ -84,7 +84,7 @@ const readFiles = () => send([['INFO', 'history', 'memory']], { address: '' }).t
 function rowsOf(line, name, depth, mostBytes) {
   const bar = html('i', { 'aria-hidden': true });
   bar.style.width = `${100 * line.total / mostBytes}%`;
-  const keys = counted(line.keyCount, 'key') + (line.deletedCount > 0 ? `, ${count(line.deletedCount)} deleted` : '');
+  const keys = counted(line.keyCount, 'key') + (line.prefix === UUIDS ? ' named by a UUID' : '') + (line.deletedCount > 0 ? `, ${count(line.deletedCount)} deleted` : '');
   const head = html('th', { scope: 'row' }, name, ' ', html('small', {}, keys));
   head.style.paddingLeft = `${0.75 * depth}em`;
   const rest = restOf(line);

@@ -3,10 +3,12 @@ package heartwood.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,11 +60,10 @@ class ScreensTest {
     try (BusyClient reader = client(cluster.follower(), "till", 2, "GET", "hot");
         BusyClient job = client(1, "job", 300, "EVAL", costly, "1", "costly")) {
       load(cluster, "#activity");
-      browser.awaitText("#coverage", "Covers n1, n2 and n3");
+      browser.awaitText("#coverage", "Covers");
 
       for (int i = 0; i < 2; i++) {
-        browser.click("#measure-deep");
-        browser.awaitText("#coverage", "Covers");
+        Await.until("a measurement of all nodes and both clients", ScreensTest::measuresAll);
 
         assertThat(names("#top-hot")).containsExactly("hot", "costly");
         assertThat(names("#top-commands")).startsWith("GET").contains("EVAL");
@@ -97,7 +98,7 @@ class ScreensTest {
 
       browser.await("loads.size >= 5");
 
-      assertThat(browser.evaluate("[...loads].join(';')").split(";"))
+      assertThat(browser.evaluate("[...loads].join(';')").split(";", -1))
           .allMatch(load -> load.matches("(\\S+) \\1"));
       // Each node has a third of the commands, and all of them are writes.
       browser.await(
@@ -136,7 +137,7 @@ class ScreensTest {
     assertThat(browser.text("#prefixes"))
         .containsSubsequence(
             "Database 3 5,002 keys",
-            UUIDS + " 3,000 keys",
+            UUIDS + " 3,000 keys named by a UUID",
             "größe:* 1,000 keys",
             "z* 1,000 keys",
             "The rest 2 keys");
@@ -171,6 +172,24 @@ class ScreensTest {
   }
 
   @Test
+  void diskMeasuresAgainWhenItsNodeIsBack() {
+    try (LocalCluster own = LocalCluster.withAdminPorts(1)) {
+      own.awaitVersion();
+      own.call(1, "ACL", "SETUSER", "default", "-timeline|usage");
+      load(own, "#disk");
+      browser.awaitText("#disk-status", "NOPERM"); // An outage fails only after two minutes.
+      own.call(1, "ACL", "SETUSER", "default", "+@all");
+      own.stop(1);
+      browser.awaitText("#title", "No node answers");
+
+      own.start(1);
+
+      browser.awaitText("#disk-status", "keys that you may read");
+      browser.load("about:blank");
+    }
+  }
+
+  @Test
   void phoneHasTheLinkToTheSimulator() {
     browser.emulate(Screenshots.PHONE, 800, "light");
     for (String page : List.of("", "data.html")) {
@@ -181,6 +200,14 @@ class ScreensTest {
       assertThat(browser.evaluate("document.querySelector('nav [href$=\"sim/\"]').offsetWidth"))
           .isNotEqualTo("0");
     }
+  }
+
+  /** On a busy machine, a measurement may miss a node or the rare command. */
+  private static boolean measuresAll() {
+    browser.click("#measure-deep");
+    browser.await("!document.querySelector('#measure-deep').disabled");
+    return Stream.of("Covers n1, n2 and n3", "hot on", "costly on", "EVAL on", "job 127")
+        .allMatch(browser.text("#busy")::contains);
   }
 
   private static BusyClient client(int node, String name, int pauseMillis, String... command)
@@ -200,7 +227,7 @@ class ScreensTest {
   /** The first column of a table of Activity. */
   private static List<String> names(String table) {
     String names = "[...document.querySelectorAll('%s code')].map(name => name.textContent)";
-    return List.of(browser.evaluate(names.formatted(table)).split(","));
+    return List.of(browser.evaluate(names.formatted(table)).split(",", -1));
   }
 
   private static double number(String cell) {

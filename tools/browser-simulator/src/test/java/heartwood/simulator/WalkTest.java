@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The page survives whatever a visitor clicks or types. */
 @Tag("slow")
@@ -17,23 +19,15 @@ class WalkTest {
   private static final int SEEDS = Integer.getInteger("walk.seeds", 3);
   private static final Path VISITOR = Path.of("src/test/resources/heartwood/simulator/visitor.js");
 
-  @Test
-  void noFrameThrowsInAWalkThroughAllScenes() throws Exception {
-    List<String> told =
-        visit(
-            """
-            for (let seed = %d, left = %d; left > 0; seed++, left--) {
-              tell(`seed ${seed}: ${new Visitor(passFrames, seed).walk()}`);
-            }
-            """
-                .formatted(FIRST_SEED, SEEDS),
-            "");
+  static IntStream seeds() {
+    return IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+  }
 
-    assertThat(told)
-        .containsExactlyElementsOf(
-            IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
-                .mapToObj(seed -> "seed " + seed + ": ok")
-                .toList());
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void noFrameThrowsInAWalkThroughAllScenes(int seed) throws Exception {
+    assertThat(visit("tell(new Visitor(passFrames, " + seed + ").walk());", ""))
+        .containsExactly("ok");
   }
 
   @Test
