@@ -3,6 +3,8 @@
  *
  * <pre>
  *   Main ─┬─ node      server, demo
+ *         ├─ sandbox   sandbox ─► backup, and a node in this JVM
+ *         ├─ copy      copy ─► importing's readers, and a client
  *         ├─ watch     watch ─► admin ports over HTTP
  *         ├─ bench     bench ─► servers under load, with a proxy between their nodes
  *         ├─ cluster   cluster start|stop|…, status      ┐

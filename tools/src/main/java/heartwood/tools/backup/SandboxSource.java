@@ -59,6 +59,9 @@ public final class SandboxSource {
    * @param scratch a file that the caller deletes if this fails
    */
   public Restore.Result restore(ServerConfig config, Path scratch) throws IOException {
+    if (source.matches("[\\w.-]+:\\d+") && !Files.exists(Path.of(source))) {
+      throw Failure.usage("write a running cluster as redis://" + source);
+    }
     Moment moment = RestoreSource.momentOf(at);
     Restore.Target target = Restore.Target.sandbox(config);
     try (NewFiles built =

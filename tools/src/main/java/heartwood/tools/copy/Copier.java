@@ -82,7 +82,10 @@ final class Copier {
         outcome.vanished.add(key);
       }
       SmallKey key = SmallKey.of(dump);
-      if (!target.isLiveUntil(dump.expiry())) {
+      ServerError error = ServerError.of(dump.payload());
+      if (error.is("COMPACTED")) {
+        outcome.failed.add(dump.key(), error.message());
+      } else if (!target.isLiveUntil(dump.expiry())) {
         outcome.vanished.add(dump.key()); // Writing it would delete a key that it should replace.
       } else if (key == null) {
         copyInPages(batchShard, dump.key(), progress);

@@ -91,6 +91,7 @@ public final class CopyCommand implements Callable<Integer> {
       Journal journal = Journal.open(target, at);
       if (at != null) {
         out.println("The source's keys are those of " + source.freezeAt(journal.moment()) + ".");
+        source.warningOfLackingHistory().ifPresent(out::println);
       }
       Preview preview = new Preview(source, target, journal, replaces);
       preview.run(keys, plan);

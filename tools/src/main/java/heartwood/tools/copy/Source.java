@@ -9,8 +9,10 @@ import heartwood.tools.console.Failure;
 import heartwood.tools.importing.RemoteValues;
 import heartwood.tools.importing.Shards;
 import heartwood.tools.importing.SourceOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** One database of the servers that a copy reads. Confined to one thread. */
 final class Source implements AutoCloseable {
@@ -87,6 +89,36 @@ final class Source implements AutoCloseable {
     shards.servers().forEach(server -> server.freezeAt(isFixed ? moment : revision));
     isFrozen = true;
     return revision + ", written at " + Words.text(Words.list(reply).get(2));
+  }
+
+  /**
+   * A SCAN of the past skips the keys whose old values are unknown, so they cannot be named.
+   * Returns a warning if the source may have such keys.
+   */
+  Optional<String> warningOfLackingHistory() {
+    String warning = "WARNING: a moment lacks the keys that have no history";
+    List<String> settings = new ArrayList<>();
+    for (String name :
+        List.of(
+            "history-exclude-pattern",
+            "history-max-versions-per-key",
+            "cache-keys",
+            "cache-databases")) {
+      if (!(server(0).call("CONFIG", "GET", name) instanceof Reply.Array setting)) {
+        return Optional.of(warning + ".");
+      }
+      String value = Words.textOrEmpty(Words.field(setting, name));
+      if (!value.isEmpty() && !(name.endsWith("per-key") && value.equals("0"))) {
+        settings.add(name + " " + value);
+      }
+    }
+    return settings.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            warning
+                + ": "
+                + String.join("; ", settings)
+                + ". A sandbox of an archive with --at has them.");
   }
 
   /** A key that moves to another shard during a SCAN may be missed. */

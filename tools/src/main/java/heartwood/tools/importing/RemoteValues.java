@@ -183,8 +183,10 @@ public final class RemoteValues {
     List<Reply> replies = server.callAll(database, commands);
     List<Dump> found = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
-      Reply payload = replies.get(2 * i);
-      long expiry = expiry(replies.get(2 * i + 1));
+      Reply time = replies.get(2 * i + 1);
+      boolean lacksHistory = ServerError.of(time).is("COMPACTED");
+      Reply payload = lacksHistory ? time : replies.get(2 * i);
+      long expiry = lacksHistory ? ValueVisitor.NO_EXPIRY : expiry(time);
       if (expiry >= 0 && !(payload instanceof Reply.Null)) {
         found.add(new Dump(keys.get(i), expiry, payload));
       }

@@ -153,6 +153,18 @@ class CopyTest {
   }
 
   @Test
+  void momentNamesTheKeysThatItCannotShow() {
+    source.run("CONFIG SET history-exclude-pattern visit:*", "MSET visit:2 old a old");
+
+    ToolRun run =
+        answering("y", () -> source.run("SET visit:2 new"), copy("--match", "*", "--at", "now"));
+
+    assertThat(run.requireExit(ExitCode.FAILED))
+        .contains("history-exclude-pattern visit:*", "NOT COPIED: 1 key, namely \"visit:2\"");
+    assertThat(target.call("MGET", "a", "visit:2")).isEqualTo("old (nil)");
+  }
+
+  @Test
   void missingRightStopsTheCopyBeforeItsFirstWrite() {
     source.run("MSET order:1 a price:1 b");
     target.run("ACL SETUSER app reset on >p ~order:* +@all");

@@ -86,6 +86,10 @@ class SandboxTest {
           .containsSubsequence("bad -1 default culprit", "good -1 default shop");
       assertThat(sandbox.runPrinted("writers")).contains("culprit", "shop");
       assertThat(sandbox.runPrinted("diff")).contains("rehearsed").doesNotContain("session");
+
+      succeeding(
+          "rewind", "-p", sandbox.port, "-a", sandbox.password, "--all", "--to", "#start", "--yes");
+      assertThat(sandbox.call("MGET", "a", "rehearsed", "session")).isEqualTo("bad (nil) (nil)");
     }
   }
 
