@@ -86,6 +86,7 @@ class SandboxTest {
           .containsSubsequence("bad -1 default culprit", "good -1 default shop");
       assertThat(sandbox.runPrinted("writers")).contains("culprit", "shop");
       assertThat(sandbox.runPrinted("diff")).contains("rehearsed").doesNotContain("session");
+      assertThat(sandbox.call("AT", "#start", "GET", "session")).isEqualTo("(nil)");
 
       succeeding(
           "rewind", "-p", sandbox.port, "-a", sandbox.password, "--all", "--to", "#start", "--yes");
