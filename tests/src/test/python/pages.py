@@ -6,7 +6,7 @@ from typing import Any
 
 from rig import ROOT, Process, Rig, require, require_linux, run
 from rig.browser import Browser, Page
-from rig.cluster import InitNode, init_cluster
+from rig.cluster import init_cluster
 from rig.firefox import Firefox
 from rig.servers import retry
 from second_year import NGINX
@@ -63,16 +63,16 @@ class Site:
         return retry(self.rig, str(command[0]), lambda: [self.other.call(*command)])[0]
 
     def lead_from_first(self) -> None:
-        def leads(node: InitNode) -> bool:
-            if (leader := self.cluster.leader()) is not node:
-                leader.accepts("RAFT", "TRANSFER", node.call("INFO", "raft")["raft_node_id"])
-            return leader is node
+        def leads() -> bool:
+            if (leader := self.cluster.leader()) is not self.first:
+                leader.accepts("RAFT", "TRANSFER", "n1")
+            return leader is self.first
 
         if self.is_first_dead:
             self.first.start()
             self.first.await_reply()
             self.is_first_dead = False
-        self.rig.until("the first node leads", lambda: leads(self.first), 0.2)
+        self.rig.until("the first node leads", leads, 0.2)
 
     def kill_first(self) -> None:
         self.first.process.kill()
