@@ -127,5 +127,7 @@ def undo(site: Site, page: Page, address: str, key_count: int) -> None:
     assert "Changed" not in page.evaluate("document.querySelector('#restore-status').textContent"), "the undo was too quick: raise --keys"
     page.find("#restore-status", "Changed")
     assert site.call("EVAL_RO", GOOD_PRICES, 0, key_count) == key_count
-    print("  the undo says:", page.evaluate("document.querySelector('#restore-status').textContent"))
+    said = page.evaluate("document.querySelector('#restore-status').textContent")
+    assert f"Changed {key_count:,} keys" in said or "repeated a request" in said, said
+    print("  the undo says:", said)
     page.click("#restore-close")

@@ -25,7 +25,8 @@ const PASSING = /^(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|OOM(?!.*'max-data-bytes')
 /**
  * @typedef {(string | number)[]} Words
  * @typedef {{reply?: any, error?: string}} Result
- * @typedef {{address?: string, database?: number, timeoutSeconds?: number, mayBeLarge?: boolean, isTyped?: boolean, login?: {user?: string, password?: string}}} Options
+ * @typedef {{address?: string, database?: number, timeoutSeconds?: number, mayBeLarge?: boolean, isTyped?: boolean, login?: {user?: string, password?: string},
+ *   onLoss?: () => void}} Options
  */
 
 /** The node refuses the user or the password, or needs one. */
@@ -140,7 +141,7 @@ const encoded = word => String(word).replace(/[^\w:.*@-]/g, byte => `%${hexOf(by
 
 /**
  * Runs commands that are safe to repeat, which no script is, and returns a result for each. They may take several
- * requests, and go on at another node if one fails.
+ * requests, and go on at another node if one fails. `onLoss` is called before commands are repeated that may have run.
  *
  * @param {Words[]} commands
  * @param {Options} options
@@ -166,6 +167,9 @@ export async function callAll(commands, options = {}) {
       const isPassing = PASSING.test(error.message) || error instanceof ReplyLost;
       if (!(isPassing || error instanceof NoAnswer) || Date.now() - failingSince > PATIENCE_MILLIS) {
         throw error;
+      }
+      if (error instanceof NoAnswer || error instanceof ReplyLost || error.message.startsWith('UNCERTAIN ')) {
+        options.onLoss?.();
       }
       if (isPassing) {
         leave();

@@ -105,7 +105,7 @@ function slowCommandsOf(entries) {
   return entries.map(([, seconds, micros, words, address, who]) => {
     const [, name, user = 'default'] = /^(.*?)(?:(?:^| )user=(\S*))?$/.exec(who);
     return { atMillis: seconds * 1000, micros, words, address, name, user };
-  }).filter(({ name }) => name !== OWN_NAME);
+  }).filter(({ name, words }) => name !== OWN_NAME && (name || !LOGGING_IN.includes(words[0].toLowerCase())));
 }
 
 function commandsOf({ before, after, seconds }) {

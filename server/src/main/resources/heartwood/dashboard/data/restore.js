@@ -297,7 +297,8 @@ function shortfallText({ plan, preview, tally }) {
 }
 
 function doneText({ tally }, isComplete) {
-  return isComplete ? `Changed ${counted(tally.changed, 'key')}.` : `Stopped after changing ${counted(tally.changed, 'key')}.`;
+  return (isComplete ? `Changed ${counted(tally.changed, 'key')}.` : `Stopped after changing ${counted(tally.changed, 'key')}.`)
+    + (tally.hasLostReply ? ' A node failed meanwhile, so the page repeated a request. Keys that the first one had restored count as unchanged.' : '');
 }
 
 /** @param {Plan} plan */

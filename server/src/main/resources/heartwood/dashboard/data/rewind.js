@@ -62,6 +62,8 @@ export class Tally {
   /** @type {Conflict[]} the streams without a conflict. Their consumer groups may still miss entries */
   streams = [];
   revivedCount = 0;
+  /** Whether a request was repeated. The keys that its first run has changed count as unchanged. */
+  hasLostReply = false;
   /** @type {string | null} the first cache key. A node lists only some, so none is counted */
   cacheKey = null;
   /** The keys that stay damaged because their old value has expired. */
@@ -138,7 +140,8 @@ const sum = lines => lines.reduce((total, line) => total + line.keyCount, 0);
  */
 export async function* pages(plan, isDryRun, tally) {
   const mayRepeat = isDryRun || plan.until !== null; // Otherwise a repeat would overwrite later writes.
-  const run = (database, words) => (mayRepeat ? callAgainAfterErr : callOnce)([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS, mayBeLarge: true });
+  const run = (database, words) => (mayRepeat ? callAgainAfterErr : callOnce)([...words, ...(isDryRun ? ['DRYRUN'] : [])],
+    { database, timeoutSeconds: TIMEOUT_SECONDS, mayBeLarge: true, onLoss: () => { tally.hasLostReply = true; } });
   if (plan.key !== undefined) {
     const [result] = await run(plan.database, keyCommand(plan));
     tally.add(plan.database, result);
@@ -233,6 +236,7 @@ async function callAgainAfterErr(words, options) {
       if (attempt === MAX_ATTEMPTS || !isErr(error)) {
         throw error;
       }
+      options.onLoss();
     }
   }
 }

@@ -211,7 +211,7 @@ class PageLoginsTest {
       logIn("", user);
       visitAllScreens();
       assertThat(browser.text("#top-errors")).contains("No client got an error.");
-      assertThat(browser.text("#top-slow")).doesNotContain("SELECT", "TIMELINE", "HELLO");
+      assertThat(browser.text("#top-slow")).doesNotContain("AUTH", "SELECT", "TIMELINE", "HELLO");
     }
 
     for (int node : cluster.members()) {
@@ -238,7 +238,7 @@ class PageLoginsTest {
   }
 
   @Test
-  void readerSeesNoRefusalAndNoUndo() {
+  void readerSeesNoRefusalAndNoUndo() throws IOException {
     start(Access.USER_WITHOUT_TOKEN);
     run("FLUSHDB", "SET cart:1 tea", "SET cart:1 coffee");
     String shownUndos =
@@ -252,13 +252,25 @@ class PageLoginsTest {
           "!/^(Reading…)?$/.test(document.querySelector('#interval-writers').textContent)");
       browser.await(shownUndos + ".length === 0");
       assertThat(browser.evaluate("document.body.innerText")).doesNotContain("NOPERM");
+      maybeSavePictures("overview-of-" + user);
       browser.load(addressOf(home) + "data.html#key=cart:1");
       browser.awaitText("#rows", "coffee");
       browser.awaitText("#flush-text", "flushed");
       browser.await(shownUndos + ".length === 0");
       assertThat(browser.evaluate("document.body.innerText")).doesNotContain("NOPERM");
       assertThat(browser.evaluate(alarms)).isEmpty();
+      maybeSavePictures("data-of-" + user);
       browser.evaluate("sessionStorage.clear()");
+    }
+  }
+
+  /** With {@code -Dscreenshots.dir}, saves pictures and checks them with axe. */
+  private void maybeSavePictures(String name) throws IOException {
+    if (System.getProperty("screenshots.dir") != null && name.endsWith("reader")) {
+      try (Screenshots pictures = new Screenshots(browser)) {
+        pictures.savePage(name);
+      }
+      browser.endEmulation();
     }
   }
 
