@@ -10,7 +10,7 @@ from rig import BOUND_SECONDS, HOST, Process, Rig
 from rig.browser import Page
 
 # It resolves no name, so it can reach only the addresses that a check opens. The rest keeps it from trying.
-PREFERENCES = {
+PREFERENCES: dict[str, object] = {
     "network.dns.disabled": True, "network.trr.mode": 5, "network.proxy.type": 0, "network.captive-portal-service.enabled": False,
     "network.connectivity-service.enabled": False, "services.settings.server": "data:,#remote-settings-dummy/v1",
     "app.normandy.enabled": False, "app.update.disabledForTesting": True, "extensions.update.enabled": False,
@@ -26,8 +26,9 @@ class Firefox(Page):
         self.rig, self.ids = rig, itertools.count(1)
         port, profile = next(rig.ports), rig.directory / name
         profile.mkdir()
+        preferences: dict[str, object] = {"marionette.port": port}
         (profile / "user.js").write_text("".join(f"user_pref({json.dumps(preference)}, {json.dumps(value)});\n"
-                                                 for preference, value in {**PREFERENCES, "marionette.port": port}.items()))
+                                                 for preference, value in (PREFERENCES | preferences).items()))
         self.process = Process(rig, name, "firefox-esr", "--headless", "--marionette", "--no-remote", "--profile", profile,
                                "--window-size", f"{width},{height}",
                                env=os.environ | {"HOME": str(profile), "MOZ_REMOTE_SETTINGS_DEVTOOLS": "1"})
@@ -44,7 +45,9 @@ class Firefox(Page):
         return result or {}
 
     def read(self) -> Any:
-        length = b"".join(itertools.takewhile(lambda byte: byte.isdigit(), iter(lambda: self.messages.read(1), None)))
+        length = b""
+        while (byte := self.messages.read(1)).isdigit():
+            length += byte
         assert length, "Firefox has ended"
         return json.loads(self.messages.read(int(length)))
 
