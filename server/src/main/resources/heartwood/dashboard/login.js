@@ -70,6 +70,11 @@ export class Login {
     document.body.append(this.#dialog);
     byId('session').append(this.#who, this.#logIn, this.#logOut);
     loginChanges.addEventListener('change', () => this.#onChange());
+    // Back can return to a page that the browser has kept, while the tab has changed its login on another one.
+    addEventListener('pagehide', () => {
+      const before = credentials();
+      addEventListener('pageshow', () => credentials() === before || restart('changed', Object.keys(sessionStorage)), { once: true });
+    });
     setInterval(() => this.#owner && !hasBasicLogin() && !document.hidden && this.#check(false), RECHECK_MILLIS);
     this.#check(needsUser);
     drawRights();

@@ -78,8 +78,14 @@ final class Browser implements AutoCloseable {
 
   /** Loads an address again or for the first time, and waits until the old page is gone. */
   void load(String url) {
-    navigate("about:blank");
-    Await.until("an empty page", BOUND, () -> evaluate("location.href").equals("about:blank"));
+    // A page whose login has just ended loads another one, which may cancel this navigation.
+    Await.until(
+        "an empty page",
+        BOUND,
+        () -> {
+          navigate("about:blank");
+          return evaluate("location.href").equals("about:blank");
+        });
     navigate(url);
   }
 

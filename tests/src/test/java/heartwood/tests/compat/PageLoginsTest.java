@@ -117,8 +117,9 @@ class PageLoginsTest {
     browser.awaitText("#keys", "cart:");
     assertThat(allThatTheTabKeeps()).doesNotContain("GET pay", "a-million");
     browser.evaluate("history.back()");
-    browser.await("location.pathname === '/'");
-    browser.awaitText("#who", "Logged in as carts");
+    browser.await(
+        "location.pathname === '/' && document.querySelector('#who').checkVisibility()"
+            + " && document.querySelector('#who').textContent === 'Logged in as carts'");
     assertThat(allThatTheTabKeeps()).doesNotContain("pay:", "a-million");
   }
 
