@@ -190,6 +190,8 @@ class ChangesTableTest extends UndoRig {
   void cursorFileResumesEvenBeforeTheFirstChange() {
     Path cursor = directory.resolve("cursor");
     String follow = "heartwood changes --follow -p " + heartwood.port + " --cursor-file " + cursor;
+    assertThat(run(follow + " --after 999999-1").expect(1)).contains("FUTURE");
+    assertThat(cursor).isEmptyFile();
     try (ToolRun first = run(follow)) {
       first.await("a cursor", () -> cursor.toFile().length() > 0);
       assertThat(run(follow).expect(1)).contains("another run is using");

@@ -29,11 +29,11 @@ record FeedPrinter(
 
   void print(String firstId, long lastRevision) throws IOException {
     String id = firstId;
-    if (lastRevision == ENDLESS) {
-      save(id); // Otherwise a restart before the first change would begin later.
-    }
-    while (!Thread.interrupted()) {
-      List<Reply> entries = feed.entriesAfter(id, lastRevision == ENDLESS);
+    for (boolean isFirst = true; !Thread.interrupted(); isFirst = false) {
+      List<Reply> entries = feed.entriesAfter(id, lastRevision == ENDLESS && !isFirst);
+      if (isFirst && !id.equals(OLDEST)) {
+        save(id); // The node has accepted it. Without it, a restart would begin later.
+      }
       boolean isComplete = entries.isEmpty() && lastRevision != ENDLESS;
       String settled = null; // The last id up to which the format holds nothing back.
       for (Reply each : entries) {
