@@ -141,7 +141,7 @@ export class Editor {
         title: 'TTL', hint: 'Seconds from now, or a time such as 2h. Leave it empty for no TTL.', bytes,
         set: text => (text.trim() === bytes ? [] : expiryCommands(key, text.trim())), // The same number would extend the TTL.
         subject: { words: ['PEXPIRETIME', key], seen: String(value.expiry), contentOf: String,
-          textOf: expiry => (Number(expiry) < 0 ? 'without a TTL' : `set to expire at ${timeOf(Number(expiry))}`) }
+          textOf: expiry => (Number(expiry) < 0 ? 'no TTL' : `an expiry at ${timeOf(Number(expiry))}`) }
       }), target, value.type);
     } catch (error) {
       report(error.message, false);

@@ -121,9 +121,9 @@ export class Saving {
     // A counter may change faster than anyone reads, so the second warning is the last.
     if (content !== this.#seen && this.#changeCount < 2) {
       this.#seen = content;
-      const text = content === UNREAD ? 'too large to show' : textOf(content);
-      throw new KeyChanged(`${CHANGED} It is now ${text.slice(0, SHOWN_LETTERS)}${text.length > SHOWN_LETTERS ? '…' : '.'}`
-        + (++this.#changeCount === 2 ? ' If you go on, you overwrite whatever it is by then.' : ''), true);
+      const text = content === UNREAD ? 'more than 4 MB' : textOf(content);
+      throw new KeyChanged(CHANGED + (++this.#changeCount === 2 ? ' If you go on, you overwrite whatever it holds by then.' : '')
+        + ` It now has: ${text.slice(0, SHOWN_LETTERS)}${text.length > SHOWN_LETTERS ? '…' : ''}`, true);
     }
   }
 }

@@ -129,7 +129,7 @@ abstract class DataBrowserRaces extends DataBrowserJob {
     assertThat(browser.text("#edit-save")).isEqualTo("Save anyway");
 
     run("JSON.SET k $.plan \"gold\"");
-    assertThat(write("#edit-save")).contains("It is now \"gold\"");
+    assertThat(write("#edit-save")).contains("It now has: \"gold\"");
     run("JSON.NUMINCRBY k $.hits 1");
     assertThat(write("#edit-save")).isEmpty();
 
