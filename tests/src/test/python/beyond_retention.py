@@ -112,10 +112,10 @@ def recover_one_incident(rig: Rig, seed: int, key_count: int) -> None:
         writers = [json.loads(line) for line in sandbox.tool("writers", "--json", "--since", "#restored-history").splitlines()]
         assert any(row["clients"] == ["cleanup"] for row in writers), writers
         assert sandbox.call("HISTORY", chance.choice(harmed), "COUNT", 1, "WITHAUTHOR")[0][-1] == b"cleanup"
-        listing = sandbox.tool("diff", "--list", "--json", "--client", "cleanup", "--from", f"@{before}", "--to", f"@{after}")
-        named = {json.loads(line)["key"] for line in listing.splitlines()}
+        listing = sandbox.tool("diff", "--names", "--db", 0, "--client", "cleanup", "--from", f"@{before}", "--to", f"@{after}")
+        named = {line.strip('"') for line in listing.splitlines()}
         assert named == set(harmed), f"diff names {len(named)} keys of {len(harmed)}"
-        (rig.directory / "keys").write_text("\n".join(named))
+        (rig.directory / "keys").write_text(listing)
 
         copy = [*rig.heartwood, "copy", sandbox.url, "--at", f"@{before}", "--keys", rig.directory / "keys", "--replace", "--yes", "-p", node.port]
         size = node.call("DBSIZE") - len(traffic.acknowledged)

@@ -132,7 +132,9 @@ public final class Restore implements AutoCloseable {
       StateDirectory directory =
           StateDirectory.create(NodeFile.STATE.in(files.folder()), NodeData.stateOptions(config));
       Restore restore = new Restore(target, oldClusterId, cluster, files, directory);
-      Runtime.getRuntime().addShutdownHook(restore.cleaner);
+      if (!target.isSandbox()) { // A sandbox deletes its whole folder.
+        Runtime.getRuntime().addShutdownHook(restore.cleaner);
+      }
       return restore;
     } catch (RuntimeException e) {
       files.close();

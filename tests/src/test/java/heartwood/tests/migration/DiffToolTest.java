@@ -138,6 +138,30 @@ class DiffToolTest extends MigrationRig {
   }
 
   /** Multiplies 30 prices by 100. Returns the moment before. */
+  @Test
+  void listThatAnUndoHasDeletedOrBroughtBackIsNoChange() throws IOException {
+    heartwood.run("RPUSH jobs a b");
+    String from = "@" + now();
+    heartwood.run("RENAME jobs old-jobs", "REWIND jobs old-jobs TO " + from);
+
+    assertThat(rows("--from " + from)).isEmpty();
+  }
+
+  @Test
+  void namesAreAKeyFileOfOneDatabase() throws IOException {
+    String from = "@" + now();
+    heartwood.call("EVAL", "redis.call('HSET', 'a\\255\\nb', 'x', 1, 'y', 2)", "0");
+    heartwood.run("SET plain 1", "SELECT 3", "SET plain 3");
+
+    assertThat(diff("--names --from " + from).expect(2)).contains("--db").doesNotContain("plain");
+    assertThat(
+            diff("--names --db 0 --from " + from)
+                .expect(0)
+                .lines()
+                .filter(line -> line.startsWith("\"")))
+        .containsExactlyInAnyOrder("\"a\\xff\\nb\"", "\"plain\"");
+  }
+
   private String damage(String prefix) throws IOException {
     heartwood.call("EVAL", SET_ALL, "0", prefix, "price", "1");
     heartwood.call("EVAL", SET_ALL, "0", prefix, "stock", "10");

@@ -23,6 +23,7 @@ public final class Escapes {
           Pattern.DOTALL);
 
   private static final Pattern VISIBLE = Pattern.compile("[^\\p{ASCII}\\p{C}\\p{Z}\\uFFFD]");
+  private static final ByteText PLAIN = ByteText.asciiExcept("");
   private static final ByteText LITERAL = ByteText.asciiExcept(" *?[]\\'");
 
   /** What the JVM puts in place of bytes that it cannot decode. */
@@ -59,14 +60,27 @@ public final class Escapes {
    * characters stay text if the locale has UTF-8.
    */
   public static String literalOf(byte[] bytes) {
+    return visible(bytes, LITERAL);
+  }
+
+  /** Like {@link #literalOf}, for text that is only read. Wildcards and spaces stay as they are. */
+  public static String textOf(byte[] bytes) {
+    return visible(bytes, PLAIN);
+  }
+
+  private static String visible(byte[] bytes, ByteText others) {
     boolean hasUtf8 = ARGUMENTS.equals(UTF_8) && Charset.defaultCharset().equals(UTF_8);
+    String raw = new String(bytes, ISO_8859_1);
+    if (!hasUtf8 || raw.chars().allMatch(each -> each < 0x80)) {
+      return others.of(raw);
+    }
     return CHARACTER
-        .matcher(new String(bytes, ISO_8859_1))
+        .matcher(raw)
         .replaceAll(
             found -> {
               String text = new String(found.group().getBytes(ISO_8859_1), UTF_8);
-              boolean isText = hasUtf8 && VISIBLE.matcher(text).matches();
-              return Matcher.quoteReplacement(isText ? text : LITERAL.of(found.group()));
+              boolean isText = VISIBLE.matcher(text).matches();
+              return Matcher.quoteReplacement(isText ? text : others.of(found.group()));
             });
   }
 

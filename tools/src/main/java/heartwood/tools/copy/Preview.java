@@ -242,9 +242,7 @@ final class Preview {
       List<Integer> others = source.otherDatabases();
       throw Failure.failed(
           "the source has no such key, so nothing was written."
-              + (others.isEmpty()
-                  ? ""
-                  : " It has keys in the databases " + others + ": see --db."));
+              + (others.isEmpty() ? "" : " For its other databases " + others + ", give --db."));
     } else if (forbidden.count() > 0) {
       throw Failure.failed(
           "the user may not write "

@@ -2,17 +2,22 @@ package heartwood.tools.history;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.rdb.KeyText;
+import heartwood.resp.ByteText;
+import heartwood.server.history.summary.Listing;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.help.Page;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,7 +51,7 @@ import picocli.CommandLine.Spec;
       "Which keys (default: all): --match --db --all --exclude --keys --escaped",
       "Which parts: --field --path",
       "Which writes: --by --client --address --connection --command --deleted --only-rewound",
-      "The output: --list --json"
+      "The output: --list --names --json"
     })
 public final class DiffCommand implements Callable<Integer> {
   /** The undo of each row repeats these options. */
@@ -80,6 +85,12 @@ public final class DiffCommand implements Callable<Integer> {
   @Option(names = "--list", description = "Print each key with its old and new value instead.")
   private boolean isList;
 
+  @Option(
+      names = "--names",
+      description =
+          "Print only the names of the keys, as a file for --keys of rewind and copy. Needs --db.")
+  private boolean isNames;
+
   @Option(names = "--json", description = "Print each row or change as a line of JSON.")
   private boolean isJson;
 
@@ -88,6 +99,11 @@ public final class DiffCommand implements Callable<Integer> {
     // Unlike a rewind, it needs no selection.
     if (selection.isSelective() || !selection.databases().equals(Selection.ALL_DATABASES)) {
       selection.requireValid();
+    }
+    if (isNames && (isList || isJson)) {
+      throw Failure.usage("--names does not go with --list or --json");
+    } else if (isNames && selection.databases().size() > 1) {
+      throw Failure.usage("--names needs --db, because a list of names is for one database");
     }
     MomentOption.requirePlausible("--from", from);
     MomentOption.requirePlausible("--to", to);
@@ -100,7 +116,10 @@ public final class DiffCommand implements Callable<Integer> {
     try (RetryingClient cluster = RetryingClient.connectToNode(connect.all())) {
       cluster.waitWhileAlive(RetryingClient.TIMEOUT);
       SummaryPages pages = new SummaryPages(cluster, from, to, selection, List.of());
-      notes = isList ? printList(pages, out) : printRows(pages.table(), out);
+      notes =
+          isNames
+              ? printNames(pages, out)
+              : isList ? printList(pages, out) : printRows(pages.table(), out);
     }
     out.flush();
     notes.forEach(Stdio.err()::println);
@@ -110,6 +129,23 @@ public final class DiffCommand implements Callable<Integer> {
   private List<String> printList(SummaryPages pages, PrintWriter out) {
     return pages
         .list(each -> out.println(isJson ? lineOf(each.json()) : each.line(each.number("db") != 0)))
+        .notes();
+  }
+
+  /** The changes of a key follow each other. */
+  private static List<String> printNames(SummaryPages pages, PrintWriter out) {
+    byte[][] last = {null};
+    return pages
+        .list(
+            each -> {
+              byte[] key = requireNonNull(each.bytes("key"));
+              if (key.length >= Listing.MAX_VALUE_BYTES && each.number("cut") != 0) {
+                throw Failure.failed("the name " + KeyText.quote(key) + " is too long for a list");
+              } else if (!Arrays.equals(key, last[0])) {
+                out.println('"' + ByteText.QUOTED.of(key) + '"');
+              }
+              last[0] = key;
+            })
         .notes();
   }
 
@@ -132,7 +168,7 @@ public final class DiffCommand implements Callable<Integer> {
     }
     if (rows.stream().anyMatch(row -> !row.hasUndo())) {
       notes.add(
-          "A row has no command if no undo can single it out. --list shows its keys, for rewind --keys.");
+          "A row has no command if no undo can single it out. --names lists its keys, for rewind --keys.");
     }
     return notes;
   }

@@ -1,16 +1,15 @@
 package heartwood.tools.history;
 
-import heartwood.resp.ByteText;
 import heartwood.resp.Reply;
 import heartwood.server.command.Timeline;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Escapes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A change that TIMELINE SUMMARY lists, or one of its rows with its example. Immutable. */
 record SummaryEntry(Reply reply) {
-  private static final ByteText PLAIN = ByteText.asciiExcept("");
 
   long number(String name) {
     return Words.number(Words.field(reply, name));
@@ -28,7 +27,7 @@ record SummaryEntry(Reply reply) {
   /** A name that is safe on a terminal; empty if there is none. */
   String shown(String name) {
     byte[] value = bytes(name);
-    return value == null ? "" : value.length == 0 ? "\"\"" : PLAIN.of(value);
+    return value == null ? "" : value.length == 0 ? "\"\"" : Escapes.textOf(value);
   }
 
   /** Its field or path, or what else has changed. */

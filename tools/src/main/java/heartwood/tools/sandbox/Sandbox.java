@@ -27,6 +27,10 @@ final class Sandbox implements AutoCloseable {
     return node;
   }
 
+  synchronized boolean isClosed() {
+    return isClosed;
+  }
+
   @Override
   public synchronized void close() {
     if (isClosed) {

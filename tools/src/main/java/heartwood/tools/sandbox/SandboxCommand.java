@@ -89,8 +89,9 @@ public final class SandboxCommand implements Callable<Integer> {
     String password = given.isEmpty() ? newPassword() : given;
     jvm.prepareNetwork();
     SandboxFolder folder = SandboxFolder.createIn(parent);
-    try (Sandbox sandbox = new Sandbox(folder)) {
-      jvm.atExit(sandbox::close);
+    Sandbox sandbox = new Sandbox(folder);
+    jvm.atExit(sandbox::close);
+    try {
       ServerConfig config = config(folder.path().resolve("data"), password);
       Restore.Result restored = source.restore(config, folder.path().resolve("backup"));
       jvm.configureLog(config);
@@ -100,6 +101,13 @@ public final class SandboxCommand implements Callable<Integer> {
       jvm.trimHeap(node::isAtRest, node::vectorCopyBytes);
       node.awaitEnd();
       return node.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
+    } catch (IOException | RuntimeException e) {
+      if (sandbox.isClosed()) {
+        return ExitCode.FAILED; // A signal has deleted the files under the restore.
+      }
+      throw e;
+    } finally {
+      sandbox.close();
     }
   }
 

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The changes of one page, each with its key. Its memory is bounded. */
 public final class Listing {
-  private static final int MAX_VALUE_BYTES = 4096;
+  /** A longer name or value is cut. */
+  public static final int MAX_VALUE_BYTES = 4096;
 
   /** A page ends with the key at which it has this size. */
   private static final int PAGE_BYTES = 1 << 20;

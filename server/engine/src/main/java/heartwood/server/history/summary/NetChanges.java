@@ -103,6 +103,7 @@ public final class NetChanges implements ChangeSource {
       boolean wasList = false;
       Run run = null;
       KeyVersion newer = last;
+      KeyVersion following = last;
       for (int count = 0; newer.revision > floor; count++) {
         wasList |= newer.type() instanceof QueueType;
         boolean skipsRest = count == (needsAllWrites || wasList ? MAX_WRITES : Run.MAX_VERSIONS);
@@ -113,7 +114,7 @@ public final class NetChanges implements ChangeSource {
         KeyVersion older = skipsRest ? KeyVersions.at(present, key, floor) : versions.next();
         if (!isSelected(newer, older)) {
           run = end(run);
-        } else if (isDeletionOfList(newer, older)) {
+        } else if (isDeletionOfList(newer, older) && !isSettled(newer, following, last)) {
           visitDeletedList(older, newer, last.at(untilStampMillis));
           return;
         } else {
@@ -121,6 +122,7 @@ public final class NetChanges implements ChangeSource {
           run.extendTo(needsAllWrites ? seenBy(newer, older) : older);
           run = beginsAtFirstValues ? end(run) : run;
         }
+        following = newer;
         newer = older;
       }
       end(run);
@@ -145,6 +147,13 @@ public final class NetChanges implements ChangeSource {
       return newer.type() == null
           && seenBy(newer, older).type() instanceof QueueType
           && kindOfRemoval(newer.revision) == Kind.DELETED;
+    }
+
+    /** Whether an undo has deleted the list, or has written it since. Then only the net counts. */
+    private boolean isSettled(KeyVersion... versions) {
+      return !hasSelector
+          && Arrays.stream(versions)
+              .anyMatch(each -> operations.isRewind(facts.commandOf(each.revision, key)));
     }
 
     /** A queue changes all the time, so only its last deletion is shown. Its undo takes all. */
