@@ -91,11 +91,17 @@ final class JsonMembers {
     }
   }
 
-  /** What {@code --field} may match: each name in a path, and the path up to each step. */
+  /**
+   * What {@code --field} may match: each name in a path, and the path up to each step, with or
+   * without its {@code $.}.
+   */
   static List<String> namesIn(String path) {
     List<String> names = new ArrayList<>(List.of("$"));
     for (Matcher step = STEP.matcher(path); step.find(); ) {
       names.add(path.substring(0, step.end()));
+      if (path.startsWith("$.")) {
+        names.add(path.substring(2, step.end()));
+      }
       if (step.group(1) != null) {
         names.add(step.group(1));
       } else if (step.group(2) != null) {
