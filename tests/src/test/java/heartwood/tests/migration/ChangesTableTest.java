@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
@@ -90,7 +91,20 @@ class ChangesTableTest extends UndoRig {
             "$.offer.price|1.5|\"1.5\"");
     assertThat(table("--field price --field a\"b", "field")).hasSize(3);
     assertThat(table("--field $.offer", "field")).hasSize(4);
+    assertThat(table("--field offer.price", "field")).containsOnly("$.offer.price").hasSize(2);
     assertThat(changes("--field price").expect(0).lines()).hasSize(2);
+  }
+
+  @Test
+  void eachRowAppearsOnceAlthoughALongDiffNeedsCallsBetweenPages() {
+    heartwood.call("EVAL", "for i = 1, 300 do redis.call('RPUSH', 'queue', i) end", "0");
+    heartwood.call("EVAL", "for i = 10000, 14999 do redis.call('HSET', i, 'f', i) end", "0");
+
+    assertThat(table("", "new").stream().map(Integer::valueOf).sorted().toList())
+        .isEqualTo(
+            IntStream.concat(IntStream.rangeClosed(1, 300), IntStream.range(10_000, 15_000))
+                .boxed()
+                .toList());
   }
 
   @Test

@@ -46,6 +46,11 @@ public final class RetryingClient implements AutoCloseable {
   /** The moment that each connection reads; empty for the current data. */
   private String moment = "";
 
+  /** The connection that owes the reply to {@link #sendAhead}; null if none does. */
+  private @Nullable RespConnection owing;
+
+  private @Nullable Reply replyAhead;
+
   private int selectedDatabase;
   private boolean hasHadNoTouch;
   private @Nullable String noTouchRefusal;
@@ -168,6 +173,7 @@ public final class RetryingClient implements AutoCloseable {
 
   /** A connection for the caller's own pipeline, which must end before the next call here. */
   public RespConnection connection() throws IOException {
+    receiveAhead();
     RespConnection connection = client().connection();
     if (connection != prepared) {
       selectedDatabase = 0;
@@ -227,6 +233,41 @@ public final class RetryingClient implements AutoCloseable {
 
   public Reply callIn(int database, Object... words) {
     return callAll(database, List.of(Words.of(words))).get(0);
+  }
+
+  /**
+   * Sends a read that does not block on the connection of the last call, so that the server works
+   * while the caller does. Other calls may come before {@link #takeAhead}.
+   */
+  public void sendAhead(int database, List<byte[]> command) {
+    takeAhead();
+    if (client != null && prepared != null && database == selectedDatabase) {
+      try {
+        prepared.send(command);
+        owing = prepared;
+      } catch (IOException e) {
+        close();
+      }
+    }
+  }
+
+  /** The reply to {@link #sendAhead}. After any trouble it is null, and the caller asks again. */
+  public @Nullable Reply takeAhead() {
+    receiveAhead();
+    Reply reply = replyAhead;
+    replyAhead = null;
+    return reply instanceof Reply.SimpleError ? null : reply;
+  }
+
+  private void receiveAhead() {
+    if (owing != null) {
+      try {
+        replyAhead = owing.read();
+        owing = null;
+      } catch (IOException e) {
+        close();
+      }
+    }
   }
 
   /** The fields of a section of INFO. */
@@ -342,6 +383,7 @@ public final class RetryingClient implements AutoCloseable {
 
   @Override
   public void close() {
+    owing = null;
     if (client != null) {
       client.close();
       client = null;

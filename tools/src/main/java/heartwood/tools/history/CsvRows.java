@@ -46,7 +46,7 @@ final class CsvRows {
     this.out = out;
     this.columns = columns;
     this.isRaw = isRaw;
-    csv = CsvWriter.builder().quoteStrategy(OTHER_SEPARATORS).bufferSize(0).build(out.writer());
+    csv = CsvWriter.builder().quoteStrategy(OTHER_SEPARATORS).build(out.writer());
   }
 
   void writeHeader() throws IOException {
@@ -76,6 +76,7 @@ final class CsvRows {
   private void write(String lastCell) throws IOException {
     cells.add(lastCell);
     csv.writeRecord(cells);
+    csv.flush();
     cells.clear();
     out.endRecord();
   }

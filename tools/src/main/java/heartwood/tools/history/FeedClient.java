@@ -29,6 +29,7 @@ final class FeedClient {
   /** The connection whose cluster was last checked. */
   private @Nullable RespConnection checked;
 
+  private @Nullable String idAhead;
   private boolean mayCallExists = true;
   private boolean mayReadKey = true;
 
@@ -62,9 +63,10 @@ final class FeedClient {
 
   /** Ids are the same on all nodes, so a read may be repeated on any of them. */
   List<Reply> entriesAfter(String id, boolean waits) throws IOException {
-    List<byte[]> xread = waits ? Words.of("XREAD", "BLOCK", BLOCK_MILLIS) : Words.of("XREAD");
-    xread.addAll(Words.of("STREAMS", feed, id));
-    Reply reply = cluster.callAll(database, List.of(xread)).get(0);
+    Reply reply = id.equals(idAhead) ? cluster.takeAhead() : null;
+    if (!(reply instanceof Reply.Array)) {
+      reply = cluster.callAll(database, List.of(xread(id, waits))).get(0);
+    }
     if (mayReadKey && isKey()) {
       throw Failure.failed(
           "the key "
@@ -74,6 +76,21 @@ final class FeedClient {
     return checked(reply, "XREAD") instanceof Reply.Null
         ? List.of()
         : Words.list(Words.list(Words.list(reply).get(0)).get(1));
+  }
+
+  /**
+   * Lets the node collect the entries after an id meanwhile. It must follow {@link #entriesAfter}
+   * at once, which has checked the connection's cluster.
+   */
+  void askAhead(String id) {
+    idAhead = id;
+    cluster.sendAhead(database, xread(id, false));
+  }
+
+  private List<byte[]> xread(String id, boolean waits) {
+    return waits
+        ? Words.of("XREAD", "BLOCK", BLOCK_MILLIS, "STREAMS", feed, id)
+        : Words.of("XREAD", "STREAMS", feed, id);
   }
 
   /** Adds an entry, and the rest of its diff in pages, so that none needs much memory. */

@@ -44,8 +44,11 @@ record FeedItem(String id, Map<String, byte[]> fields, List<Change> changes) {
       }
       changes.get(number).put(name.substring(dot + 1), value);
     }
-    String id = Words.text(Words.list(entry).get(0));
-    return new FeedItem(id, fields, changes.stream().map(FeedItem::changeOf).toList());
+    return new FeedItem(idOf(entry), fields, changes.stream().map(FeedItem::changeOf).toList());
+  }
+
+  static String idOf(Reply entry) {
+    return Words.text(Words.list(entry).get(0));
   }
 
   /** A further part of this entry, for a key in the reply of TIMELINE SHOW. */

@@ -22,6 +22,9 @@ record FeedPrinter(
   static final String OLDEST = "0";
   static final long ENDLESS = Long.MAX_VALUE;
 
+  /** After a shorter page, the reader has mostly reached the present. */
+  private static final int LONG_PAGE_ENTRIES = 100;
+
   /** The position after all changes of a revision. */
   static String endOf(long revision) {
     return (revision + 1) + "-0";
@@ -31,6 +34,7 @@ record FeedPrinter(
     String id = firstId;
     for (boolean isFirst = true; !Thread.interrupted(); isFirst = false) {
       List<Reply> entries = feed.entriesAfter(id, lastRevision == ENDLESS && !isFirst);
+      maybeAskAhead(entries, lastRevision);
       if (isFirst && !id.equals(OLDEST)) {
         save(id); // The node has accepted it. Without it, a restart would begin later.
       }
@@ -62,6 +66,15 @@ record FeedPrinter(
         return;
       } else if (settled != null) {
         save(settled);
+      }
+    }
+  }
+
+  private void maybeAskAhead(List<Reply> entries, long lastRevision) {
+    if (entries.size() >= LONG_PAGE_ENTRIES) {
+      String last = FeedItem.idOf(entries.get(entries.size() - 1));
+      if (FeedItem.revisionOf(last) <= lastRevision) {
+        feed.askAhead(last);
       }
     }
   }

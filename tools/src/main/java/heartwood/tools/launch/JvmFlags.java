@@ -125,6 +125,8 @@ public final class JvmFlags {
       case "simulate" -> ofTool("", "");
       case "chaos" -> ofTool(LESS_INLINING, CHAOS_HEAP + nodeFlags());
       case "bench" -> ofTool(LESS_INLINING, nodeFlags());
+      case "changes" ->
+          ofTool(arguments.contains("--csv") ? LESS_INLINING : "-XX:TieredStopAtLevel=1", "");
       case "cluster" -> ofTool("-XX:TieredStopAtLevel=1", nodeFlags());
       default -> ofTool("-XX:TieredStopAtLevel=1", "");
     };

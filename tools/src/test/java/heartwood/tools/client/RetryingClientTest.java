@@ -38,6 +38,28 @@ class RetryingClientTest {
     }
   }
 
+  @Test
+  void replyAheadOutlastsOtherCallsButNotItsConnection(@TempDir Path directory) throws Exception {
+    List<String> flags = SingleNode.flags(directory.resolve("data"));
+    try (ServerNode node = ServerNode.start(ConfigReader.read(flags), null);
+        RetryingClient client = connect(node);
+        RetryingClient admin = connect(node)) {
+      long id = Words.number(client.call("CLIENT", "ID"));
+      client.sendAhead(0, Words.of("ECHO", "ahead"));
+      assertThat(client.call("ECHO", "between")).isEqualTo(Reply.BulkString.utf8("between"));
+      assertThat(client.takeAhead()).isEqualTo(Reply.BulkString.utf8("ahead"));
+
+      admin.call("CLIENT", "KILL", "ID", id);
+      Await.until(
+          "the end of the connection",
+          () -> Words.textOrEmpty(admin.call("CLIENT", "LIST", "ID", id)).isEmpty());
+      client.sendAhead(0, Words.of("ECHO", "lost"));
+
+      assertThat(client.takeAhead()).isNull();
+      assertThat(client.call("ECHO", "again")).isEqualTo(Reply.BulkString.utf8("again"));
+    }
+  }
+
   private static long pings(RetryingClient client) {
     String line = client.info("commandstats").getOrDefault("cmdstat_ping", "calls=0,");
     return Long.parseLong(line.substring("calls=".length(), line.indexOf(',')));

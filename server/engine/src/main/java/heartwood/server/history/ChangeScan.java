@@ -54,6 +54,11 @@ public final class ChangeScan implements AutoCloseable {
 
   private boolean isTruncated;
 
+  /** The last time that was looked up, and the last revision that is known to have it. */
+  private long stampMillis = -1;
+
+  private long stampedRevision = -1;
+
   /** Null until it is needed. */
   private @Nullable Boolean isPurged;
 
@@ -96,6 +101,18 @@ public final class ChangeScan implements AutoCloseable {
 
   public ChangeId id() {
     return new ChangeId(revision, number);
+  }
+
+  /** The time of the change. A busy node gives many revisions the same one. */
+  public long stampMillis() {
+    if (revision > stampedRevision) {
+      long found = present.stampOf(revision);
+      // A second search pays only if the time has begun to repeat.
+      stampedRevision =
+          found == stampMillis ? Math.max(revision, past.revisionAt(found)) : revision;
+      stampMillis = found;
+    }
+    return stampMillis;
   }
 
   /** The command that made the change: see {@link Past.Changes#operation}. */
@@ -200,8 +217,8 @@ public final class ChangeScan implements AutoCloseable {
   }
 
   private boolean isHidden(long at, byte[] rawKey, byte[] name) {
-    MomentGuard guard = new MomentGuard(present, at);
-    return !guard.isOpen() && guard.hides(past.at(at), rawKey, name);
+    return !MomentGuard.isOpen(present)
+        && new MomentGuard(present, at).hides(past.at(at), rawKey, name);
   }
 
   /**

@@ -179,8 +179,7 @@ public final class Keyspace {
   public void loadPast(Keyspace ofPresent, ReadTxn view, long revision) {
     replace(ofPresent.state().asOf(view, revision), ofPresent);
     copyVersionAndBudget(ofPresent);
-    MomentGuard momentGuard = new MomentGuard(ofPresent, revision);
-    guard = momentGuard.isOpen() ? null : momentGuard;
+    guard = MomentGuard.isOpen(ofPresent) ? null : new MomentGuard(ofPresent, revision);
   }
 
   private void copyVersionAndBudget(Keyspace other) {

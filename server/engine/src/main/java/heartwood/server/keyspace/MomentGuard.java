@@ -33,8 +33,10 @@ public final class MomentGuard {
     this.lastRevision = Math.max(present.lastRevision(), present.past().revisionAt(Long.MAX_VALUE));
   }
 
-  /** Whether the moment may show every key. */
-  public boolean isOpen() {
+  /**
+   * Whether all moments may show every key. That saves a guard, and its search among the stamps.
+   */
+  public static boolean isOpen(Keyspace present) {
     return !present.history().hasFloors() && present.history().exclusions().isEmpty();
   }
 

@@ -37,6 +37,9 @@ final class FeedEntry {
   /** The effort of finding that a key has too many rows for the apply thread. */
   private static final int UNITS_A_LONG_PROBE = 5000;
 
+  private static final byte[] LAST = RedisText.ascii("last");
+  private static final byte[] YES = RedisText.ascii("1");
+
   private final ChangeId id;
   private final List<String> names = new ArrayList<>();
   private final List<byte[]> values = new ArrayList<>();
@@ -52,7 +55,7 @@ final class FeedEntry {
     return new FeedEntry(position, "progress");
   }
 
-  static FeedEntry of(ChangeScan change, long timeMillis, CommandTable table) {
+  static FeedEntry of(ChangeScan change, CommandTable table) {
     HistoryEvent state = change.isReset() ? null : change.state(MAX_VALUE_BYTES);
     KeyType type = state == null ? null : state.type();
     String event;
@@ -74,7 +77,7 @@ final class FeedEntry {
       entry.add("type", type.redisName());
     }
     entry.add("command", RevisionCauses.name(change.operation(), table));
-    entry.add("time", Long.toString(timeMillis));
+    entry.add("time", Long.toString(change.stampMillis()));
     if (state != null && state.expiry() != KeyEntry.NO_EXPIRY) {
       entry.add("expires", Long.toString(state.expiry()));
     }
@@ -147,15 +150,15 @@ final class FeedEntry {
    */
   void reply(boolean isLast, ReplySink reply) {
     reply.array(2);
-    reply.bulk(id.toString());
+    reply.bulk(RedisText.ascii(id.toString()));
     reply.array(2 * names.size() + (isLast ? 2 : 0));
     for (int i = 0; i < names.size(); i++) {
-      reply.bulk(names.get(i));
+      reply.bulk(RedisText.ascii(names.get(i)));
       reply.bulk(values.get(i));
     }
     if (isLast) {
-      reply.bulk("last");
-      reply.bulk("1");
+      reply.bulk(LAST);
+      reply.bulk(YES);
     }
   }
 }

@@ -152,7 +152,7 @@ public final class FeedRead {
           endsInsideRevision = true;
           return true;
         } else {
-          FeedEntry entry = FeedEntry.of(change, present.stampOf(id.revision()), table);
+          FeedEntry entry = FeedEntry.of(change, table);
           if (hasSenders) {
             entry.addSender(showsAddresses ? change.sender() : change.sender().withoutAddress());
           }
