@@ -29,6 +29,7 @@ for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do
   if i % 3 == 0 then redis.call('expire', key, 86400 + i) end
 end
 """
+READS = {b"string": "GET", b"hash": "HGETALL", b"list": "LRANGE 0 -1", b"zset": "ZRANGE 0 -1 WITHSCORES"}
 FILL_HASH = "for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do redis.call('hset', 'large', i, redis.sha1hex(i)) end"
 
 
@@ -61,7 +62,7 @@ def orders(node: Server) -> dict[bytes, object]:
     keys = sorted(set(client.scan_iter("order:*", count=1000)))
     pipeline = client.pipeline(transaction=False)
     for key in keys:
-        read = {b"string": ["GET"], b"hash": ["HGETALL"], b"list": ["LRANGE", 0, -1], b"zset": ["ZRANGE", 0, -1, "WITHSCORES"]}[key.split(b":")[1]]
+        read = READS[key.split(b":")[1]].split()
         pipeline.execute_command(read[0], key, *read[1:]).execute_command("PEXPIRETIME", key)
     replies = pipeline.execute()
     client.connection_pool.disconnect()
@@ -94,7 +95,7 @@ def recover_one_incident(rig: Rig, seed: int, key_count: int) -> None:
 
     harmed = ["order:list:large", *chance.sample(keys, key_count // 2)]
     good, before = orders(node), revision(node)
-    mistakes = (["DEL", key] if key.endswith("large") or chance.random() < 0.7 else write_of(key, 0) for key in harmed)
+    mistakes: list[list[object]] = [["DEL", key] if key.endswith("large") or chance.random() < 0.7 else write_of(key, 0) for key in harmed]
     send_all(node, [["CLIENT", "SETNAME", "cleanup"], *mistakes])
     after = revision(node)
     later = sorted(set(keys) - set(harmed))[::5]
