@@ -42,6 +42,9 @@ export class CommandBar {
   #recallDepth = 0;
   #draft = '';
 
+  /** The database of the last SELECT or RESET that has run. Each makes a new object. */
+  #selection = { database: 0 };
+
   /** The last command and its database, if it was held back with a warning. */
   #warned = null;
 
@@ -61,7 +64,7 @@ export class CommandBar {
     this.#line.addEventListener('input', () => this.#mask());
     this.#line.addEventListener('keydown', event => this.#onKey(event));
     addEventListener('keydown', event => {
-      if (event.key === '/' && !(event.target instanceof HTMLInputElement)) {
+      if (event.key === '/' && !(event.target instanceof Element && event.target.matches('input, textarea, select'))) {
         event.preventDefault();
         this.#line.focus();
       }
@@ -121,29 +124,38 @@ export class CommandBar {
     this.#recallDepth = 0;
     this.#write('');
     this.#show('waits for the reply');
-    this.#last = this.#last.then(() => this.#answer(words)).catch(error => ({ text: error.message, isTable: false })).then(answer => {
+    // While a line waits, the view may move to another database. Only the lines before it may move the line.
+    const entered = selectedDatabase();
+    const selection = this.#selection;
+    this.#last = this.#last.then(() => this.#answer(words, selection === this.#selection ? entered : this.#selection.database)).catch(error => ({ text: error.message, isTable: false })).then(answer => {
       this.#show(answer.text, answer.isTable);
       this.drawLabel();
       this.#onDone();
     });
   }
 
-  /** @param {string[]} words */
-  async #answer(words) {
-    const run = other => runOnce([other], { database: selectedDatabase() });
+  /**
+   * @param {string[]} words
+   * @param {number} database
+   */
+  async #answer(words, database) {
+    const run = other => runOnce([other], { database });
     if (['help', '?'].includes(words[0].toLowerCase())) {
       return { text: await helpText(words.slice(1), run), isTable: words.length === 1 };
     }
-    const reply = await this.#run(words);
+    const reply = await this.#run(words, database);
     const { text, isTable } = await viewOf(words, reply, other => run(other).catch(() => null));
     return { text: text + patternHintOf(words, reply), isTable };
   }
 
-  /** @param {string[]} words */
-  async #run(words) {
+  /**
+   * @param {string[]} words
+   * @param {number} database
+   */
+  async #run(words, database) {
     const name = words[0].toUpperCase();
-    const id = JSON.stringify([selectedDatabase(), words]);
-    const warning = this.#warned === id ? null : await warningOf(name, words);
+    const id = JSON.stringify([database, words]);
+    const warning = this.#warned === id ? null : await warningOf(name, words, database);
     this.#warned = warning && id;
     if (warning) {
       throw new Error(`Not sent: ${warning}. Enter it again to run it.`);
@@ -152,7 +164,7 @@ export class CommandBar {
       const reply = await runOnce([words], { login: {} });
       this.#multi = null;
       keepLogin('', '');
-      changeView({ database: 0 });
+      this.#select(0);
       return reply;
     }
     if (this.#multi) {
@@ -162,17 +174,23 @@ export class CommandBar {
       throw new Error('Not sent: this command needs a lasting connection. Use heartwood cli.');
     }
     if (name === 'MULTI' && words.length === 1) {
-      this.#multi = { database: selectedDatabase(), commands: [words], isAborted: false };
+      this.#multi = { database, commands: [words], isAborted: false };
       return OK;
     }
     // The node checks SELECT and AUTH. The tab keeps their effect only if it accepts them.
-    const reply = await runOnce([words], name === 'AUTH' ? { login: {} } : { database: selectedDatabase() });
+    const reply = await runOnce([words], name === 'AUTH' ? { login: {} } : { database });
     if (name === 'SELECT') {
-      changeView({ database: Number(words[1]) });
+      this.#select(Number(words[1]));
     } else if (name === 'AUTH') {
       keepLogin(words.length > 2 ? words[1] : '', words.at(-1));
     }
     return reply;
+  }
+
+  /** @param {number} database */
+  #select(database) {
+    this.#selection = { database };
+    changeView({ database });
   }
 
   #runInMulti(name, words) {
@@ -204,9 +222,9 @@ export class CommandBar {
 const recalled = () => JSON.parse(sessionStorage.getItem(RECALL) ?? '[]');
 
 /** Says what a command would delete, if that is easily overlooked. */
-async function warningOf(name, words) {
+async function warningOf(name, words, database) {
   if (name === 'FLUSHDB' || name === 'FLUSHALL') {
-    return `this deletes every key of ${name === 'FLUSHDB' ? `database ${selectedDatabase()}` : 'all databases'}`;
+    return `this deletes every key of ${name === 'FLUSHDB' ? `database ${database}` : 'all databases'}`;
   }
   if (name === 'TIMELINE' && words[1]?.toUpperCase() === 'PURGE' && words[2]?.includes('*')) {
     return 'TIMELINE PURGE takes one key. For a pattern, run heartwood erase --match';
@@ -215,7 +233,7 @@ async function warningOf(name, words) {
   if (name !== 'REWIND' || !moment || /^[@~]/.test(moment) || words.at(-1).toUpperCase() === 'DRYRUN') {
     return null;
   }
-  const keyCount = await runOnce([['AT', moment, 'DBSIZE']], { database: selectedDatabase() }).catch(() => null); // REWIND reports a wrong moment.
+  const keyCount = await runOnce([['AT', moment, 'DBSIZE']], { database }).catch(() => null); // REWIND reports a wrong moment.
   return keyCount === 0 ? 'the database held no key at that time, so this deletes keys' : null;
 }
 

@@ -36,6 +36,8 @@ export class Rights {
       return null;
     }
     const [kind, name] = replies[position];
-    return { position, error: kind === 'command' ? `Your user needs the right +${name}.` : `Your user has no right to this ${kind}.` };
+    const takesAllKeys = kind === 'key' && /^REWIND (MATCH|DB) /.test(commands[position].slice(0, 3).join(' '));
+    const lack = takesAllKeys ? 'needs the right to all keys (~*) to undo more than one' : `has no right to this ${kind}`;
+    return { position, error: `Your user ${kind === 'command' ? `needs the right +${name}` : lack}.` };
   }
 }

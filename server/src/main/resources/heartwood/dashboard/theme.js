@@ -21,7 +21,7 @@
     name();
   });
   addEventListener('keydown', event => {
-    if (event.key === 't' && !event.target.matches('input, select') && !event.ctrlKey && !event.metaKey) {
+    if (event.key === 't' && !event.target.matches('input, textarea, select') && !event.ctrlKey && !event.metaKey) {
       button.click();
     }
   });

@@ -9,6 +9,9 @@ import { keyCommand } from './plan.js';
 import { KeyChanged, OutcomeUnknown, Saving } from './saving.js';
 import { TYPES } from './types.js';
 
+/** After this time, the dialog says that it waits. */
+const QUIET_MILLIS = 1000;
+
 const MAX_BYTES = 1024 * 1024;
 const TOO_LARGE = 'The editor takes at most 1 MB. Use heartwood cli.';
 
@@ -196,6 +199,8 @@ export class Editor {
     let newKey;
     byId('edit-save').disabled = byId('edit-remove').disabled = true;
     say(byId('edit-error'), '');
+    say(byId('edit-cancel'), 'Close'); // A request cannot be called back.
+    const timer = setTimeout(() => isShown() && sayWaiting(), QUIET_MILLIS);
     try {
       newKey = await action() || undefined;
       if (isShown()) {
@@ -209,6 +214,7 @@ export class Editor {
         report(`${edit.target ? `${quoted(edit.target.key)}: ` : ''}${error.message}`, false);
       }
     }
+    clearTimeout(timer);
     byId('edit-save').disabled = byId('edit-remove').disabled = false;
     this.#onWritten(newKey);
   }
@@ -216,9 +222,9 @@ export class Editor {
   #refuse(id, error) {
     this.#insist(error instanceof KeyChanged && error.mayInsist ? id : null);
     say(byId('edit-error'), error.message);
+    say(byId('edit-cancel'), error instanceof OutcomeUnknown ? 'Close' : 'Cancel');
     if (error instanceof OutcomeUnknown) {
       byId('edit-save').hidden = byId('edit-remove').hidden = true;
-      say(byId('edit-cancel'), 'Close');
       byId('edit-cancel').focus();
     }
   }
@@ -284,8 +290,7 @@ export class Editor {
 }
 
 function sayWaiting() {
-  say(byId('edit-error'), 'The cluster has not confirmed this yet. The page keeps asking, and writes it at most once.');
-  say(byId('edit-cancel'), 'Close');
+  say(byId('edit-error'), 'The cluster has not confirmed this yet. The page keeps asking, also if you close this, and writes it at most once.');
 }
 
 /** The first revision of a key after the one that was shown. */

@@ -26,7 +26,7 @@ import { planOfDeletion, planOfFlush } from './losses.js';
 import { Moments, at, rangeOf } from './moments.js';
 import { QueryForm } from './query.js';
 import { RestoreDialog } from './restore.js';
-import { ChangeScan, KeyScan, searchOf } from './scan.js';
+import { ChangeScan, KeyScan, searchForPrefix, searchOf } from './scan.js';
 import { Tree } from './tree.js';
 import { TYPES } from './types.js';
 import { ValuePane } from './value.js';
@@ -229,11 +229,11 @@ function listChanges(range) {
 
 /** Leads from a version of the open key to the summary of the keys with its prefix. The mistake may have begun before that version. */
 async function showSimilar(millis) {
-  const [prefix] = /^[\w.-]+:/.exec(drawn.key) ?? [];
+  const [prefix] = /^[^:]+:/.exec(drawn.key) ?? [];
   try {
     const { moments: [first] } = await rangeOf(millis - RECENT_MILLIS);
     isSummaryAwaited = true;
-    enter({ list: 'changes', find: prefix ? `${prefix}*` : '', key: null, at: first, compare: null });
+    enter({ list: 'changes', find: prefix ? searchForPrefix(prefix) : '', key: null, at: first, compare: null });
   } catch (error) {
     say(byId('versions-note'), error.message);
   }

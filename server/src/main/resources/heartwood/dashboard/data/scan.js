@@ -1,10 +1,10 @@
 // Finds the keys for the tree: those at a moment, or those that changed between two moments.
 
-import { bytesOf, wordsOf } from '../bytes.js';
+import { bytesOf, isText, textOf, wordsOf } from '../bytes.js';
 import { PageSize, call, callAll } from '../commands.js';
 import { count } from '../words.js';
 import { bytesText, counted } from './elements.js';
-import { containing } from './globs.js';
+import { containing, literal } from './globs.js';
 import { at } from './moments.js';
 import { TYPES, sizeCommand, sizeText } from './types.js';
 
@@ -40,6 +40,16 @@ export function searchOf(typed) {
   const name = searchedBytes(text);
   const isPattern = name === bytesOf(text) && /[*?[]/.test(text);
   return { name, pattern: isPattern ? name : containing(name), isPattern };
+}
+
+/**
+ * The search for the names that begin with these bytes. A byte that the field cannot hold becomes a wildcard.
+ *
+ * @param {string} bytes
+ */
+export function searchForPrefix(bytes) {
+  const text = isText(bytes) ? textOf(literal(bytes)) : literal(bytes).replace(/[^ -~]/g, '?');
+  return `${text.replace(/^[ "']|[\t\r\n]/g, '?')}*`;
 }
 
 const callAllAt = (database, moment, commands) => callAll(commands.map(words => at(moment, words)), { database });

@@ -190,6 +190,16 @@ final class Browser implements AutoCloseable {
     ask("Input.dispatchKeyEvent", new JSONObject().put("type", "keyUp").put("key", key));
   }
 
+  /** Types key by key, so that the page's shortcuts see each character. */
+  void type(String text) {
+    for (String each : text.chars().mapToObj(Character::toString).toList()) {
+      JSONObject key = new JSONObject().put("key", each);
+      ask("Input.dispatchKeyEvent", key.put("type", "keyDown").put("text", each));
+      key.remove("text");
+      ask("Input.dispatchKeyEvent", key.put("type", "keyUp"));
+    }
+  }
+
   /** Presses Enter in the element that has the focus. */
   void pressEnter() {
     JSONObject enter =

@@ -34,6 +34,13 @@ class DataBrowserTest {
   }
 
   @Nested
+  class Slips extends DataBrowserSlips {
+    Slips() {
+      super(rig);
+    }
+  }
+
+  @Nested
   class Values extends DataBrowserValues {
     Values() {
       super(rig);
