@@ -237,17 +237,17 @@ def copy_speed(rig: Rig) -> None:
         fill(source, FILL, options.keys)
         fill(source, FILL_HASH, options.elements)
     rates: dict[str, list[float]] = {name: [] for name in sources}
-    for number in range(options.rounds):
+    target = start_server(rig, "target")
+    for _ in range(options.rounds):  # The first round warms the nodes up.
         for name, source in sources.items():
-            with rig.part(f"{name}{number}") as part:
-                target = start_server(part, "target")
-                rates[name].append(options.keys / time_copy(rig, source, target, "key:*")[0])
-                assert target.call("DBSIZE") == options.keys
+            rates[name].append(options.keys / time_copy(rig, source, target, "key:*")[0])
+            assert target.call("DBSIZE") == options.keys
+            target.call("FLUSHALL")
+            target.settle()
     for name, each in rates.items():
-        text = f"{options.keys:,} small keys from {name}: {statistics.median(each):,.0f} a second"
+        text = f"{options.keys:,} small keys from {name}: {statistics.median(each):,.0f} a second, and {each[0]:,.0f} in the first round"
         print(text, flush=True)
         rig.verdict.expect_in_time(statistics.median(each) >= MIN_KEYS_A_SECOND, text)
-    target = start_server(rig, "target")
     for pattern, what in ("key:*0", "a tenth of the keys"), ("key:*", "all other keys"), ("large", f"a hash of {options.elements:,} fields"):
         seconds, megabytes = time_copy(rig, sources["Heartwood"], target, pattern, TOOL_HEAP)
         print(f"{what}, with a heap of 16 MB: {seconds:.1f} s, and {megabytes} MB of memory", flush=True)

@@ -137,7 +137,7 @@ CHECKS = {
                           "--hashes 20000"),
         "sandbox-speed": Case("beyond_retention", "a sandbox of a million keys answers within 15 seconds", "--keys 100000 --rounds 1"),
         "copy-speed": Case("beyond_retention", "heartwood copy moves 20,000 small keys a second, and a million in a heap of 16 MB",
-                           "--keys 300000 --rounds 1 --elements 200000"),
+                           "--keys 300000 --elements 200000"),
         "csv-speed": Case("changes_tool", "heartwood changes --csv writes 50,000 rows a second, and five times as many in the same memory",
                           "--rows 30000"),
         "field-undo": Case("field_undo", "an undo of one field of 50,000 writes less than 100 KB", "--fields 10000"),

@@ -1,6 +1,5 @@
 package heartwood.tools.copy;
 
-import heartwood.resp.Reply;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.console.Progress;
 import heartwood.tools.importing.RemoteValues;
@@ -9,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the keys of a plan: small ones in batches, and large ones one by one. Confined to one
@@ -29,6 +28,9 @@ final class Copier {
 
   /** Small keys of one shard. */
   private final List<byte[]> batch = new ArrayList<>();
+
+  /** The last batch. Until it ends, it owns the target and the outcome. */
+  private @Nullable Background<Outcome> writing;
 
   private int batchShard;
   private long batchBytes;
@@ -50,6 +52,7 @@ final class Copier {
     try (Progress progress = Progress.beginKeys("copying", plan.keyCount())) {
       plan.forEach(key -> add(key, progress));
       copyBatch(progress);
+      awaitWrites();
     }
     if (!outcome.hasFailures()) {
       journal.delete();
@@ -74,78 +77,53 @@ final class Copier {
     batchBytes += key.bytes();
   }
 
+  /** Reads a batch while the target still writes the one before. */
   private void copyBatch(Progress progress) {
+    List<RemoteValues.Dump> dumps = source.values(batchShard).dump(source.database(), batch);
+    List<@Nullable SmallKey> decoded = new ArrayList<>();
+    dumps.forEach(dump -> decoded.add(SmallKey.of(dump, replaces)));
+    awaitWrites();
     Iterator<byte[]> wanted = batch.iterator();
     List<SmallKey> keys = new ArrayList<>();
-    for (RemoteValues.Dump dump : source.values(batchShard).dump(source.database(), batch)) {
+    for (int i = 0; i < dumps.size(); i++) {
+      RemoteValues.Dump dump = dumps.get(i);
       for (byte[] key = wanted.next(); !Arrays.equals(key, dump.key()); key = wanted.next()) {
         outcome.vanished.add(key);
       }
-      SmallKey key = SmallKey.of(dump);
-      ServerError error = ServerError.of(dump.payload());
-      if (error.is("COMPACTED")) {
-        outcome.failed.add(dump.key(), error.message());
-      } else if (!target.isLiveUntil(dump.expiry())) {
+      SmallKey key = decoded.get(i);
+      if (!target.isLiveUntil(dump.expiry())) {
         outcome.vanished.add(dump.key()); // Writing it would delete a key that it should replace.
-      } else if (key == null) {
-        copyInPages(batchShard, dump.key(), progress);
-      } else {
+      } else if (key != null) {
         keys.add(key);
+      } else if (ServerError.of(dump.payload()).is("COMPACTED")) {
+        outcome.failed.add(dump.key(), ServerError.of(dump.payload()).message());
+      } else {
+        copyInPages(batchShard, dump.key(), progress);
       }
     }
     wanted.forEachRemaining(outcome.vanished::add);
     if (!keys.isEmpty()) {
-      write(keys);
+      writing =
+          Background.start(
+              () -> {
+                new SmallWrites(target, journal, replaces, outcome).write(keys);
+                return outcome;
+              });
     }
     progress.add(batch.size());
     batch.clear();
     batchBytes = 0;
   }
 
-  /** If one key cancels the transaction, halving finds that key. */
-  private void write(List<SmallKey> keys) {
-    List<byte[]> names = keys.stream().map(SmallKey::name).toList();
-    UUID id = UUID.randomUUID();
-    List<List<byte[]>> commands = new ArrayList<>();
-    keys.forEach(key -> commands.addAll(key.commands()));
-    commands.addAll(journal.recordWritten(id, names));
-    Reply reply = target.transactUnlessExists(replaces ? List.of() : names, commands);
-    if (reply instanceof Reply.Array replies) {
-      List<byte[]> written = countWritten(keys, replies.elements().iterator());
-      if (written.size() < keys.size()) {
-        target.transact(journal.recordWritten(id, written));
-      }
-    } else if (ServerError.of(reply).is("EXECUTED")) {
-      outcome.writtenCount += keys.size();
-    } else if (keys.size() > 1) {
-      write(keys.subList(0, keys.size() / 2));
-      write(keys.subList(keys.size() / 2, keys.size()));
-    } else if (reply instanceof Reply.SimpleError error) {
-      outcome.failed.add(names.get(0), error.message());
-    } else {
-      outcome.appeared.add(names.get(0));
+  private void awaitWrites() {
+    if (writing != null) {
+      writing.await();
+      writing = null;
     }
-  }
-
-  /** Returns the keys whose commands have all succeeded. */
-  private List<byte[]> countWritten(List<SmallKey> keys, Iterator<Reply> replies) {
-    List<byte[]> written = new ArrayList<>();
-    for (SmallKey key : keys) {
-      String error = null;
-      for (int i = 0; i < key.commands().size(); i++) {
-        error = replies.next() instanceof Reply.SimpleError failure ? failure.message() : error;
-      }
-      if (error == null) {
-        written.add(key.name());
-      } else {
-        outcome.failed.add(key.name(), error);
-      }
-    }
-    outcome.writtenCount += written.size();
-    return written;
   }
 
   private void copyInPages(int shard, byte[] key, Progress progress) {
+    awaitWrites();
     new LargeKey(source, shard, key, target, new PartialKey(target, journal, progress))
         .copy(replaces, outcome);
   }

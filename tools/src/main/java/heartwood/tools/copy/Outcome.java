@@ -3,7 +3,7 @@ package heartwood.tools.copy;
 import heartwood.tools.console.Plural;
 import java.io.PrintWriter;
 
-/** What a run has done with the keys of its plan. Confined to one thread. */
+/** What a run has done with the keys of its plan. Confined to one thread at a time. */
 final class Outcome {
   final KeyCount appeared = new KeyCount();
   final KeyCount vanished = new KeyCount();

@@ -116,17 +116,21 @@ final class Preview {
     }
     keys = withoutUnsupported(shard, withoutExpired(shard, keys));
     if (!mayWriteAllKeys) {
-      keys = filter(keys, mayWrite(keys), forbidden);
+      keys = withoutForbidden(keys);
     }
-    List<Boolean> isMissing = isMissing(keys);
+    addToPlan(shard, keys, plan);
+  }
+
+  private void addToPlan(int shard, List<byte[]> keys, Plan plan) throws IOException {
+    Background<List<Boolean>> asking = Background.start(() -> isMissing(keys));
+    long[] sizes = KeySizes.of(source.server(shard), source.database(), keys);
+    List<Boolean> isMissing = asking.await();
     for (int i = 0; i < keys.size(); i++) {
       (isMissing.get(i) ? created : replaces ? replaced : kept).add(keys.get(i));
-    }
-    keys = replaces ? keys : filter(keys, isMissing, new KeyCount());
-    long[] sizes = KeySizes.of(source.server(shard), source.database(), keys);
-    for (int i = 0; i < keys.size(); i++) {
-      plan.add(new Plan.Key(shard, keys.get(i), sizes[i]));
-      bytes += sizes[i] == Long.MAX_VALUE ? 0 : sizes[i];
+      if (isMissing.get(i) || replaces) {
+        plan.add(new Plan.Key(shard, keys.get(i), sizes[i]));
+        bytes += sizes[i] == Long.MAX_VALUE ? 0 : sizes[i];
+      }
     }
   }
 
@@ -195,16 +199,17 @@ final class Preview {
         .toList();
   }
 
-  private static List<byte[]> filter(List<byte[]> keys, List<Boolean> stays, KeyCount others) {
-    List<byte[]> staying = new ArrayList<>();
+  private List<byte[]> withoutForbidden(List<byte[]> keys) {
+    List<Boolean> isAllowed = mayWrite(keys);
+    List<byte[]> allowed = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
-      if (stays.get(i)) {
-        staying.add(keys.get(i));
+      if (isAllowed.get(i)) {
+        allowed.add(keys.get(i));
       } else {
-        others.add(keys.get(i));
+        forbidden.add(keys.get(i));
       }
     }
-    return staying;
+    return allowed;
   }
 
   private long foundCount() {

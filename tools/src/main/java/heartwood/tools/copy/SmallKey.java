@@ -20,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // Nothing compares or changes it.
 record SmallKey(byte[] name, List<List<byte[]>> commands) {
-  /** Null if the source has no payload for the key, or one that Heartwood cannot read. */
-  static @Nullable SmallKey of(RemoteValues.Dump dump) {
+  /**
+   * Null if the source has no payload for the key, or one that Heartwood cannot read.
+   *
+   * @param replaces false if the commands run only while the key is missing
+   */
+  static @Nullable SmallKey of(RemoteValues.Dump dump, boolean replaces) {
     if (!(dump.payload() instanceof Reply.BulkString)) {
       return null;
     }
@@ -38,6 +42,9 @@ record SmallKey(byte[] name, List<List<byte[]>> commands) {
       }
     } catch (RdbException e) {
       return null;
+    }
+    if (!replaces && Words.name(collected.all.get(0)).equals("del")) {
+      collected.all.remove(0);
     }
     return new SmallKey(dump.key(), collected.all);
   }

@@ -16,7 +16,7 @@ import java.util.UUID;
 
 /**
  * One database of the cluster that a copy writes. Each transaction runs exactly once, also through
- * a failover. Confined to one thread.
+ * a failover. Confined to one thread at a time.
  */
 final class Target implements AutoCloseable {
   private static final String CLIENT_PREFIX = "heartwood-copy-";

@@ -9,8 +9,8 @@
  *
  * <p>The preview writes the names into a temporary file, so the run takes exactly the keys that
  * were checked, and memory does not grow with them. Each transaction also records its keys in the
- * {@code Journal}, so a repeated run skips them. Everything runs on the main thread. Begin with
- * {@link heartwood.tools.copy.CopyCommand}.
+ * {@code Journal}, so a repeated run skips them. The main thread does all but the {@code
+ * Background} requests. Begin with {@link heartwood.tools.copy.CopyCommand}.
  */
 @NullMarked
 package heartwood.tools.copy;
