@@ -227,7 +227,7 @@ def time_copy(rig: Rig, source: Server, target: Server, pattern: str, java_flags
 
 
 def copy_speed(rig: Rig) -> None:
-    rig.option("--keys", 1_000_000, "small strings and hashes", least=10_000)
+    rig.option("--keys", 400_000, "small strings and hashes", least=10_000)
     rig.option("--elements", 1_000_000, "of one large hash")
     rig.option("--rounds", 3, "for each source")
     options = rig.parse()

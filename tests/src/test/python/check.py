@@ -136,7 +136,7 @@ CHECKS = {
         "diff-cost": Case("many_writes", "heartwood diff sums up 100,000 changed hashes in three seconds, and a million in the same memory",
                           "--hashes 20000"),
         "sandbox-speed": Case("beyond_retention", "a sandbox of a million keys answers within 15 seconds", "--keys 100000 --rounds 1"),
-        "copy-speed": Case("beyond_retention", "heartwood copy moves 20,000 small keys a second, and a million in a heap of 16 MB",
+        "copy-speed": Case("beyond_retention", "heartwood copy moves 20,000 small keys a second between warm nodes, and works in a heap of 16 MB",
                            "--keys 300000 --elements 200000"),
         "csv-speed": Case("changes_tool", "heartwood changes --csv writes 50,000 rows a second, and five times as many in the same memory",
                           "--rows 30000"),
