@@ -329,6 +329,7 @@ class ReleasedRecoveryTest {
         RawConnection client = RawConnection.open(node.port)) {
       if (directory.equals(restored)) {
         client.call("TIMELINE", "UNPIN", "restored"); // The answers may list the pins.
+        client.call("TIMELINE", "UNPIN", "restored-history");
       }
       format.requireAnswers(node);
       ReleasedFormat.requireServing(node);
