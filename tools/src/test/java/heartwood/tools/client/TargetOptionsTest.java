@@ -29,6 +29,7 @@ class TargetOptionsTest {
           "init",
           "cluster",
           "restore",
+          "sandbox",
           "certs",
           "recover",
           "server",
