@@ -11,12 +11,12 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from many_writes import MAX_TOOL_GROWTH, revision
 from rig import HOST, Process, Rig, require, require_linux, run
 from rig.cluster import three_members
-from rig.servers import Node, retry, send_all, start_server
+from rig.servers import Node, retry, revision, send_all, start_server
 from rig.writer import Writer
 
+MAX_TOOL_GROWTH = 1.1
 MIN_ROWS_A_SECOND = 50_000
 GROWTH = 5
 WIDE_FIELDS = 10

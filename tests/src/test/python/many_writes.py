@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 from rig import HOST, Rig, require, require_linux, run
 from rig.heap import await_merges, live_bytes
-from rig.servers import Node, send_all, start_server
+from rig.servers import Node, revision, send_all, start_server
 from rig.writer import Writer
 
 MAX_SECONDS = 2
@@ -22,10 +22,6 @@ TOOL_HEAP = "-Xms16m -Xmx16m -XX:+AlwaysPreTouch -XX:TieredStopAtLevel=1"  # The
 MAX_TOOL_GROWTH = 1.1
 HASHES_A_SCRIPT = 1000
 SET_PRICES = "for n = ARGV[1], ARGV[2] do redis.call('HSET', 'product:' .. n, 'price', (100 + n % 900) * ARGV[3], 'stock', 5) end"
-
-
-def revision(node: Node) -> str:
-    return f"@{node.call('TIMELINE', 'NOW')[0]}"
 
 
 def write_singly(node: Node, count: int) -> None:

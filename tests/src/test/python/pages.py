@@ -8,8 +8,8 @@ from rig import ROOT, Process, Rig, require, require_linux, run
 from rig.browser import Browser, Page
 from rig.cluster import init_cluster
 from rig.firefox import Firefox
+from rig.manual import NGINX
 from rig.servers import retry
-from second_year import NGINX
 
 HOSTS = "127.0.0.11", "127.0.0.12", "127.0.0.13"
 PROXY_HOST = "127.0.0.10"

@@ -18,7 +18,7 @@ from typing import Any
 import redis
 
 from rig import ROOT, Rig, require, require_linux, run
-from rig.manual import Operator, blocks, commands
+from rig.manual import NGINX, Operator, blocks, commands
 from rig.network import create_network, is_isolated, run_isolated
 from rig.writer import Writer
 
@@ -29,9 +29,6 @@ PORT, ADMIN_PORT = 6379, 6382
 STEPS = ["nginx", "renewal", "new-ca", "rotation", "lost-password", "learner", "replacement", "undo", "defrag", "restore"]
 STEPS_THAT_STOP_NODES = ["lost-password", "replacement", "restore"]
 WRITES_PER_CONNECTION = 20
-NGINX = """daemon off; master_process off; pid nginx.pid; events {}
-http { access_log off; client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
-%s }"""
 
 
 def second_year(rig: Rig) -> None:

@@ -6,6 +6,11 @@ import textwrap
 from rig import BOUND_SECONDS, ROOT, Process, Rig, run
 from rig.network import Machine
 
+# The rest of a configuration, around a server block of the manual.
+NGINX = """daemon off; master_process off; pid nginx.pid; events {}
+http { access_log off; client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+%s }"""
+
 
 def blocks(page: str, heading: str, language: str = "sh") -> list[str]:
     """The code blocks of one language between a heading and the next one."""

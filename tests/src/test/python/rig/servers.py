@@ -221,6 +221,10 @@ def force_checkpoint(*nodes: Server, then_idle_seconds: int = 0) -> None:
         node.call("CONFIG", "SET", "checkpoint-idle-seconds", then_idle_seconds)
 
 
+def revision(node: Node) -> str:
+    return f"@{node.call('TIMELINE', 'NOW')[0]}"
+
+
 def send_all(node: Server, commands: Iterable[Sequence[object]]) -> None:
     """Pipelines the commands, which must all succeed."""
     remaining = iter(commands)
