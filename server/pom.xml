@@ -143,7 +143,7 @@
       <resource>
         <directory>src/main/resources</directory>
         <excludes>
-          <exclude>heartwood/server/build.properties</exclude>
+          <exclude>heartwood/server/report/build.properties</exclude>
         </excludes>
       </resource>
       <resource>
@@ -151,7 +151,7 @@
         <directory>src/main/resources</directory>
         <filtering>true</filtering>
         <includes>
-          <include>heartwood/server/build.properties</include>
+          <include>heartwood/server/report/build.properties</include>
         </includes>
       </resource>
     </resources>
@@ -169,6 +169,7 @@
                 <root>${project.basedir}/../tests/src/main/java</root>
               </compileSourceRoots>
               <testIncludes>
+                <include>heartwood/engine/**/*.java</include>
                 <include>heartwood/server/**/*.java</include>
                 <include>heartwood/tests/cluster/*.java</include>
               </testIncludes>

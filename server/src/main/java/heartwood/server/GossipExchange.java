@@ -1,10 +1,10 @@
 package heartwood.server;
 
 import heartwood.raft.message.NodeId;
+import heartwood.server.admin.status.ClusterState;
 import heartwood.server.auth.PasswordSharing;
 import heartwood.server.auth.UserSharing;
 import heartwood.server.net.peer.PeerGossip;
-import heartwood.server.status.ClusterState;
 
 /**
  * Makes the gossip that this node sends, and passes on the gossip that it receives. Confined to the

@@ -1,15 +1,15 @@
 package heartwood.server;
 
+import heartwood.engine.keyspace.CommandContext;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.settings.CacheSettings;
+import heartwood.engine.types.DataTypes;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.Directives;
-import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.StandingWarnings;
-import heartwood.server.types.DataTypes;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;

@@ -1,5 +1,6 @@
 package heartwood.server;
 
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.raft.core.CoreOptions;
 import heartwood.raft.message.Member;
 import heartwood.raft.node.LeaderLease;
@@ -10,10 +11,9 @@ import heartwood.server.config.FirstValues;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
-import heartwood.server.directory.NodeData;
+import heartwood.server.disk.directory.NodeData;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.DispatchSettings;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.read.Readers.Policy;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -2,17 +2,23 @@ package heartwood.server;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.acl.Logins;
+import heartwood.engine.command.acl.UserTable;
 import heartwood.raft.message.Member;
 import heartwood.raft.node.DivergenceException;
+import heartwood.server.admin.status.OwnAddress;
 import heartwood.server.auth.ConfiguredUsers;
 import heartwood.server.auth.LastConfiguration;
 import heartwood.server.auth.ListedUsers;
 import heartwood.server.auth.OpenAccess;
 import heartwood.server.auth.PasswordSharing;
 import heartwood.server.auth.UserSharing;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.acl.Logins;
-import heartwood.server.command.acl.UserTable;
+import heartwood.server.cluster.founding.ClusterIds;
+import heartwood.server.command.NodeCommands;
+import heartwood.server.command.NodeServices;
+import heartwood.server.command.ReportCommand;
+import heartwood.server.command.Shard;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.DumpSettings;
@@ -20,23 +26,21 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.DirectoryModes;
-import heartwood.server.directory.NodeData;
-import heartwood.server.directory.SalvageAdvice;
-import heartwood.server.directory.UnusableDirectoryException;
-import heartwood.server.founding.ClusterIds;
-import heartwood.server.local.NodeCommands;
-import heartwood.server.local.NodeServices;
-import heartwood.server.local.ReportCommand;
-import heartwood.server.local.Shard;
-import heartwood.server.recovery.SelfRepair;
+import heartwood.server.disk.directory.DirectoryModes;
+import heartwood.server.disk.directory.NodeData;
+import heartwood.server.disk.directory.SalvageAdvice;
+import heartwood.server.disk.directory.UnusableDirectoryException;
+import heartwood.server.disk.recovery.SelfRepair;
+import heartwood.server.reconcile.FirstValueCheck;
+import heartwood.server.reconcile.TraitAdoption;
+import heartwood.server.reconcile.UserRemoval;
+import heartwood.server.reconcile.VersionWarnings;
 import heartwood.server.replication.apply.FailedEntry;
 import heartwood.server.start.CannotStartException;
 import heartwood.server.start.FirstStart;
 import heartwood.server.start.LeaderSearch;
 import heartwood.server.start.PortGuide;
 import heartwood.server.start.StartCheck;
-import heartwood.server.status.OwnAddress;
 import heartwood.server.threads.Daemons;
 import heartwood.server.threads.Relay;
 import heartwood.server.trace.SpanSink;
@@ -236,7 +240,7 @@ public final class ServerNode implements AutoCloseable {
     core =
         new NodeCore(config, clock, data, toGossip, () -> toRivals.get().side(), this::onFailure);
     toCore.connect(core);
-    TraitAdoption.attachTo(core);
+    TraitAdoption.attachTo(core.engine.state().applied(), config, core.network.clients());
     observability = new Observability(core);
     sentinel = new SentinelService(core, observability.clusterState);
     core.engine
@@ -261,7 +265,9 @@ public final class ServerNode implements AutoCloseable {
             lastConfiguration,
             config);
     listedUsers = new ListedUsers(data.directory(), config.current());
-    userRemoval = new UserRemoval(core, users, listedUsers, password.disk());
+    userRemoval =
+        new UserRemoval(
+            core.node, core.engine, data.warnings(), users, listedUsers, password.disk());
     core.engine
         .logins()
         .attachTo(

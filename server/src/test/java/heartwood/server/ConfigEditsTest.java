@@ -3,8 +3,8 @@ package heartwood.server;
 import static heartwood.server.FirstValuesTest.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.history.DiskLimit;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.history.DiskLimit;
 import heartwood.testsupport.SingleNode;
 import java.nio.file.Files;
 import java.nio.file.Path;

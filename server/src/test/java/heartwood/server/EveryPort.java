@@ -2,8 +2,8 @@ package heartwood.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
 import heartwood.server.config.MemberAddress;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.FreePorts;

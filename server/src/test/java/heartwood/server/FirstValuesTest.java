@@ -2,9 +2,10 @@ package heartwood.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.reconcile.FirstValueCheck;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.LogLines;

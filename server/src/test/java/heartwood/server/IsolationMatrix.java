@@ -2,15 +2,15 @@ package heartwood.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.TenantRequests;
+import heartwood.engine.command.script.Sha1;
+import heartwood.engine.command.spec.CommandFlag;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.server.EveryPort.Kind;
 import heartwood.server.EveryPort.Port;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.TenantRequests;
-import heartwood.server.command.script.Sha1;
-import heartwood.server.command.spec.CommandFlag;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.version.ClusterVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;

@@ -9,14 +9,14 @@ import static heartwood.server.IsolationMatrix.Harm.SHOWS_OLD_VALUE;
 import static heartwood.server.IsolationMatrix.Harm.STOPS_WRITERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.CommandAction;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.AclCategory;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.server.EveryPort.Kind;
 import heartwood.server.EveryPort.Port;
 import heartwood.server.IsolationMatrix.Finding;
 import heartwood.server.IsolationMatrix.Harm;
-import heartwood.server.command.CommandAction;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.AclCategory;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;

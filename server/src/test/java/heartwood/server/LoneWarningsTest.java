@@ -2,6 +2,7 @@ package heartwood.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.clock.AdjustableClock;
 import heartwood.server.config.ConfigReader;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;

@@ -2,14 +2,14 @@ package heartwood.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.RandomRequests;
-import heartwood.server.command.spec.ArgumentDoc;
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.RandomRequests;
+import heartwood.engine.command.spec.ArgumentDoc;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.types.DataCommands;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.types.DataCommands;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.RedisFiles;
+import heartwood.server.disk.directory.RedisFiles;
 import heartwood.testsupport.LogLines;
 import java.net.InetAddress;
 import java.net.Socket;

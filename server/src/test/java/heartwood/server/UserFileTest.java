@@ -3,10 +3,10 @@ package heartwood.server;
 import static heartwood.server.FirstValuesTest.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.server.auth.ConfiguredUsers;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.report.NodeReport.Warning;
-import heartwood.server.version.ClusterVersion;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.LogLines;
 import heartwood.testsupport.SingleNode;

@@ -3,7 +3,7 @@
  * revisions. {@code Tables}, below it, is what the store asks of a disk.
  *
  * <pre>
- *   server.keyspace
+ *   engine.keyspace
  *        │  Store: WriteTxn, ReadTxn, Cursor, Row, Applied
  *   storage.version ······· overlay, checkpoint
  *        │  Tables: TablesWriter, TablesReader, TableCursor

@@ -1,9 +1,9 @@
 package heartwood.tools;
 
-import heartwood.server.BuildInfo;
 import heartwood.server.StartException;
 import heartwood.server.config.Deployment;
-import heartwood.server.directory.UnusableDirectoryException;
+import heartwood.server.disk.directory.UnusableDirectoryException;
+import heartwood.server.report.BuildInfo;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.tools.backup.ArchiveCommand;

@@ -3,7 +3,7 @@ package heartwood.tools;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.BuildInfo;
+import heartwood.server.report.BuildInfo;
 import heartwood.testsupport.NewThread;
 import heartwood.testsupport.Printed;
 import heartwood.tools.console.ExitCode;

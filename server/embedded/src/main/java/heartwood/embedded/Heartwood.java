@@ -1,8 +1,8 @@
 package heartwood.embedded;
 
-import heartwood.server.AdjustableClock;
-import heartwood.server.CampaignTurns;
 import heartwood.server.ServerNode;
+import heartwood.server.clock.AdjustableClock;
+import heartwood.server.cluster.leadership.CampaignTurns;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.storage.Directories;
@@ -200,7 +200,7 @@ public final class Heartwood implements AutoCloseable {
   private EmbeddedNode elect(List<EmbeddedNode> candidates) {
     long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
     CampaignTurns turns =
-        new CampaignTurns(candidates.stream().map(EmbeddedNode::control).toList());
+        new CampaignTurns(turn -> candidates.get(turn % candidates.size()).control().campaign());
     for (; ; pause("a leader", deadlineNanos)) {
       List<EmbeddedNode> leaders =
           candidates.stream().filter(each -> each.control().node().isLeader()).toList();

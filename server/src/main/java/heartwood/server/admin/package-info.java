@@ -1,20 +1,14 @@
 /**
- * The admin port: serves a node's status to operators and monitoring tools over HTTP.
+ * What an operator sees of a running node. Nothing below this package depends on it, except for the
+ * start.
  *
- * <pre>
- *   GET /v1/status   ─┐                 ┌─ JsonText ──── NodeReporter (server.status)
- *   GET /v1/events   ─┤  AdminHandler   ├─ EventStream, EventRelay
- *   GET /metrics     ─┼─►  AccessRules ─┼─ Metrics ───── NodeStatistics, ClusterView
- *   GET /livez       ─┤                 ├─ HealthChecks
- *   GET /            ─┘                 └─ Page
- * </pre>
+ * <ul>
+ *   <li>{@code status}: reads the running parts, and fills in the records of {@code server.report}.
+ *   <li>{@code http}: serves those records on the admin port, as JSON, metrics and pages.
+ *   <li>{@code fault}: causes failures on request, with the directive {@code dev}.
+ * </ul>
  *
- * <p>All of it runs on one event loop of its own, so that a slow browser or a large answer holds up
- * neither Raft nor clients. It reads what {@code server.report} offers. Only POST changes
- * something: {@code /v1/command} and {@code /v1/commands} pass commands to the node's proxy port,
- * and {@code /v1/fault} injects a fault if {@code dev} is set.
- *
- * <p>The only package that knows HTTP. Begin with {@link heartwood.server.admin.AdminServer}.
+ * <p>INFO and the other commands that show the same records are in {@code server.command}.
  */
 @NullMarked
 package heartwood.server.admin;

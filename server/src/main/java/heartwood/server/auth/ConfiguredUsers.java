@@ -1,17 +1,17 @@
 package heartwood.server.auth;
 
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.Login;
-import heartwood.server.command.acl.Logins;
-import heartwood.server.command.acl.RuleException;
-import heartwood.server.command.acl.Rules;
-import heartwood.server.command.acl.User;
-import heartwood.server.command.acl.UserLines;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Login;
+import heartwood.engine.command.acl.Logins;
+import heartwood.engine.command.acl.RuleException;
+import heartwood.engine.command.acl.Rules;
+import heartwood.engine.command.acl.User;
+import heartwood.engine.command.acl.UserLines;
+import heartwood.engine.users.PasswordHash;
+import heartwood.server.command.AclFile;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.local.AclFile;
-import heartwood.server.users.PasswordHash;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package heartwood.server.auth;
 
 import static heartwood.server.auth.LastConfiguration.USER;
 
-import heartwood.server.command.Login;
-import heartwood.server.command.acl.Logins;
-import heartwood.server.command.acl.User;
-import heartwood.server.command.acl.UserTable;
-import heartwood.server.users.PasswordChange;
+import heartwood.engine.command.Login;
+import heartwood.engine.command.acl.Logins;
+import heartwood.engine.command.acl.User;
+import heartwood.engine.command.acl.UserTable;
+import heartwood.engine.users.PasswordChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package heartwood.server.auth;
 
+import heartwood.engine.users.PasswordHash;
 import heartwood.server.config.ConfigFile;
-import heartwood.server.directory.NodeFile;
-import heartwood.server.users.PasswordHash;
+import heartwood.server.disk.directory.NodeFile;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

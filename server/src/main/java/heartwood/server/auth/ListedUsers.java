@@ -2,12 +2,12 @@ package heartwood.server.auth;
 
 import static heartwood.server.auth.LastConfiguration.USER;
 
-import heartwood.server.command.Login;
-import heartwood.server.command.acl.User;
-import heartwood.server.command.acl.UserTable;
+import heartwood.engine.command.Login;
+import heartwood.engine.command.acl.User;
+import heartwood.engine.command.acl.UserTable;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeFile;
+import heartwood.server.disk.directory.NodeFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

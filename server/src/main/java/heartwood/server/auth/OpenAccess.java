@@ -2,7 +2,8 @@ package heartwood.server.auth;
 
 import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
 
-import heartwood.server.command.acl.Logins;
+import heartwood.engine.command.acl.Logins;
+import heartwood.engine.users.PasswordChange;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.ConfigFile;
 import heartwood.server.config.Container;
@@ -10,11 +11,10 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
+import heartwood.server.disk.directory.NodeData;
 import heartwood.server.report.Refusal;
 import heartwood.server.report.Refusals;
 import heartwood.server.report.StandingWarnings;
-import heartwood.server.users.PasswordChange;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.file.Files;

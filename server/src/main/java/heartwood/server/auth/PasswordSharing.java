@@ -1,18 +1,19 @@
 package heartwood.server.auth;
 
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Connection;
+import heartwood.engine.command.HeldException;
+import heartwood.engine.users.PasswordChange;
+import heartwood.engine.users.PasswordHash;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.CommandException;
-import heartwood.server.command.Connection;
-import heartwood.server.command.HeldException;
+import heartwood.server.command.SharedPassword;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.local.SharedPassword;
+import heartwood.server.disk.directory.PasswordFile;
 import heartwood.server.report.Incidents;
 import heartwood.server.threads.Daemons;
-import heartwood.server.users.PasswordChange;
-import heartwood.server.users.PasswordHash;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.file.Path;

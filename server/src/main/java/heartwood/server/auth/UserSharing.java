@@ -1,16 +1,16 @@
 package heartwood.server.auth;
 
+import heartwood.engine.command.Connection;
+import heartwood.engine.command.acl.Logins;
+import heartwood.engine.command.acl.UserSpread;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.Connection;
-import heartwood.server.command.acl.Logins;
-import heartwood.server.command.acl.UserSpread;
+import heartwood.server.cluster.leadership.LeadershipView;
+import heartwood.server.command.ClientRegistry;
 import heartwood.server.config.FirstValues;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.AccessCheck;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.leadership.LeadershipView;
-import heartwood.server.local.ClientRegistry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.UserProgress;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package heartwood.server.config;
 
-import heartwood.server.command.CommandException;
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.settings.CacheSettings;
 import java.util.List;
 import java.util.Locale;
 

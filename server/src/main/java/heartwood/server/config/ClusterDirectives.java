@@ -10,7 +10,7 @@ import static heartwood.server.config.ValueType.port;
 import static heartwood.server.config.ValueType.text;
 import static heartwood.server.config.ValueType.yesNo;
 
-import heartwood.server.version.ClusterVersion;
+import heartwood.engine.version.ClusterVersion;
 import java.util.List;
 
 /** The directives about members, elections and the consistency of reads. */

@@ -1,6 +1,6 @@
 package heartwood.server.config;
 
-import heartwood.server.unicode.Lookalikes;
+import heartwood.engine.unicode.Lookalikes;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;

@@ -1,8 +1,8 @@
 package heartwood.server.config;
 
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.users.PasswordHash;
 import heartwood.resp.ByteText;
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.users.PasswordHash;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package heartwood.server.config;
 
-import heartwood.server.command.settings.PatternDoubt;
-import heartwood.server.command.settings.SettingText;
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.keyspace.settings.DataTraits;
-import heartwood.server.keyspace.settings.PatternList;
-import heartwood.server.version.Feature;
+import heartwood.engine.command.settings.PatternDoubt;
+import heartwood.engine.command.settings.SettingText;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.settings.DataTraits;
+import heartwood.engine.keyspace.settings.PatternList;
+import heartwood.engine.version.Feature;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

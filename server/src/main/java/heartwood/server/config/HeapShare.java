@@ -1,6 +1,6 @@
 package heartwood.server.config;
 
-import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 
 /** Configures a node that has only a part of the heap, beside others in one process. Stateless. */
 public final class HeapShare {

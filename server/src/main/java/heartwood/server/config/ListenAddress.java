@@ -1,6 +1,6 @@
 package heartwood.server.config;
 
-import heartwood.server.keyspace.settings.DataTraits;
+import heartwood.engine.keyspace.settings.DataTraits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

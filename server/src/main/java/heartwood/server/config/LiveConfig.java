@@ -1,6 +1,6 @@
 package heartwood.server.config;
 
-import heartwood.server.keyspace.settings.DataTraits;
+import heartwood.engine.keyspace.settings.DataTraits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

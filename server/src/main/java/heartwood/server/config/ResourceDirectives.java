@@ -6,6 +6,7 @@ import static heartwood.server.config.ValueType.keyEvents;
 import static heartwood.server.config.ValueType.memory;
 import static heartwood.server.config.ValueType.outputLimits;
 
+import heartwood.engine.keyspace.NotificationFlags;
 import heartwood.server.keyspace.KeyEventFlags;
 
 /** The directives about buffers, notifications and the use of CPUs. */
@@ -29,7 +30,7 @@ public interface ResourceDirectives {
           .help("Maximum bytes of pending replies to one client, by class.");
   Directive<KeyEventFlags> NOTIFY_KEYSPACE_EVENTS =
       RESOURCE_GROUP
-          .live(KeyEventFlags.NAME, keyEvents(), "")
+          .live(NotificationFlags.NAME, keyEvents(), "")
           .sameOnAllNodes()
           .help(
               "Keyspace notifications to publish, as letters; CONFIG SET changes them on all nodes.");

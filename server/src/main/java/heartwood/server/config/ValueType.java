@@ -1,12 +1,13 @@
 package heartwood.server.config;
 
-import heartwood.server.command.CommandException;
-import heartwood.server.command.settings.SettingText;
-import heartwood.server.command.settings.SharedSetting;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.settings.SettingText;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.NotificationFlags;
+import heartwood.engine.keyspace.settings.PatternList;
+import heartwood.engine.users.PasswordHash;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.server.keyspace.KeyEventFlags;
-import heartwood.server.keyspace.settings.PatternList;
-import heartwood.server.users.PasswordHash;
-import heartwood.server.version.ClusterVersion;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -363,11 +364,11 @@ abstract class ValueType<T> {
     return new ValueType<>("LETTERS") {
       @Override
       KeyEventFlags parse(List<String> words) throws ConfigException {
-        KeyEventFlags flags = KeyEventFlags.parse(String.join(" ", words));
+        NotificationFlags flags = NotificationFlags.parse(String.join(" ", words));
         if (flags == null) {
-          throw new ConfigException(KeyEventFlags.INVALID);
+          throw new ConfigException(NotificationFlags.INVALID);
         }
-        return flags;
+        return new KeyEventFlags(flags);
       }
     };
   }

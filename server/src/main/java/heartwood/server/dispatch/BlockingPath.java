@@ -2,11 +2,13 @@ package heartwood.server.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockingRequest;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockingRequest;
-import heartwood.server.command.CommandException;
-import heartwood.server.command.CommandSpec;
+import heartwood.server.cluster.leadership.LeaderWait;
 import heartwood.server.dispatch.client.BlockedState;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
@@ -14,8 +16,6 @@ import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.WaitedKey;
-import heartwood.server.keyspace.limit.KeptMemory;
-import heartwood.server.leadership.LeaderWait;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Ticket;
 import heartwood.server.report.CommandObserver;

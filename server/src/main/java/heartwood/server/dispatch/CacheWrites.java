@@ -1,12 +1,12 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.cache.CacheStatus;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.command.spec.KeyPositions;
+import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.resp.Request;
-import heartwood.server.cache.CacheStatus;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.keyspace.settings.CacheSettings;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.space.CacheLimits;
 import java.util.stream.IntStream;

@@ -1,7 +1,7 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.keyspace.settings.DataTraits;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.server.replication.read.Readers;
 import java.util.Map;
 import java.util.function.BooleanSupplier;

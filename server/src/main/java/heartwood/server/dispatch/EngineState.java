@@ -1,16 +1,16 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.keyspace.limit.KeptMemory;
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.keyspace.statistics.KeyspaceCounters;
+import heartwood.engine.pubsub.MessageExchange;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
-import heartwood.server.command.CommandTable;
+import heartwood.server.cluster.leadership.Leadership;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.LogTimeAdvancer;
-import heartwood.server.keyspace.limit.KeptMemory;
-import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.keyspace.statistics.KeyspaceCounters;
-import heartwood.server.leadership.Leadership;
-import heartwood.server.leadership.LeadershipView;
-import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.replication.LogClock;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.apply.ReplicatedKeyspace;

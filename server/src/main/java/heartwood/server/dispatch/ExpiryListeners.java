@@ -1,10 +1,10 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.pubsub.ChannelKind;
+import heartwood.engine.pubsub.SubscriberRegistry;
+import heartwood.engine.tracking.TrackingTable;
 import heartwood.raft.node.NodeClock;
-import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.tracking.TrackingTable;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,7 +1,7 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.CommandSpec;
 import heartwood.resp.Request;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.client.DispatchedClient;
 
 /** Sends commands to the leader that this node may not answer itself. Each event loop has one. */

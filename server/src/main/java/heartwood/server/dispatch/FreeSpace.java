@@ -1,12 +1,12 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CarriedCommands;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.OnceRequest;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.OnceRequest;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.SpaceLimiter;
 import heartwood.server.space.StateSpace;

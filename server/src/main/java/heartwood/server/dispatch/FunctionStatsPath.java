@@ -1,18 +1,18 @@
 package heartwood.server.dispatch;
 
-import static heartwood.server.command.ReplyParts.field;
+import static heartwood.engine.command.ReplyParts.field;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.acl.Users;
+import heartwood.engine.command.script.FunctionStats;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.keyspace.script.FunctionLibraries;
 import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Caller;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.acl.Users;
-import heartwood.server.command.script.FunctionStats;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.replication.apply.KeyspaceStatistics;
 import heartwood.server.report.LongScript;
 import heartwood.server.report.LongScripts;

@@ -2,11 +2,11 @@ package heartwood.server.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.cluster.leadership.LeaderWait;
+import heartwood.server.cluster.leadership.Leadership;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.leadership.LeaderWait;
-import heartwood.server.leadership.Leadership;
-import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.apply.AppliedView;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,19 +1,19 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.HistoryRead;
+import heartwood.engine.command.Moment;
 import heartwood.resp.Request;
-import heartwood.server.command.CommandException;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.HistoryRead;
-import heartwood.server.command.Moment;
+import heartwood.server.cluster.leadership.LeaderWait;
+import heartwood.server.cluster.leadership.Leadership;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.PendingBytes;
-import heartwood.server.leadership.LeaderWait;
-import heartwood.server.leadership.Leadership;
-import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
 import java.util.concurrent.TimeUnit;
 

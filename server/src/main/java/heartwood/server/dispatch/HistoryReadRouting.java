@@ -1,7 +1,7 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.command.HistoryRead;
-import heartwood.server.command.Moment;
+import heartwood.engine.command.HistoryRead;
+import heartwood.engine.command.Moment;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.replication.apply.AppliedView;
 import java.util.function.LongSupplier;

@@ -1,18 +1,18 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandAction.PubSub;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.PubSubCommand.Call;
+import heartwood.engine.keyspace.name.Slots;
+import heartwood.engine.pubsub.PubSubRequest;
+import heartwood.engine.pubsub.PubSubRequest.Kind;
+import heartwood.engine.pubsub.SubscriberCounts;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandAction.PubSub;
-import heartwood.server.command.CommandException;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.PubSubCommand.Call;
+import heartwood.server.cluster.leadership.Leadership;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.keyspace.name.Slots;
-import heartwood.server.leadership.Leadership;
-import heartwood.server.pubsub.PubSubRequest;
-import heartwood.server.pubsub.PubSubRequest.Kind;
-import heartwood.server.pubsub.SubscriberCounts;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.CommandAction.InTransaction;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.OnceRequest;
+import heartwood.engine.command.once.Fingerprint;
+import heartwood.engine.command.spec.CommandFlag;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.resp.Request;
-import heartwood.server.command.CommandAction.InTransaction;
-import heartwood.server.command.CommandException;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.OnceRequest;
-import heartwood.server.command.once.Fingerprint;
-import heartwood.server.command.spec.CommandFlag;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import java.util.Locale;
 

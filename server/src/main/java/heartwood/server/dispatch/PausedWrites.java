@@ -1,12 +1,12 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.command.CarriedCommands;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.acl.UserWrites;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.acl.UserWrites;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.ScriptLookup;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.pubsub.MessageExchange;
+import heartwood.engine.pubsub.MessagePace;
 import heartwood.resp.Request;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.pubsub.MessageExchange;
-import heartwood.server.pubsub.MessagePace;
 import heartwood.server.replication.CommandBatch;
 import java.util.LinkedHashSet;
 import java.util.Set;

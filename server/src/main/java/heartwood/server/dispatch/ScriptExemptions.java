@@ -1,14 +1,14 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.OnceRequest;
+import heartwood.engine.command.script.ScriptFlags;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.resp.Request;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.OnceRequest;
-import heartwood.server.command.script.ScriptFlags;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ScriptLookup;
 import heartwood.server.dispatch.client.ScriptLookup.Call;
-import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,16 +1,16 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.OnceRequest;
+import heartwood.engine.command.SlicedDrop;
+import heartwood.engine.command.SlicedRewind;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.keyspace.job.JobLimits;
 import heartwood.resp.Request;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.OnceRequest;
-import heartwood.server.command.SlicedDrop;
-import heartwood.server.command.SlicedRewind;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.SlicedWrite;
 import java.util.function.Supplier;

@@ -1,11 +1,11 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.KeyPositions;
+import heartwood.engine.keyspace.name.Slots;
 import heartwood.resp.Request;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.keyspace.name.Slots;
 import java.util.function.BooleanSupplier;
 
 /** Finds the slot of a command's keys. Confined to an event loop, because it reuses its buffer. */

@@ -1,21 +1,21 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.OnceRequest;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.command.spec.KeyPositions;
+import heartwood.engine.command.tracking.AttributedCommands;
+import heartwood.engine.tracking.Tracking;
+import heartwood.engine.tracking.TrackingOptions;
+import heartwood.engine.tracking.TrackingOptions.Mode;
+import heartwood.engine.tracking.TrackingTable;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.OnceRequest;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.command.tracking.AttributedCommands;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.KeysInFlight;
-import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.tracking.Tracking;
-import heartwood.server.tracking.TrackingOptions;
-import heartwood.server.tracking.TrackingOptions.Mode;
-import heartwood.server.tracking.TrackingTable;
 
 /**
  * Records the keys that clients with CLIENT TRACKING are about to read, and marks the writes of

@@ -1,10 +1,10 @@
 package heartwood.server.dispatch;
 
+import heartwood.engine.command.ClientPause;
+import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.raft.core.SplitMix64;
-import heartwood.server.command.ClientPause;
 import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.dispatch.turns.TrialHost;
-import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.read.Trial;

@@ -1,17 +1,17 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.command.CommandAction;
-import heartwood.server.command.CommandAction.ChangeMembers;
-import heartwood.server.command.CommandAction.InTransaction;
-import heartwood.server.command.CommandAction.InTransaction.Step;
-import heartwood.server.command.CommandAction.OnConnection;
-import heartwood.server.command.CommandSpec;
+import heartwood.engine.command.CommandAction;
+import heartwood.engine.command.CommandAction.ChangeMembers;
+import heartwood.engine.command.CommandAction.InTransaction;
+import heartwood.engine.command.CommandAction.InTransaction.Step;
+import heartwood.engine.command.CommandAction.OnConnection;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.version.ClusterVersion;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.version.ClusterVersion;
 import org.jspecify.annotations.Nullable;
 
 /** The part of {@link Admission} that concerns the cluster version. Confined to an event loop. */

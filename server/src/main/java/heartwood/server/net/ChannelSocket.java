@@ -1,6 +1,6 @@
 package heartwood.server.net;
 
-import heartwood.server.command.RawOutput;
+import heartwood.engine.command.RawOutput;
 import heartwood.server.net.connection.ClientSocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

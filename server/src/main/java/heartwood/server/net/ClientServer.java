@@ -1,7 +1,7 @@
 package heartwood.server.net;
 
-import heartwood.server.command.PortKind;
-import heartwood.server.command.acl.Logins;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.command.acl.Logins;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.NetworkRules;

@@ -1,15 +1,15 @@
 package heartwood.server.net;
 
+import heartwood.engine.command.RedisText;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.ProtocolException;
 import heartwood.resp.Reply;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
-import heartwood.server.command.RedisText;
 import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.net.reply.HeapReservation;
 import heartwood.server.net.reply.Outboxes;
 import heartwood.server.net.socket.Sockets;

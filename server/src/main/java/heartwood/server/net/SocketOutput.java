@@ -1,6 +1,6 @@
 package heartwood.server.net;
 
-import heartwood.server.command.RawOutput;
+import heartwood.engine.command.RawOutput;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

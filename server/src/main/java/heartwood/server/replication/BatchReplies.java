@@ -1,9 +1,9 @@
 package heartwood.server.replication;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
 import heartwood.resp.ReplySink;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
 import heartwood.server.report.CallRecorder;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.trace.SpanIds;

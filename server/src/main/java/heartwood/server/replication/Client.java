@@ -1,7 +1,7 @@
 package heartwood.server.replication;
 
+import heartwood.engine.command.Caller;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Caller;
 import heartwood.server.trace.SpanIds;
 import heartwood.storage.Sender;
 import org.jspecify.annotations.Nullable;

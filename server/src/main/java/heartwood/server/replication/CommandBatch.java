@@ -1,14 +1,14 @@
 package heartwood.server.replication;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.HistoryRead;
+import heartwood.engine.command.Moment;
+import heartwood.engine.command.OnceRequest;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.keyspace.author.Author;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.HistoryRead;
-import heartwood.server.command.Moment;
-import heartwood.server.command.OnceRequest;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.keyspace.author.Author;
 import heartwood.server.trace.SpanIds;
 import heartwood.storage.Sender;
 import java.util.ArrayList;

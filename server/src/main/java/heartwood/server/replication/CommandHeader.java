@@ -1,9 +1,9 @@
 package heartwood.server.replication;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Login;
+import heartwood.engine.keyspace.OnceToken;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Login;
-import heartwood.server.keyspace.OnceToken;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package heartwood.server.replication;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.raft.node.Proposal;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.keyspace.settings.DataTraits;
 import java.io.ByteArrayOutputStream;
 import java.util.Collections;
 import java.util.List;

@@ -1,15 +1,15 @@
 package heartwood.server.replication;
 
-import heartwood.server.command.CommandExecutor;
-import heartwood.server.command.acl.Users;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.RecentScripts;
-import heartwood.server.keyspace.RevisionGaps;
-import heartwood.server.keyspace.Rights;
-import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.search.index.Indexer;
-import heartwood.server.search.vector.VectorCopy;
-import heartwood.server.types.DataTypes;
+import heartwood.engine.command.CommandExecutor;
+import heartwood.engine.command.acl.Users;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.RecentScripts;
+import heartwood.engine.keyspace.RevisionGaps;
+import heartwood.engine.keyspace.Rights;
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.search.index.Indexer;
+import heartwood.engine.search.vector.VectorCopy;
+import heartwood.engine.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;

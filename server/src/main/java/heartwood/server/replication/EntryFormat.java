@@ -1,9 +1,9 @@
 package heartwood.server.replication;
 
+import heartwood.engine.keyspace.settings.DataTraits;
+import heartwood.engine.version.ClusterVersion;
+import heartwood.engine.version.Feature;
 import heartwood.raft.message.MalformedException;
-import heartwood.server.keyspace.settings.DataTraits;
-import heartwood.server.version.ClusterVersion;
-import heartwood.server.version.Feature;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 

@@ -2,7 +2,7 @@ package heartwood.server.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartwood.server.version.Feature;
+import heartwood.engine.version.Feature;
 import heartwood.storage.Sender;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package heartwood.server.replication;
 
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.history.DiskLimit;
 import heartwood.raft.node.Proposal;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.history.DiskLimit;
 import heartwood.storage.Sender;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

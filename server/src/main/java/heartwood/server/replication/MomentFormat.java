@@ -1,6 +1,6 @@
 package heartwood.server.replication;
 
-import heartwood.server.command.Moment;
+import heartwood.engine.command.Moment;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,8 +1,8 @@
 package heartwood.server.replication;
 
-import heartwood.server.command.CommandExecutor;
-import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.engine.command.CommandExecutor;
+import heartwood.engine.keyspace.CommandContext;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,7 +1,7 @@
 package heartwood.server.replication;
 
-import heartwood.server.command.CommandTable;
-import heartwood.server.history.SpaceUse;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.history.SpaceUse;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

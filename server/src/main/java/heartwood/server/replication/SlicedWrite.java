@@ -1,15 +1,15 @@
 package heartwood.server.replication;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.InternalCommand;
+import heartwood.engine.command.SlicedDrop;
+import heartwood.engine.command.SlicedRewind;
+import heartwood.engine.history.SpaceUse;
+import heartwood.engine.keyspace.job.JobLimits;
+import heartwood.engine.keyspace.job.Jobs;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.InternalCommand;
-import heartwood.server.command.SlicedDrop;
-import heartwood.server.command.SlicedRewind;
-import heartwood.server.history.SpaceUse;
-import heartwood.server.keyspace.job.JobLimits;
-import heartwood.server.keyspace.job.Jobs;
 
 /**
  * A client's write that may take many entries, on the leader that took it. Each step is a batch of

@@ -1,6 +1,6 @@
 package heartwood.server.replication;
 
-import heartwood.server.keyspace.limit.EntrySteps;
+import heartwood.engine.keyspace.limit.EntrySteps;
 
 /**
  * The steps after which an entry cuts the log, and the leader's limits that follow from them. A

@@ -1,9 +1,9 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Caller;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.LogText;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.LogText;
 import heartwood.server.config.LiveConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

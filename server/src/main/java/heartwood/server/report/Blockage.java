@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Caller;
+import heartwood.engine.command.Caller;
 import heartwood.server.report.Incidents.Sender;
 import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.NodeReport.Warning.Severity;

@@ -2,14 +2,14 @@ package heartwood.server.report;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.HistoryRead;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.keyspace.event.CallListener;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Caller;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.HistoryRead;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.report.CommandObserver.CallSource;
 import heartwood.server.report.RunningCommand.Code;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package heartwood.server.report;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartwood.server.command.Caller;
+import heartwood.engine.command.Caller;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.stream.Collectors;

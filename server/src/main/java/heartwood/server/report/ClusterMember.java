@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.command.PortKind;
+import heartwood.engine.command.PortKind;
 
 /**
  * A member of the cluster as another member sees it. Immutable.

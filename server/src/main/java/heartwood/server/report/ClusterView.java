@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Connection;
+import heartwood.engine.command.Connection;
 
 /** What this node knows about its cluster. Thread-safe and never blocks. */
 public interface ClusterView {

@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.command.CommandSpec;
+import heartwood.engine.command.CommandSpec;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package heartwood.server.report;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.CarriedCommands;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Caller;
-import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import java.util.Iterator;
 import java.util.List;

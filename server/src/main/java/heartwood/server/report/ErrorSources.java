@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Caller;
+import heartwood.engine.command.Caller;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.HashMap;

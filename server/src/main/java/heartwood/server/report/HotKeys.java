@@ -2,10 +2,10 @@ package heartwood.server.report;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.keyspace.name.Slots;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.KeyPositions;
+import heartwood.engine.keyspace.name.Slots;
 import heartwood.server.report.NodeStatistics.Cpu;
 import java.nio.ByteBuffer;
 import java.time.Clock;

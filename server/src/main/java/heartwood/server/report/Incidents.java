@@ -1,7 +1,7 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Caller;
-import heartwood.server.command.LogText;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.LogText;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.function.BiConsumer;

@@ -1,7 +1,7 @@
 package heartwood.server.report;
 
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandFlag;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandFlag;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;

@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.server.report.LongScript.State;
 import heartwood.server.report.NodeReport.Warning.Severity;
 import java.util.ArrayList;

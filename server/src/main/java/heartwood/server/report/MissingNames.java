@@ -3,9 +3,9 @@ package heartwood.server.report;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,11 +1,11 @@
 package heartwood.server.report;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.InternalCommand;
+import heartwood.engine.command.spec.CommandFlag;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.resp.ByteText;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.InternalCommand;
-import heartwood.server.command.spec.CommandFlag;
-import heartwood.server.command.spec.CommandTrait;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package heartwood.server.report;
 
-import heartwood.server.cache.CacheStatus;
-import heartwood.server.keyspace.CacheHazards;
-import heartwood.server.keyspace.event.BusiestKeys;
-import heartwood.server.keyspace.script.FunctionLibraries;
-import heartwood.server.keyspace.settings.HistorySettings;
-import heartwood.server.keyspace.settings.SharedLimit;
-import heartwood.server.search.vector.VectorCopy;
+import heartwood.engine.cache.CacheStatus;
+import heartwood.engine.keyspace.CacheHazards;
+import heartwood.engine.keyspace.event.BusiestKeys;
+import heartwood.engine.keyspace.script.FunctionLibraries;
+import heartwood.engine.keyspace.settings.HistorySettings;
+import heartwood.engine.keyspace.settings.SharedLimit;
+import heartwood.engine.search.vector.VectorCopy;
 import heartwood.server.space.SpaceStatus;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package heartwood.server.report;
 
-import heartwood.server.health.Vitals;
-import heartwood.server.health.VoterLinks;
+import heartwood.server.cluster.health.Vitals;
+import heartwood.server.cluster.health.VoterLinks;
 import java.util.List;
 
 /**

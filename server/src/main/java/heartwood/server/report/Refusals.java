@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Caller;
+import heartwood.engine.command.Caller;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Caller;
-import heartwood.server.command.CommandSpec;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.CommandSpec;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

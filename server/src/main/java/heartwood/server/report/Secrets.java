@@ -1,9 +1,9 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Caller;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.RedisText;
-import heartwood.server.command.once.UsedSlots;
-import heartwood.server.command.spec.CommandFlag;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.RedisText;
+import heartwood.engine.command.once.UsedSlots;
+import heartwood.engine.command.spec.CommandFlag;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;

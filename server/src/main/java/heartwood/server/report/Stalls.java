@@ -1,9 +1,9 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Caller;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandFlag;
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandFlag;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.server.report.Incidents.Sender;
 import heartwood.server.report.LatencyEvents.Event;
 import heartwood.server.report.RunningCommand.Code;

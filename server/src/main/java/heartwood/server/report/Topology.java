@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Connection;
+import heartwood.engine.command.Connection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

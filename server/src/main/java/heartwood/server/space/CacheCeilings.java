@@ -1,6 +1,6 @@
 package heartwood.server.space;
 
-import heartwood.server.cache.SpaceLimit;
+import heartwood.engine.cache.SpaceLimit;
 
 /**
  * How large the cache may be under one cap on the state: a disk or max-data-bytes. Immutable.

@@ -1,6 +1,6 @@
 package heartwood.server.space;
 
-import heartwood.server.cache.CacheStatus;
+import heartwood.engine.cache.CacheStatus;
 import heartwood.server.space.CacheCeilings.Use;
 
 /**

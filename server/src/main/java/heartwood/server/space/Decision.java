@@ -1,6 +1,6 @@
 package heartwood.server.space;
 
-import heartwood.server.history.SpaceUse;
+import heartwood.engine.history.SpaceUse;
 
 /**
  * What follows from one {@link Measurement}. Immutable.

@@ -1,6 +1,6 @@
 package heartwood.server.space;
 
-import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.server.space.StateSpace.Dumps;
 import org.jspecify.annotations.Nullable;
 

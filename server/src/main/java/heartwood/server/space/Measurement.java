@@ -1,7 +1,7 @@
 package heartwood.server.space;
 
-import heartwood.server.cache.CacheStatus;
-import heartwood.server.history.UndoHold;
+import heartwood.engine.cache.CacheStatus;
+import heartwood.engine.history.UndoHold;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package heartwood.server.space;
 
-import heartwood.server.history.SpaceUse;
+import heartwood.engine.history.SpaceUse;
 import heartwood.server.space.Decision.Memory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

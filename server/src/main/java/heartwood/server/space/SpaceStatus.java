@@ -1,6 +1,6 @@
 package heartwood.server.space;
 
-import heartwood.server.history.UndoHold;
+import heartwood.engine.history.UndoHold;
 import java.util.List;
 import java.util.Locale;
 

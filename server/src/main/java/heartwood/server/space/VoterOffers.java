@@ -1,8 +1,8 @@
 package heartwood.server.space;
 
+import heartwood.engine.cache.SpaceLimit;
+import heartwood.engine.history.DiskLimit;
 import heartwood.raft.message.NodeId;
-import heartwood.server.cache.SpaceLimit;
-import heartwood.server.history.DiskLimit;
 import heartwood.server.space.Measurement.Control;
 import heartwood.server.space.Measurement.Keeping;
 import java.util.ArrayList;

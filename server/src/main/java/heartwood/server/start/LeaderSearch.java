@@ -2,13 +2,13 @@ package heartwood.server.start;
 
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
+import heartwood.server.cluster.founding.Answer;
+import heartwood.server.cluster.founding.Probe;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
-import heartwood.server.founding.Answer;
-import heartwood.server.founding.Probe;
+import heartwood.server.disk.directory.NodeData;
 import heartwood.server.net.probe.ProbeClient;
 import heartwood.server.net.tls.ProbeTls;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package heartwood.server.start;
 
-import heartwood.server.directory.NodeFile;
-import heartwood.server.directory.OldFolder;
-import heartwood.server.founding.Step;
+import heartwood.server.cluster.founding.Step;
+import heartwood.server.disk.directory.NodeFile;
+import heartwood.server.disk.directory.OldFolder;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package heartwood.server.threads;
 
+import heartwood.engine.command.script.ScriptThread;
 import heartwood.raft.node.ThreadCheck;
-import heartwood.server.command.script.ScriptThread;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.util.concurrent.Executor;

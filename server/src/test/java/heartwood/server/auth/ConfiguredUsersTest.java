@@ -2,10 +2,10 @@ package heartwood.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.acl.Rules;
+import heartwood.engine.command.acl.Rules;
+import heartwood.server.command.FakeNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.local.FakeNode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

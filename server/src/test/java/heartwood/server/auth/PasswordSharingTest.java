@@ -2,14 +2,14 @@ package heartwood.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.users.PasswordChange;
+import heartwood.engine.users.PasswordHash;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.users.PasswordChange;
-import heartwood.server.users.PasswordHash;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

@@ -3,7 +3,7 @@ package heartwood.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.settings.SharedSetting;
+import heartwood.engine.command.settings.SharedSetting;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package heartwood.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.users.PasswordHash;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.users.PasswordHash;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

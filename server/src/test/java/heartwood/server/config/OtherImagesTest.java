@@ -3,8 +3,8 @@ package heartwood.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.engine.command.CommandTable;
 import heartwood.server.auth.ConfiguredUsers;
-import heartwood.server.command.CommandTable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.Charset;

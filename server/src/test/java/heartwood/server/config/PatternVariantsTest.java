@@ -1,13 +1,13 @@
 package heartwood.server.config;
 
-import static heartwood.server.command.settings.SharedSetting.CACHE_DATABASES;
-import static heartwood.server.command.settings.SharedSetting.CACHE_EVICTS;
-import static heartwood.server.command.settings.SharedSetting.CACHE_KEYS;
-import static heartwood.server.command.settings.SharedSetting.CACHE_MAX_BYTES;
-import static heartwood.server.command.settings.SharedSetting.HISTORY_EXCLUDE_PATTERN;
+import static heartwood.engine.command.settings.SharedSetting.CACHE_DATABASES;
+import static heartwood.engine.command.settings.SharedSetting.CACHE_EVICTS;
+import static heartwood.engine.command.settings.SharedSetting.CACHE_KEYS;
+import static heartwood.engine.command.settings.SharedSetting.CACHE_MAX_BYTES;
+import static heartwood.engine.command.settings.SharedSetting.HISTORY_EXCLUDE_PATTERN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.settings.SharedSetting;
+import heartwood.engine.command.settings.SharedSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

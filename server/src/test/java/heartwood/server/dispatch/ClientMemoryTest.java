@@ -3,12 +3,12 @@ package heartwood.server.dispatch;
 import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.PortKind;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.keyspace.limit.KeptMemory;
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.pubsub.ChannelKind;
+import heartwood.engine.tracking.TrackingOptions.Mode;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.keyspace.limit.KeptMemory;
-import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.tracking.TrackingOptions.Mode;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -2,8 +2,8 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.ClientPause;
-import heartwood.server.command.ClientPause.Mode;
+import heartwood.engine.command.ClientPause;
+import heartwood.engine.command.ClientPause.Mode;
 import heartwood.server.dispatch.client.ErrorReplies;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;

@@ -3,10 +3,10 @@ package heartwood.server.dispatch;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Connection;
+import heartwood.engine.command.Connection;
+import heartwood.server.command.ClientRegistry;
 import heartwood.server.dispatch.client.BlockedState;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.local.ClientRegistry;
 import heartwood.server.report.NodeStatistics.Blocking;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandAction.OnKeyspace;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.types.DataCommands;
+import heartwood.engine.command.CommandAction.OnKeyspace;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.types.DataCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

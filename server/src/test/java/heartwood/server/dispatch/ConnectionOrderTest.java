@@ -3,11 +3,11 @@ package heartwood.server.dispatch;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.engine.keyspace.NotificationFlags;
+import heartwood.engine.pubsub.ChannelKind;
+import heartwood.engine.pubsub.NotificationPublisher;
+import heartwood.engine.pubsub.SubscriberCounts;
 import heartwood.server.net.peer.PubSubRequestLinks;
-import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.NotificationPublisher;
-import heartwood.server.pubsub.SubscriberCounts;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ class ConnectionOrderTest {
 
   @Test
   void anyWriteWaitsForAnEarlierMessageWhileNotificationsAreOn() {
-    KeyEventFlags all = requireNonNull(KeyEventFlags.parse("KEA"));
+    NotificationFlags all = requireNonNull(NotificationFlags.parse("KEA"));
     rig.state.listeners().onNotificationFlags(all, flags -> {});
 
     assertWaitsForMessage("INCR n");
@@ -68,7 +68,7 @@ class ConnectionOrderTest {
         .listeners()
         .onEvents(
             new NotificationPublisher(
-                rig.engine.exchange(), rig.state::revision, KeyEventFlags.NONE));
+                rig.engine.exchange(), rig.state::revision, NotificationFlags.NONE));
     ScriptedClient subscriber = rig.proxiedClient();
     rig.engine
         .exchange()

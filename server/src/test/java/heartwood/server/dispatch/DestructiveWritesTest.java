@@ -3,7 +3,7 @@ package heartwood.server.dispatch;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.event.DestructiveWrites.Undo;
+import heartwood.engine.keyspace.event.DestructiveWrites.Undo;
 import heartwood.server.replication.apply.CommitListeners;
 import java.util.ArrayList;
 import java.util.List;

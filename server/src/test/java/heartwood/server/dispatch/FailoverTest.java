@@ -3,11 +3,11 @@ package heartwood.server.dispatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.pubsub.ChannelKind;
+import heartwood.engine.pubsub.Subscriptions;
 import heartwood.raft.message.Message.Heartbeat;
 import heartwood.raft.message.NodeId;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.Subscriptions;
 import heartwood.server.replication.NoResult;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;

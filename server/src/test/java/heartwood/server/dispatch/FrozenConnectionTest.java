@@ -3,8 +3,8 @@ package heartwood.server.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
+import heartwood.server.command.ConnectionFamilies;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.local.ConnectionFamilies;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -3,15 +3,15 @@ package heartwood.server.dispatch;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Login;
-import heartwood.server.command.PortKind;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Login;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.keyspace.NotificationFlags;
+import heartwood.engine.pubsub.NotificationPublisher;
+import heartwood.engine.tracking.TrackingOptions;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.net.connection.ClientSocket;
 import heartwood.server.net.connection.MemorySocket;
-import heartwood.server.pubsub.NotificationPublisher;
-import heartwood.server.tracking.TrackingOptions;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -75,7 +75,7 @@ public final class Listener implements MemorySocket.Peer {
   }
 
   public static void publishEvents(DispatchRig rig, String letters) {
-    KeyEventFlags flags = requireNonNull(KeyEventFlags.parse(letters));
+    NotificationFlags flags = requireNonNull(NotificationFlags.parse(letters));
     rig.state.listeners().onNotificationFlags(flags, same -> {});
     rig.state
         .listeners()

@@ -2,9 +2,9 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.PortKind;
-import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.Subscriptions;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.pubsub.ChannelKind;
+import heartwood.engine.pubsub.Subscriptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

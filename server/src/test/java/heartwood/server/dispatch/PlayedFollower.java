@@ -2,8 +2,8 @@ package heartwood.server.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.net.connection.ForwardServer;
 import heartwood.server.net.connection.ReplyLink;

@@ -2,10 +2,10 @@ package heartwood.server.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.keyspace.OnceToken;
 import heartwood.raft.message.Member;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.keyspace.OnceToken;
 import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.net.forward.ReplyRecord;

@@ -2,17 +2,17 @@ package heartwood.server.dispatch;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.RandomRequests;
-import heartwood.server.command.spec.ArgumentDoc;
-import heartwood.server.keyspace.job.JobLimits;
-import heartwood.server.recovery.ReplayCommands;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.RandomRequests;
+import heartwood.engine.command.spec.ArgumentDoc;
+import heartwood.engine.keyspace.job.JobLimits;
+import heartwood.engine.search.PlainRecord;
+import heartwood.engine.search.RandomRecords;
+import heartwood.engine.search.RandomSearch;
+import heartwood.server.disk.recovery.ReplayCommands;
 import heartwood.server.replication.StepBudget;
-import heartwood.server.search.PlainRecord;
-import heartwood.server.search.RandomRecords;
-import heartwood.server.search.RandomSearch;
 import heartwood.testsupport.commands.CommandFamily;
 import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomJsonCommands;

@@ -3,9 +3,9 @@ package heartwood.server.dispatch;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandTable;
-import heartwood.server.types.DataCommands;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.types.DataCommands;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -2,9 +2,9 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.StrictStore;
+import heartwood.engine.keyspace.job.JobLimits;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.keyspace.StrictStore;
-import heartwood.server.keyspace.job.JobLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;

@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.ClientPause;
+import heartwood.engine.command.ClientPause;
 import heartwood.server.replication.NoResult;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

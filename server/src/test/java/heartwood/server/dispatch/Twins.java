@@ -3,10 +3,10 @@ package heartwood.server.dispatch;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.recovery.ReplayCommands;
+import heartwood.server.disk.recovery.ReplayCommands;
 import heartwood.server.replication.apply.Replay;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;

@@ -1,6 +1,6 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.version.ClusterVersion;
+import heartwood.engine.version.ClusterVersion;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;

@@ -2,16 +2,16 @@ package heartwood.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.net.reply.BoundedCapture;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.apply.ForwardOutcomes.Outcome;
 import heartwood.server.replication.apply.Origin;
 import heartwood.server.replication.apply.WatchedCommand;
-import heartwood.server.version.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package heartwood.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import heartwood.server.cache.Cache;
-import heartwood.server.keyspace.GarbageSize;
-import heartwood.server.keyspace.KeyLayout;
-import heartwood.server.version.ClusterVersion;
+import heartwood.engine.cache.Cache;
+import heartwood.engine.keyspace.GarbageSize;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.storage.Cursor;
 import java.util.Random;
 import java.util.function.IntFunction;

@@ -1,14 +1,14 @@
 package heartwood.server.replication;
 
-import static heartwood.server.version.ClusterVersion.LATEST;
+import static heartwood.engine.version.ClusterVersion.LATEST;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandTable;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.types.DataCommands;
 import heartwood.server.replication.EntryProposal.Outcome;
-import heartwood.server.types.DataCommands;
 import heartwood.storage.Sender;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,11 +3,11 @@ package heartwood.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import heartwood.server.keyspace.GarbageSize;
-import heartwood.server.keyspace.KeyLayout;
+import heartwood.engine.keyspace.GarbageSize;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.server.replication.apply.HistoryFactor;
 import heartwood.server.replication.apply.HorizonPoint;
-import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Cursor;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -2,7 +2,7 @@ package heartwood.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.RevisionGaps;
+import heartwood.engine.keyspace.RevisionGaps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package heartwood.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.statistics.KeyspaceSizes;
+import heartwood.engine.keyspace.statistics.KeyspaceSizes;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package heartwood.server.replication;
 import static heartwood.testsupport.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.engine.command.DataServer;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.memory.MemoryTables;

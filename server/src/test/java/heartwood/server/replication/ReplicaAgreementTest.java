@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.DataServer;
+import heartwood.engine.command.KeyspaceCommand;
 import heartwood.raft.message.MalformedException;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.DataServer;
-import heartwood.server.command.KeyspaceCommand;
 import heartwood.storage.memory.MemoryTables;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package heartwood.server.replication;
 
-import static heartwood.server.version.ClusterVersion.LATEST;
+import static heartwood.engine.version.ClusterVersion.LATEST;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 

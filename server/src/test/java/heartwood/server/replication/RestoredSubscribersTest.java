@@ -2,9 +2,9 @@ package heartwood.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.pubsub.SubscriberReport;
-import heartwood.server.pubsub.SubscriberTable;
-import heartwood.server.version.Feature;
+import heartwood.engine.pubsub.SubscriberReport;
+import heartwood.engine.pubsub.SubscriberTable;
+import heartwood.engine.version.Feature;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

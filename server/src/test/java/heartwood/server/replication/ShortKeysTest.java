@@ -3,7 +3,7 @@ package heartwood.server.replication;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.KeyLayout;
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.storage.Past;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;

@@ -4,10 +4,10 @@ import static heartwood.server.replication.Replica.entry;
 import static heartwood.server.replication.Replica.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.statistics.KeyspaceSizes;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.keyspace.statistics.KeyspaceSizes;
-import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import java.util.Arrays;

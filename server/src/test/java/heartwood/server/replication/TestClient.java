@@ -1,8 +1,8 @@
 package heartwood.server.replication;
 
+import heartwood.engine.command.Login;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Login;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.net.connection.ReplyLines;
 import heartwood.server.net.connection.SteppedLoop;
 import heartwood.server.net.reply.Outboxes;

@@ -2,14 +2,14 @@ package heartwood.server.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Caller;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.InternalCommand;
-import heartwood.server.command.spec.AclCategory;
-import heartwood.server.command.spec.CommandFlag;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.InternalCommand;
+import heartwood.engine.command.spec.AclCategory;
+import heartwood.engine.command.spec.CommandFlag;
+import heartwood.server.command.FakeNode;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.local.FakeNode;
 import heartwood.testsupport.LogLines;
 import java.time.Clock;
 import java.util.List;

@@ -3,12 +3,12 @@ package heartwood.server.report;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Caller;
-import heartwood.server.command.CommandSpec;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Caller;
+import heartwood.engine.command.CommandSpec;
+import heartwood.server.command.FakeNode;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.local.FakeNode;
 import heartwood.server.report.CommandObserver.CallSource;
 import java.time.Instant;
 import java.time.InstantSource;

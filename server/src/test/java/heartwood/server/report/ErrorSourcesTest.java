@@ -2,7 +2,7 @@ package heartwood.server.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Caller;
+import heartwood.engine.command.Caller;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;

@@ -2,10 +2,10 @@ package heartwood.server.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.RealRedis;
-import heartwood.server.local.FakeNode;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.RealRedis;
+import heartwood.server.command.FakeNode;
 import heartwood.testsupport.RealServer;
 import java.util.List;
 import org.junit.jupiter.api.Test;

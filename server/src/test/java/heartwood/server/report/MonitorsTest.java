@@ -2,10 +2,10 @@ package heartwood.server.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandTable;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandTable;
+import heartwood.server.command.FakeNode;
 import heartwood.server.config.ConfigException;
-import heartwood.server.local.FakeNode;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;

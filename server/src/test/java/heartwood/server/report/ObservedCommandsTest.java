@@ -3,9 +3,9 @@ package heartwood.server.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import heartwood.engine.tracking.TrackingOptions;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.tracking.TrackingOptions;
 import heartwood.testsupport.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;

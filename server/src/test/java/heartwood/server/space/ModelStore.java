@@ -1,9 +1,9 @@
 package heartwood.server.space;
 
-import heartwood.server.cache.CacheStatus;
-import heartwood.server.cache.SpaceLimit;
-import heartwood.server.history.DiskLimit;
-import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.engine.cache.CacheStatus;
+import heartwood.engine.cache.SpaceLimit;
+import heartwood.engine.history.DiskLimit;
+import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.server.space.HistoryPieces.Piece;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package heartwood.server.space;
 
+import heartwood.engine.history.DiskLimit;
+import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.raft.message.NodeId;
-import heartwood.server.history.DiskLimit;
-import heartwood.server.keyspace.settings.CacheSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -2,8 +2,8 @@ package heartwood.tests.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.engine.command.script.Sha1;
 import heartwood.resp.Reply;
-import heartwood.server.command.script.Sha1;
 import heartwood.tests.chaos.Probe.Result;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.history.OperationKind;

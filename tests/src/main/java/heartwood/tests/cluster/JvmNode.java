@@ -1,8 +1,8 @@
 package heartwood.tests.cluster;
 
-import heartwood.server.AdjustableClock;
 import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
+import heartwood.server.clock.AdjustableClock;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.testsupport.NodeLogs;

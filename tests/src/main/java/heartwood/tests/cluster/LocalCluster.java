@@ -3,14 +3,14 @@ package heartwood.tests.cluster;
 import static heartwood.testsupport.Await.BOUND;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.resp.Reply;
-import heartwood.server.AdjustableClock;
-import heartwood.server.CampaignTurns;
 import heartwood.server.NodeControl;
+import heartwood.server.clock.AdjustableClock;
+import heartwood.server.cluster.leadership.CampaignTurns;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.threads.Daemons;
 import heartwood.server.threads.Stall;
-import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.ClusterLayout.Elections;
 import heartwood.tests.cluster.ClusterNode.State;
 import heartwood.testsupport.Await;

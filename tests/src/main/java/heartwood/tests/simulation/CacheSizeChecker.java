@@ -2,12 +2,12 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.cache.CacheStatus;
-import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.usage.UsageScan;
+import heartwood.engine.cache.CacheStatus;
+import heartwood.engine.keyspace.CommandContext;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.usage.UsageScan;
+import heartwood.engine.types.DataTypes;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.types.DataTypes;
 
 /** Compares the size that a node has counted for its cache with the stored rows. Stateless. */
 final class CacheSizeChecker {

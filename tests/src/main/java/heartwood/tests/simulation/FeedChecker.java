@@ -2,7 +2,7 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.history.ChangeId;
+import heartwood.engine.history.ChangeId;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.storage.Past;
 import heartwood.storage.Row;

@@ -4,8 +4,8 @@ import static heartwood.simulation.SimulationFailure.require;
 import static heartwood.testsupport.Texts.bulkOf;
 import static heartwood.testsupport.Texts.lengthOf;
 
-import heartwood.server.command.feed.FeedName;
-import heartwood.server.history.ChangeId;
+import heartwood.engine.command.feed.FeedName;
+import heartwood.engine.history.ChangeId;
 import heartwood.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import java.util.Map;
 

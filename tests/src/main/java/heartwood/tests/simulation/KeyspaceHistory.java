@@ -2,8 +2,8 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
+import heartwood.engine.command.Arguments;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.command.Arguments;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.apply.ReplicatedKeyspace;

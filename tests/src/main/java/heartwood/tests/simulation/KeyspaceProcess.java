@@ -2,6 +2,20 @@ package heartwood.tests.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.command.WaitCommand;
+import heartwood.engine.command.pubsub.PubSubCommands;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.GarbageSize;
+import heartwood.engine.keyspace.NotificationFlags;
+import heartwood.engine.keyspace.job.Jobs;
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.keyspace.settings.DataTraits;
+import heartwood.engine.keyspace.settings.SharedLimit;
+import heartwood.engine.pubsub.NotificationPublisher;
+import heartwood.engine.types.DataCommands;
 import heartwood.raft.core.Role;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
@@ -9,12 +23,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.node.Cadence;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.PortKind;
-import heartwood.server.command.WaitCommand;
-import heartwood.server.command.pubsub.PubSubCommands;
-import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.command.NodeCommands;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
@@ -25,13 +34,6 @@ import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.FreeSpace;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
-import heartwood.server.keyspace.GarbageSize;
-import heartwood.server.keyspace.KeyEventFlags;
-import heartwood.server.keyspace.job.Jobs;
-import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.keyspace.settings.DataTraits;
-import heartwood.server.keyspace.settings.SharedLimit;
-import heartwood.server.local.NodeCommands;
 import heartwood.server.net.connection.ClientQuota;
 import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;
@@ -42,7 +44,6 @@ import heartwood.server.net.connection.StandstillDetector;
 import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.net.reply.Outboxes;
 import heartwood.server.net.reply.ReplyMemory;
-import heartwood.server.pubsub.NotificationPublisher;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
@@ -54,7 +55,6 @@ import heartwood.server.space.SpaceStatus;
 import heartwood.server.space.StateSpace;
 import heartwood.server.threads.Relay;
 import heartwood.server.trace.Tracer;
-import heartwood.server.types.DataCommands;
 import heartwood.simulation.SimCrash;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimThreads;
@@ -287,7 +287,8 @@ final class KeyspaceProcess {
     }
     wasAlwaysVoter = raft.core().configuration().voters().contains(id());
     wasEverAlone = raft.core().configuration().members().size() == 1;
-    KeyEventFlags flags = ServerConfig.defaults().get(Directives.NOTIFY_KEYSPACE_EVENTS);
+    NotificationFlags flags =
+        ServerConfig.defaults().get(Directives.NOTIFY_KEYSPACE_EVENTS).flags();
     state()
         .listeners()
         .onEvents(new NotificationPublisher(engine.exchange(), state()::revision, flags));

@@ -1,6 +1,6 @@
 package heartwood.tests.simulation;
 
-import heartwood.server.command.Arguments;
+import heartwood.engine.command.Arguments;
 import heartwood.tests.history.Operation;
 import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;

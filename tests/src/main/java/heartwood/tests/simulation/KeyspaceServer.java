@@ -2,6 +2,11 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.job.Jobs;
+import heartwood.engine.version.ClusterVersion;
+import heartwood.engine.version.NodeLimits;
+import heartwood.engine.version.NodeLimits.OldData;
 import heartwood.raft.core.Role;
 import heartwood.raft.log.LogException;
 import heartwood.raft.message.Configuration;
@@ -14,12 +19,7 @@ import heartwood.raft.node.DigestRing;
 import heartwood.raft.node.Proposal;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.dispatch.CommandEngine;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.version.ClusterVersion;
-import heartwood.server.version.NodeLimits;
-import heartwood.server.version.NodeLimits.OldData;
 import heartwood.simulation.FaultPlan;
 import heartwood.simulation.SimCrash;
 import heartwood.simulation.SimNode;

@@ -2,12 +2,12 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
+import heartwood.engine.command.acl.User;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.pubsub.Subscriptions;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.acl.User;
-import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.pubsub.Subscriptions;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;

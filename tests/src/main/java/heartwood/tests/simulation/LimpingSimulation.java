@@ -4,7 +4,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.raft.message.NodeId;
-import heartwood.server.health.Problem;
+import heartwood.server.cluster.health.Problem;
 import heartwood.server.threads.Stall;
 import heartwood.simulation.Coverage;
 import heartwood.simulation.SeededRun;

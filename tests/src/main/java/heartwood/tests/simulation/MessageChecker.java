@@ -3,10 +3,10 @@ package heartwood.tests.simulation;
 import static heartwood.simulation.SimulationFailure.require;
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.command.RedisText;
-import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.PubSubRequest;
-import heartwood.server.pubsub.Subscriptions;
+import heartwood.engine.command.RedisText;
+import heartwood.engine.pubsub.ChannelKind;
+import heartwood.engine.pubsub.PubSubRequest;
+import heartwood.engine.pubsub.Subscriptions;
 import heartwood.simulation.Simulation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.keyspace.name.Slots;
+import heartwood.engine.keyspace.name.Slots;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

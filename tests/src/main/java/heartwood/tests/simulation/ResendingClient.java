@@ -1,6 +1,6 @@
 package heartwood.tests.simulation;
 
-import heartwood.server.command.Arguments;
+import heartwood.engine.command.Arguments;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;

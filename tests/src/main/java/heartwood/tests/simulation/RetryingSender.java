@@ -2,7 +2,7 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.command.SlicedDrop;
+import heartwood.engine.command.SlicedDrop;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
 import java.util.List;

@@ -2,7 +2,7 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.keyspace.job.JobLimits;
+import heartwood.engine.keyspace.job.JobLimits;
 import heartwood.simulation.SimRandom;
 import heartwood.tests.history.OperationKind;
 import heartwood.tests.simulation.KeyspaceRequest.Form;

@@ -3,7 +3,7 @@ package heartwood.tests.simulation;
 import static heartwood.simulation.SimulationFailure.require;
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.command.Arguments;
+import heartwood.engine.command.Arguments;
 import heartwood.simulation.SimulationFailure;
 import heartwood.tests.simulation.SharedRequest.Point;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package heartwood.tests.simulation;
 
-import heartwood.server.command.RedisText;
+import heartwood.engine.command.RedisText;
 import heartwood.simulation.SimRandom;
 import heartwood.tests.simulation.SharedRequest.Check;
 import heartwood.tests.simulation.SharedRequest.Point;

@@ -2,18 +2,18 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.ClientState;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.tracking.Tracking;
+import heartwood.engine.tracking.TrackingOptions;
+import heartwood.engine.tracking.TrackingOptions.Mode;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.ClientState;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.net.connection.ClientSocket;
 import heartwood.server.net.connection.MemorySocket;
 import heartwood.server.net.connection.ReplyLines;
-import heartwood.server.tracking.Tracking;
-import heartwood.server.tracking.TrackingOptions;
-import heartwood.server.tracking.TrackingOptions.Mode;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
 import java.nio.ByteBuffer;

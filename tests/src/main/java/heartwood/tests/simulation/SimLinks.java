@@ -2,9 +2,9 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
+import heartwood.engine.command.CommandSpec;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.net.forward.ForwardTransport;

@@ -1,9 +1,9 @@
 package heartwood.tests.simulation;
 
+import heartwood.engine.pubsub.MessageExchange;
+import heartwood.engine.pubsub.PubSubRequest;
+import heartwood.engine.pubsub.SubscriberCounts;
 import heartwood.raft.message.NodeId;
-import heartwood.server.pubsub.MessageExchange;
-import heartwood.server.pubsub.PubSubRequest;
-import heartwood.server.pubsub.SubscriberCounts;
 import heartwood.simulation.Simulation;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,9 +1,9 @@
 package heartwood.tests.simulation;
 
-import heartwood.server.health.NodeProgress;
-import heartwood.server.health.Problem;
-import heartwood.server.health.Vitals;
-import heartwood.server.health.Watchdog;
+import heartwood.server.cluster.health.NodeProgress;
+import heartwood.server.cluster.health.Problem;
+import heartwood.server.cluster.health.Vitals;
+import heartwood.server.cluster.health.Watchdog;
 import heartwood.simulation.EventQueue;
 import heartwood.simulation.SimNode;
 import java.util.List;

@@ -2,11 +2,11 @@ package heartwood.tests.simulation;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import heartwood.server.command.PortKind;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.pubsub.ChannelKind;
+import heartwood.engine.pubsub.MessagePace;
 import heartwood.server.net.connection.ClientSocket;
 import heartwood.server.net.connection.MemorySocket;
-import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.MessagePace;
 import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
 

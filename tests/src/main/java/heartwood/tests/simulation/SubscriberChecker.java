@@ -2,13 +2,13 @@ package heartwood.tests.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.server.command.RedisText;
-import heartwood.server.keyspace.limit.ReadBudget;
-import heartwood.server.keyspace.name.GlobPattern;
-import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.SubscriberRegistry;
-import heartwood.server.pubsub.SubscriberTable;
-import heartwood.server.pubsub.Subscriptions;
+import heartwood.engine.command.RedisText;
+import heartwood.engine.keyspace.limit.ReadBudget;
+import heartwood.engine.keyspace.name.GlobPattern;
+import heartwood.engine.pubsub.ChannelKind;
+import heartwood.engine.pubsub.SubscriberRegistry;
+import heartwood.engine.pubsub.SubscriberTable;
+import heartwood.engine.pubsub.Subscriptions;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;

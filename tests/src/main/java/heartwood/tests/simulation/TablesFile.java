@@ -1,6 +1,6 @@
 package heartwood.tests.simulation;
 
-import heartwood.server.keyspace.KeyLayout;
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;

@@ -2,7 +2,7 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.command.PortKind;
+import heartwood.engine.command.PortKind;
 import heartwood.simulation.FaultPlan;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.SimNode;

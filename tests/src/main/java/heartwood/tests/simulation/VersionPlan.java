@@ -1,19 +1,19 @@
 package heartwood.tests.simulation;
 
-import static heartwood.server.version.ClusterVersion.FLOOR;
-import static heartwood.server.version.ClusterVersion.LATEST;
+import static heartwood.engine.version.ClusterVersion.FLOOR;
+import static heartwood.engine.version.ClusterVersion.LATEST;
 import static heartwood.simulation.SimulationFailure.require;
 
+import heartwood.engine.command.acl.User;
+import heartwood.engine.keyspace.RevisionMeter;
+import heartwood.engine.version.Feature;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.acl.User;
-import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.version.Feature;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;

@@ -19,11 +19,11 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import heartwood.engine.pubsub.PubSubRequest;
+import heartwood.engine.pubsub.SubscriberCounts;
 import heartwood.resp.ByteText;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
-import heartwood.server.pubsub.PubSubRequest;
-import heartwood.server.pubsub.SubscriberCounts;
 import heartwood.tests.cluster.NodeMain;
 import heartwood.tests.docs.DocPages;
 import heartwood.tools.console.Stdio;
@@ -237,10 +237,10 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideInAnyPackage(
-            "heartwood.server.command..",
-            "heartwood.server.history..",
-            "heartwood.server.keyspace..",
-            "heartwood.server.types..")
+            "heartwood.engine.command..",
+            "heartwood.engine.history..",
+            "heartwood.engine.keyspace..",
+            "heartwood.engine.types..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
@@ -300,23 +300,23 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideInAnyPackage(
-            "heartwood.server.command..",
-            "heartwood.server.history..",
-            "heartwood.server.keyspace..")
+            "heartwood.engine.command..",
+            "heartwood.engine.history..",
+            "heartwood.engine.keyspace..")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("heartwood.server.types..")
+        .resideInAPackage("heartwood.engine.types..")
         .check(classes);
   }
 
   @Test
   void noTypeUsesAnother() {
     slices()
-        .matching("heartwood.server.types.(*)..")
+        .matching("heartwood.engine.types.(*)..")
         .should()
         .notDependOnEachOther()
         .ignoreDependency(
-            resideInAPackage("heartwood.server.types.mixed"), resideInAPackage("heartwood.."))
+            resideInAPackage("heartwood.engine.types.mixed"), resideInAPackage("heartwood.."))
         .check(classes);
   }
 
@@ -325,7 +325,7 @@ class ArchitectureTest {
   void typesUseOnlyTheRowApi() {
     noClasses()
         .that()
-        .resideInAPackage("heartwood.server.types..")
+        .resideInAPackage("heartwood.engine.types..")
         .should()
         .accessTargetWhere(
             DescribedPredicate.<JavaAccess<?>>describe(
@@ -335,7 +335,7 @@ class ArchitectureTest {
                         .getTarget()
                         .getFullName()
                         .matches(
-                            "heartwood\\.server\\.keyspace\\.(Keyspace\\.(writes|latest|past|at|history|floor|guard)\\("
+                            "heartwood\\.engine\\.keyspace\\.(Keyspace\\.(writes|latest|past|at|history|floor|guard)\\("
                                 + "|(MetadataRow|GarbageQueue|ExpiryIndex|Namespace\\w+|MomentGuard)\\.).*")))
         .check(classes);
   }
@@ -501,13 +501,13 @@ class ArchitectureTest {
   @CsvSource({
     "org.bouncycastle.., net.tls.KeyConversion",
     "org.apache.commons.io.., config.ByteOrderMarks",
-    "com.fasterxml.jackson.., admin.(JsonText|EventStream)",
-    "io.prometheus.., admin.(MetricFamilies|Metrics|ProcessMetrics|AdminHandler)"
+    "com.fasterxml.jackson.., admin.http.(JsonText|EventStream)",
+    "io.prometheus.., admin.http.(MetricFamilies|Metrics|ProcessMetrics|AdminHandler)"
   })
   void libraryThatIsLoadedLateHasFewUsersInANode(String library, String users) {
     noClasses()
         .that()
-        .resideInAPackage("heartwood.server..")
+        .resideInAnyPackage("heartwood.server..", "heartwood.engine..")
         .and()
         .haveNameNotMatching("heartwood.server." + users + "(\\$.*)?")
         .should()
@@ -524,7 +524,7 @@ class ArchitectureTest {
         .and()
         .resideOutsideOfPackages(
             "heartwood.server.net..",
-            "heartwood.server.admin",
+            "heartwood.server.admin.http",
             "heartwood.resp.netty",
             "heartwood.tools..", // clients of their own
             "heartwood.tests..")
@@ -558,7 +558,7 @@ class ArchitectureTest {
         .that()
         .resideInAPackage("heartwood..")
         .and()
-        .resideOutsideOfPackages("heartwood.server.admin", "heartwood.tests..")
+        .resideOutsideOfPackages("heartwood.server.admin.http", "heartwood.tests..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("io.netty.handler.codec.http..")
@@ -569,7 +569,7 @@ class ArchitectureTest {
   void onlyNetWritesRepliesToNetty() {
     noClasses()
         .that()
-        .resideInAPackage("heartwood.server..")
+        .resideInAnyPackage("heartwood.server..", "heartwood.engine..")
         .and()
         .resideOutsideOfPackage("heartwood.server.net..")
         .should()

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.spec.CommandFile;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.spec.CommandFile;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
 import heartwood.tests.docs.DocPages;

@@ -3,11 +3,11 @@ package heartwood.tests.compat;
 import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
-import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;

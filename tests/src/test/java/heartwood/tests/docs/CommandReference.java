@@ -1,9 +1,9 @@
 package heartwood.tests.docs;
 
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.spec.CommandDescription;
-import heartwood.server.command.spec.CommandFile;
-import heartwood.server.command.spec.SyntaxText;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.spec.CommandDescription;
+import heartwood.engine.command.spec.CommandFile;
+import heartwood.engine.command.spec.SyntaxText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package heartwood.tests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.BuildInfo;
+import heartwood.server.report.BuildInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package heartwood.tests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.directory.NodeFile;
-import heartwood.server.directory.NodeFile.Lifetime;
+import heartwood.server.disk.directory.NodeFile;
+import heartwood.server.disk.directory.NodeFile.Lifetime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

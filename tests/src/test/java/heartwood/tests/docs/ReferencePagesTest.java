@@ -2,9 +2,9 @@ package heartwood.tests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.spec.CommandDescription;
-import heartwood.server.command.spec.CommandFile;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.spec.CommandDescription;
+import heartwood.engine.command.spec.CommandFile;
 import heartwood.server.config.ConfigHelp;
 import heartwood.server.report.NodeReport;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
-import heartwood.server.directory.OldFolder;
+import heartwood.server.disk.directory.OldFolder;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.life.Oracle.Value;

@@ -3,7 +3,7 @@ package heartwood.tests.migration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.script.Sha1;
+import heartwood.engine.command.script.Sha1;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;

@@ -4,9 +4,9 @@ import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.author.Author;
+import heartwood.engine.keyspace.author.AuthorTable;
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.author.Author;
-import heartwood.server.keyspace.author.AuthorTable;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;

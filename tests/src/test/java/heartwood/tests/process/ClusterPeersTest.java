@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
@@ -13,8 +14,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.recovery.OtherPeers;
-import heartwood.server.version.ClusterVersion;
+import heartwood.server.disk.recovery.OtherPeers;
 import heartwood.storage.Directories;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.FreePorts;

@@ -2,9 +2,9 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.RedisText;
+import heartwood.engine.command.script.Sha1;
 import heartwood.resp.Reply;
-import heartwood.server.command.RedisText;
-import heartwood.server.command.script.Sha1;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Seeds;

@@ -4,7 +4,7 @@ import static heartwood.tests.process.PeerMachines.run;
 import static heartwood.tests.process.PeerMachines.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Timeline;
+import heartwood.engine.command.Timeline;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.process.PeerMachines.Machine;

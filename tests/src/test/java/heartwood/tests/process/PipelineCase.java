@@ -1,9 +1,9 @@
 package heartwood.tests.process;
 
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.spec.CommandDescription;
+import heartwood.engine.command.spec.CommandFile;
 import heartwood.resp.Reply;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.spec.CommandDescription;
-import heartwood.server.command.spec.CommandFile;
 import heartwood.tests.docs.DocPages;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ record PipelineCase(List<String> given, List<String> commands, Mark mark) {
     List<PipelineCase> cases =
         read("tests/src/test/resources/heartwood/tests/process/pipeline-cases.txt");
     List<String> own = cases.stream().map(PipelineCase::name).toList();
-    read("server/engine/src/test/resources/heartwood/server/command/data/write-examples.txt")
+    read("server/engine/src/test/resources/heartwood/engine/command/data/write-examples.txt")
         .stream()
         .filter(example -> !own.contains(example.name()))
         .forEach(cases::add);

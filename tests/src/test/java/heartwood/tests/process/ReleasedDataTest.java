@@ -2,7 +2,7 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.version.ClusterVersion;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Dialogue;
 import heartwood.tools.Main;

@@ -2,6 +2,7 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
@@ -9,9 +10,8 @@ import heartwood.resp.Reply;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
-import heartwood.server.keyspace.KeyLayout;
-import heartwood.server.recovery.KeptSettings;
+import heartwood.server.disk.directory.NodeData;
+import heartwood.server.disk.recovery.KeptSettings;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Directories;
 import heartwood.storage.Table;

@@ -2,11 +2,11 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
-import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;

@@ -8,7 +8,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.recovery.Recovery;
+import heartwood.server.disk.recovery.Recovery;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;

@@ -19,7 +19,7 @@ final class TracingCost {
   /** A row of a class histogram: rank, instances, bytes, class. */
   private static final Pattern TRACING_ROW =
       Pattern.compile(
-          ":\\s+(\\d+)\\s+\\d+\\s+heartwood\\.server\\.(trace\\.|net\\.ForwardSpan|status\\.WriteSpans)");
+          ":\\s+(\\d+)\\s+\\d+\\s+heartwood\\.server\\.(trace\\.|net\\.ForwardSpan|admin\\.status\\.WriteSpans)");
 
   private TracingCost() {}
 

@@ -3,12 +3,12 @@ package heartwood.tests.replay;
 import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.message.LogEntry;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
-import heartwood.server.version.ClusterVersion;
+import heartwood.server.disk.directory.NodeData;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.docs.DocPages;

@@ -2,7 +2,7 @@ package heartwood.tests.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.version.Feature;
+import heartwood.engine.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

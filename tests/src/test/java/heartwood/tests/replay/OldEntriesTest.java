@@ -2,14 +2,14 @@ package heartwood.tests.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.InternalCommand;
-import heartwood.server.recovery.ReplayCommands;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.InternalCommand;
+import heartwood.engine.version.ClusterVersion;
+import heartwood.server.disk.recovery.ReplayCommands;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.version.ClusterVersion;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.util.HashSet;

@@ -2,14 +2,14 @@ package heartwood.tests.replay;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartwood.engine.command.script.ScriptThread;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.raft.message.LogEntry;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
-import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.recovery.ReplayCommands;
+import heartwood.server.disk.recovery.ReplayCommands;
 import heartwood.server.replication.apply.Replay;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;

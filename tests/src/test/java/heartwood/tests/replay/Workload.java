@@ -3,11 +3,11 @@ package heartwood.tests.replay;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.recovery.ReplayCommands;
-import heartwood.server.version.ClusterVersion;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.version.ClusterVersion;
+import heartwood.server.disk.recovery.ReplayCommands;
 import heartwood.tests.docs.DocPages;
 import heartwood.testsupport.commands.CommandFamily;
 import heartwood.testsupport.commands.RandomCommands;
@@ -94,7 +94,7 @@ public final class Workload {
   }
 
   private void addExamples() throws IOException {
-    Path examples = ENGINE.resolve("heartwood/server/command/data/write-examples.txt");
+    Path examples = ENGINE.resolve("heartwood/engine/command/data/write-examples.txt");
     String given = "";
     for (String line : Files.readAllLines(examples, ISO_8859_1)) {
       if (line.startsWith("given")) {

@@ -36,13 +36,13 @@ public final class BlockingGuard implements BlockHoundIntegration {
           // Polling yields the CPU, and waits for nothing.
           "java.lang.Thread.yield",
           // These read /proc and /sys, which no disk serves.
-          "heartwood.server.status.NodeCounters.",
-          "heartwood.server.MachineClock.",
-          "heartwood.server.admin.ProcessMetrics.",
+          "heartwood.server.admin.status.NodeCounters.",
+          "heartwood.server.clock.MachineClock.",
+          "heartwood.server.admin.http.ProcessMetrics.",
           "heartwood.server.net.socket.OpenFiles",
           "io.netty.util.NetUtil",
           // Like class loading, this reads the server's own jar. Only the admin loop does it.
-          "heartwood.server.admin.Page.",
+          "heartwood.server.admin.http.Page.",
           // The JDK's queues and thread pools hold their mutex for a few instructions.
           "java.util.concurrent.locks.ReentrantLock.lock");
 

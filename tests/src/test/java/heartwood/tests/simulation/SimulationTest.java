@@ -2,7 +2,7 @@ package heartwood.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.script.ScriptThread;
+import heartwood.engine.command.script.ScriptThread;
 import heartwood.simulation.Coverage;
 import heartwood.simulation.Simulation;
 import heartwood.testsupport.QuietNodes;

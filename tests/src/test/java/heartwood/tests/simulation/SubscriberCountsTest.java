@@ -3,7 +3,7 @@ package heartwood.tests.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.pubsub.ChannelKind;
+import heartwood.engine.pubsub.ChannelKind;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;

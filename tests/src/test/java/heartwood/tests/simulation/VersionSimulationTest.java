@@ -1,11 +1,11 @@
 package heartwood.tests.simulation;
 
-import static heartwood.server.version.ClusterVersion.FLOOR;
-import static heartwood.server.version.ClusterVersion.LATEST;
+import static heartwood.engine.version.ClusterVersion.FLOOR;
+import static heartwood.engine.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.script.ScriptThread;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.script.ScriptThread;
 import heartwood.server.dispatch.consensus.PeerAdmission.Refusal;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;

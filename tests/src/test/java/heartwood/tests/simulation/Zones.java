@@ -3,8 +3,8 @@ package heartwood.tests.simulation;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.Arguments;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.Arguments;
 import heartwood.simulation.Simulation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package heartwood.tools.backup;
 
+import heartwood.engine.command.Moment;
+import heartwood.engine.command.script.ScriptThread;
+import heartwood.engine.users.PasswordChange;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.backup.Backups.Point;
-import heartwood.server.backup.EntryBlock;
-import heartwood.server.command.Moment;
-import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
-import heartwood.server.recovery.Restore;
-import heartwood.server.recovery.RestoredState;
-import heartwood.server.users.PasswordChange;
+import heartwood.server.disk.backup.Backups.Point;
+import heartwood.server.disk.backup.EntryBlock;
+import heartwood.server.disk.directory.NodeData;
+import heartwood.server.disk.recovery.Restore;
+import heartwood.server.disk.recovery.RestoredState;
 import heartwood.storage.Applied;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.snapshot.StateDirectory;

@@ -1,6 +1,6 @@
 package heartwood.tools.backup;
 
-import heartwood.server.command.Timeline;
+import heartwood.engine.command.Timeline;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import heartwood.tools.backup.NodeSource.Refusal;

@@ -2,8 +2,8 @@ package heartwood.tools.backup;
 
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.backup.Backups.Point;
-import heartwood.server.backup.EntryBlock;
+import heartwood.server.disk.backup.Backups.Point;
+import heartwood.server.disk.backup.EntryBlock;
 import heartwood.storage.Hash64;
 import heartwood.tools.backup.BackupReader.Block;
 import heartwood.tools.console.Failure;

@@ -1,6 +1,6 @@
 package heartwood.tools.backup;
 
-import heartwood.server.backup.Backups.Point;
+import heartwood.server.disk.backup.Backups.Point;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;

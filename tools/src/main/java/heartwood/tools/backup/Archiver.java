@@ -2,9 +2,9 @@ package heartwood.tools.backup;
 
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.backup.BackupService;
-import heartwood.server.backup.Backups.Point;
-import heartwood.server.backup.EntryBlock;
+import heartwood.server.disk.backup.BackupService;
+import heartwood.server.disk.backup.Backups.Point;
+import heartwood.server.disk.backup.EntryBlock;
 import heartwood.tools.backup.ArchiveEnd.Continuity;
 import heartwood.tools.backup.NodeSource.Refusal;
 import heartwood.tools.client.ClientOptions;

@@ -1,10 +1,10 @@
 package heartwood.tools.backup;
 
-import heartwood.server.command.Moment;
-import heartwood.server.command.Timeline;
+import heartwood.engine.command.Moment;
+import heartwood.engine.command.Timeline;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.recovery.Restore;
+import heartwood.server.disk.recovery.Restore;
 import heartwood.storage.Directories;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;

@@ -1,7 +1,7 @@
 package heartwood.tools.backup;
 
-import heartwood.server.backup.Backups.Point;
-import heartwood.server.command.Timeline;
+import heartwood.engine.command.Timeline;
+import heartwood.server.disk.backup.Backups.Point;
 import heartwood.tools.backup.NodeSource.Refusal;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;

@@ -1,7 +1,7 @@
 package heartwood.tools.backup;
 
-import heartwood.server.command.Moment;
-import heartwood.server.command.Timeline;
+import heartwood.engine.command.Moment;
+import heartwood.engine.command.Timeline;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,16 +2,16 @@ package heartwood.tools.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartwood.engine.keyspace.limit.HeapTooSmallException;
 import heartwood.raft.log.LogException;
 import heartwood.rdb.RdbFile;
 import heartwood.server.config.ImportConfig;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
-import heartwood.server.directory.OldFolder;
-import heartwood.server.keyspace.limit.HeapTooSmallException;
-import heartwood.server.recovery.KeptSettings;
-import heartwood.server.recovery.Restore;
-import heartwood.server.recovery.SalvageSpace;
+import heartwood.server.disk.directory.NodeData;
+import heartwood.server.disk.directory.OldFolder;
+import heartwood.server.disk.recovery.KeptSettings;
+import heartwood.server.disk.recovery.Restore;
+import heartwood.server.disk.recovery.SalvageSpace;
 import heartwood.storage.Directories;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;

@@ -2,8 +2,8 @@ package heartwood.tools.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import heartwood.server.backup.Backups.Point;
-import heartwood.server.users.PasswordChange;
+import heartwood.engine.users.PasswordChange;
+import heartwood.server.disk.backup.Backups.Point;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 

@@ -1,7 +1,7 @@
 package heartwood.tools.backup;
 
-import heartwood.server.command.script.ScriptThread;
-import heartwood.server.recovery.Restore;
+import heartwood.engine.command.script.ScriptThread;
+import heartwood.server.disk.recovery.Restore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package heartwood.tools.backup;
 
+import heartwood.engine.users.PasswordChange;
 import heartwood.resp.Reply;
-import heartwood.server.backup.BackupCommands;
-import heartwood.server.backup.Backups.Copy;
-import heartwood.server.backup.Backups.Point;
-import heartwood.server.backup.EntryBlock;
-import heartwood.server.users.PasswordChange;
+import heartwood.server.disk.backup.BackupCommands;
+import heartwood.server.disk.backup.Backups.Copy;
+import heartwood.server.disk.backup.Backups.Point;
+import heartwood.server.disk.backup.EntryBlock;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.Member;

@@ -1,6 +1,6 @@
 package heartwood.tools.backup;
 
-import heartwood.server.command.settings.SettingText;
+import heartwood.engine.command.settings.SettingText;
 import heartwood.tools.console.Failure;
 import java.util.Locale;
 import java.util.regex.Matcher;

@@ -1,16 +1,16 @@
 package heartwood.tools.backup;
 
-import heartwood.server.command.Timeline;
+import heartwood.engine.command.Timeline;
 import heartwood.server.config.Deployment;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
-import heartwood.server.directory.NodeFile;
-import heartwood.server.directory.OldFolder;
-import heartwood.server.recovery.OldFiles;
-import heartwood.server.recovery.Restore;
-import heartwood.server.recovery.RestorePins;
+import heartwood.server.disk.directory.NodeData;
+import heartwood.server.disk.directory.NodeFile;
+import heartwood.server.disk.directory.OldFolder;
+import heartwood.server.disk.recovery.OldFiles;
+import heartwood.server.disk.recovery.Restore;
+import heartwood.server.disk.recovery.RestorePins;
 import heartwood.tools.console.Plural;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.Stdio;

@@ -1,8 +1,8 @@
 package heartwood.tools.backup;
 
-import heartwood.server.command.CommandException;
-import heartwood.server.command.Moment;
-import heartwood.server.recovery.Restore;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Moment;
+import heartwood.server.disk.recovery.Restore;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.PackedInput;
 import heartwood.tools.console.Stdio;

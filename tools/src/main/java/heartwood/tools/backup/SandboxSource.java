@@ -1,9 +1,9 @@
 package heartwood.tools.backup;
 
-import heartwood.server.command.Moment;
+import heartwood.engine.command.Moment;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
-import heartwood.server.recovery.Restore;
+import heartwood.server.disk.directory.NodeData;
+import heartwood.server.disk.recovery.Restore;
 import heartwood.tools.backup.NodeSource.Refusal;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ToolRights;

@@ -1,6 +1,6 @@
 package heartwood.tools.backup;
 
-import heartwood.server.backup.BackupCommands;
+import heartwood.server.disk.backup.BackupCommands;
 import java.util.concurrent.locks.LockSupport;
 
 /** Limits the bytes per second of a transfer. Confined to one thread. */

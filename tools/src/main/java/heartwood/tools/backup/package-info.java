@@ -2,7 +2,7 @@
  * {@code heartwood backup}, {@code archive} and {@code restore}, and the check of their files.
  *
  * <pre>
- *   NodeSource ─► BackupWriter ─► Storage: folder or S3 ─► BackupReader ─► Restorer ─► server.recovery
+ *   NodeSource ─► BackupWriter ─► Storage: folder or S3 ─► BackupReader ─► Restorer ─► server.disk.recovery
  *
  *   RestoreCommand:  check ─► RestoreSource builds NewFiles ─► OldFiles swaps ─► RestoreReport
  * </pre>

@@ -3,7 +3,7 @@ package heartwood.tools.bench;
 import static heartwood.tools.bench.RandomRequestParts.bytes;
 import static heartwood.tools.bench.RandomRequestParts.request;
 
-import heartwood.server.command.script.Sha1;
+import heartwood.engine.command.script.Sha1;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.InputStream;

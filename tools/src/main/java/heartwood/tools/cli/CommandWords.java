@@ -2,11 +2,11 @@ package heartwood.tools.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.engine.command.Arguments;
 import heartwood.resp.ProtocolException;
 import heartwood.resp.Request;
 import heartwood.resp.netty.FrameLimits;
 import heartwood.resp.netty.RespDecoder;
-import heartwood.server.command.Arguments;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.resp.DoubleText;
 import heartwood.resp.Reply;
-import heartwood.server.admin.JsonText;
+import heartwood.server.admin.http.JsonText;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package heartwood.tools.client;
 
-import heartwood.server.command.CommandException;
-import heartwood.server.command.Moment;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Moment;
 import heartwood.tools.console.Failure;
 
 /** Refuses an option's moment that is probably mistyped. Stateless. */

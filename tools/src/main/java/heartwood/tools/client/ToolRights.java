@@ -1,7 +1,7 @@
 package heartwood.tools.client;
 
+import heartwood.engine.command.feed.FeedName;
 import heartwood.resp.Reply;
-import heartwood.server.command.feed.FeedName;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.time.Duration;

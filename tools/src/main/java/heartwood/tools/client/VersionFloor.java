@@ -1,10 +1,10 @@
 package heartwood.tools.client;
 
-import static heartwood.server.version.ClusterVersion.FLOOR_RELEASE;
+import static heartwood.engine.version.ClusterVersion.FLOOR_RELEASE;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.resp.Reply;
 import heartwood.server.report.NodeReport;
-import heartwood.server.version.ClusterVersion;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Waiting;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package heartwood.tools.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.resp.Reply;
-import heartwood.server.BuildInfo;
+import heartwood.server.report.BuildInfo;
 import heartwood.server.report.NodeReport;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.AllNodes;

@@ -2,7 +2,7 @@ package heartwood.tools.cluster;
 
 import static java.util.Comparator.comparing;
 
-import heartwood.server.admin.JsonText;
+import heartwood.server.admin.http.JsonText;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Health.State;

@@ -2,7 +2,7 @@ package heartwood.tools.cluster;
 
 import static heartwood.tools.console.Progress.bytesText;
 
-import heartwood.server.directory.StateDefrag;
+import heartwood.server.disk.directory.StateDefrag;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;

@@ -1,7 +1,7 @@
 package heartwood.tools.cluster;
 
 import heartwood.resp.Reply;
-import heartwood.server.health.Problem;
+import heartwood.server.cluster.health.Problem;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.server.report.NodeReport.Warning;

@@ -1,10 +1,10 @@
 package heartwood.tools.cluster;
 
+import heartwood.engine.command.settings.PatternDoubt;
+import heartwood.engine.command.settings.SettingText;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.settings.PatternList;
 import heartwood.resp.Reply;
-import heartwood.server.command.settings.PatternDoubt;
-import heartwood.server.command.settings.SettingText;
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.keyspace.settings.PatternList;
 import heartwood.server.report.NodeReport.Warning;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;

@@ -1,9 +1,9 @@
 package heartwood.tools.cluster;
 
 import heartwood.resp.Reply;
+import heartwood.server.cluster.health.Problem;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
-import heartwood.server.health.Problem;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.ServerError;

@@ -2,8 +2,8 @@ package heartwood.tools.cluster;
 
 import static java.util.stream.Collectors.joining;
 
+import heartwood.engine.command.LogText;
 import heartwood.resp.Reply;
-import heartwood.server.command.LogText;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.report.Secrets;
 import heartwood.tools.client.Words;

@@ -1,10 +1,10 @@
 package heartwood.tools.cluster;
 
+import heartwood.server.cluster.founding.Split;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Deployment;
-import heartwood.server.founding.Split;
-import heartwood.server.recovery.OtherPeers;
+import heartwood.server.disk.recovery.OtherPeers;
 import heartwood.server.report.MassDeletion;
 import heartwood.server.report.OpenFlush;
 import heartwood.tools.client.ClientOptions;

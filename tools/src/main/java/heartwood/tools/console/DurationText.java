@@ -1,6 +1,6 @@
 package heartwood.tools.console;
 
-import heartwood.server.command.Moment;
+import heartwood.engine.command.Moment;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

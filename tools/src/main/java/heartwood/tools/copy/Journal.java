@@ -1,8 +1,8 @@
 package heartwood.tools.copy;
 
+import heartwood.engine.command.Moment;
+import heartwood.engine.command.Timeline;
 import heartwood.resp.Reply;
-import heartwood.server.command.Moment;
-import heartwood.server.command.Timeline;
 import heartwood.storage.Hash64;
 import heartwood.tools.client.Words;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package heartwood.tools.copy;
 
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.name.GlobPattern;
 import heartwood.storage.Hash64;
 import heartwood.tools.cli.KeyFile;
 import heartwood.tools.console.Escapes;

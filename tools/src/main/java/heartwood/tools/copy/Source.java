@@ -1,7 +1,7 @@
 package heartwood.tools.copy;
 
+import heartwood.engine.command.Moment;
 import heartwood.resp.Reply;
-import heartwood.server.command.Moment;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;

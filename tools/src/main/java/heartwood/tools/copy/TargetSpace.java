@@ -1,7 +1,7 @@
 package heartwood.tools.copy;
 
+import heartwood.engine.keyspace.settings.HistorySettings;
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;

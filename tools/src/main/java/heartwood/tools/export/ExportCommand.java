@@ -3,7 +3,7 @@ package heartwood.tools.export;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.rdb.Crc64;
-import heartwood.server.local.Exports;
+import heartwood.server.command.Exports;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.MomentOption;

@@ -2,7 +2,7 @@ package heartwood.tools.history;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartwood.server.history.rewind.Obstacle;
+import heartwood.engine.history.rewind.Obstacle;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,8 +2,8 @@ package heartwood.tools.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.server.history.diff.Change;
-import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.engine.history.diff.Change;
+import heartwood.engine.keyspace.name.GlobPattern;
 import heartwood.tools.console.Escapes;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package heartwood.tools.history;
 
+import heartwood.engine.history.diff.Change;
 import heartwood.resp.Reply;
-import heartwood.server.history.diff.Change;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package heartwood.tools.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.server.command.Timeline;
-import heartwood.server.history.diff.Change;
+import heartwood.engine.command.Timeline;
+import heartwood.engine.history.diff.Change;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Plural;
 import java.io.IOException;

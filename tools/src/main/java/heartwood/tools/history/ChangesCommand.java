@@ -1,6 +1,6 @@
 package heartwood.tools.history;
 
-import heartwood.server.command.feed.FeedName;
+import heartwood.engine.command.feed.FeedName;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RetryingClient;

@@ -2,9 +2,9 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
+import heartwood.engine.history.rewind.Cause;
 import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
-import heartwood.server.history.rewind.Cause;
 import heartwood.tools.client.Words;
 import java.time.Instant;
 import java.util.LinkedHashMap;

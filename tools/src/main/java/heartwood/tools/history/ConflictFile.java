@@ -2,7 +2,7 @@ package heartwood.tools.history;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import heartwood.server.history.rewind.Problem;
+import heartwood.engine.history.rewind.Problem;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package heartwood.tools.history;
 
+import heartwood.engine.history.rewind.KeyJudge;
+import heartwood.engine.history.rewind.Obstacle;
+import heartwood.engine.history.rewind.Problem;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
-import heartwood.server.history.rewind.KeyJudge;
-import heartwood.server.history.rewind.Obstacle;
-import heartwood.server.history.rewind.Problem;
-import heartwood.server.history.rewind.UndoScope;
 import heartwood.tools.client.Words;
 import java.util.List;
 import java.util.Locale;

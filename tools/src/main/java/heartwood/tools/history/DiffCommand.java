@@ -2,9 +2,9 @@ package heartwood.tools.history;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.summary.Listing;
 import heartwood.rdb.KeyText;
 import heartwood.resp.ByteText;
-import heartwood.server.history.summary.Listing;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;

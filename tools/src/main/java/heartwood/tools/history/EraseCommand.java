@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.KeyText;
-import heartwood.server.directory.NodeFile;
-import heartwood.server.directory.StateDefrag;
+import heartwood.server.disk.directory.NodeFile;
+import heartwood.server.disk.directory.StateDefrag;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;

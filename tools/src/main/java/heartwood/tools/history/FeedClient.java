@@ -3,8 +3,8 @@ package heartwood.tools.history;
 import static heartwood.tools.history.RewindCommand.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.engine.history.diff.DiffCursor;
 import heartwood.resp.Reply;
-import heartwood.server.history.diff.DiffCursor;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;

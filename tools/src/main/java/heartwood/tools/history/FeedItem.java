@@ -3,8 +3,8 @@ package heartwood.tools.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.diff.Change;
 import heartwood.resp.Reply;
-import heartwood.server.history.diff.Change;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package heartwood.tools.history;
 
+import heartwood.engine.history.writers.WriterSearch;
 import heartwood.resp.Reply;
-import heartwood.server.history.writers.WriterSearch;
 import heartwood.server.report.MassDeletion;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;

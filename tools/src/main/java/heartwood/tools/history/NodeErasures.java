@@ -1,9 +1,9 @@
 package heartwood.tools.history;
 
 import heartwood.resp.Reply;
-import heartwood.server.backup.BackupService;
-import heartwood.server.directory.Erasure;
-import heartwood.server.directory.StateDefrag;
+import heartwood.server.disk.backup.BackupService;
+import heartwood.server.disk.directory.Erasure;
+import heartwood.server.disk.directory.StateDefrag;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;

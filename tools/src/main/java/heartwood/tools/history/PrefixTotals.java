@@ -3,10 +3,10 @@ package heartwood.tools.history;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.keyspace.usage.UsageScan.Usage;
+import heartwood.engine.keyspace.usage.UsageScan.Usage.Kind;
+import heartwood.engine.keyspace.usage.Uuids;
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.usage.UsageScan.Usage;
-import heartwood.server.keyspace.usage.UsageScan.Usage.Kind;
-import heartwood.server.keyspace.usage.Uuids;
 import heartwood.tools.client.Words;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
+import heartwood.engine.history.rewind.Obstacle;
+import heartwood.engine.history.rewind.OnExpired;
+import heartwood.engine.history.rewind.Problem;
 import heartwood.rdb.KeyText;
 import heartwood.resp.ByteText;
-import heartwood.server.history.rewind.Obstacle;
-import heartwood.server.history.rewind.OnExpired;
-import heartwood.server.history.rewind.Problem;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ShellWord;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package heartwood.tools.history;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartwood.engine.history.MissingKeys;
+import heartwood.engine.history.rewind.Cause;
+import heartwood.engine.history.rewind.Obstacle;
+import heartwood.engine.history.rewind.OnExpired;
+import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.resp.Reply;
-import heartwood.server.history.MissingKeys;
-import heartwood.server.history.rewind.Cause;
-import heartwood.server.history.rewind.Obstacle;
-import heartwood.server.history.rewind.OnExpired;
-import heartwood.server.history.rewind.ValueRestorer.Outcome;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package heartwood.tools.history;
 
+import heartwood.engine.history.UndoHold;
 import heartwood.resp.Reply;
-import heartwood.server.history.UndoHold;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;

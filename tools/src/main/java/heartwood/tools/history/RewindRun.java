@@ -2,8 +2,8 @@ package heartwood.tools.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.server.history.rewind.OnExpired;
-import heartwood.server.history.rewind.ValueRestorer.Outcome;
+import heartwood.engine.history.rewind.OnExpired;
+import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;

@@ -2,10 +2,10 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
+import heartwood.engine.history.rewind.WriteSelector;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.author.SenderText;
 import heartwood.resp.ByteText;
-import heartwood.server.history.rewind.WriteSelector;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.author.SenderText;
 import heartwood.storage.Sender;
 import heartwood.tools.cli.KeyFile;
 import heartwood.tools.client.Words;

@@ -2,8 +2,8 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
+import heartwood.engine.command.Timeline;
 import heartwood.resp.Reply;
-import heartwood.server.command.Timeline;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.TextTable;

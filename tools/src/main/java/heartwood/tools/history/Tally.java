@@ -2,9 +2,9 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
+import heartwood.engine.history.rewind.OnExpired;
+import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.rdb.KeyText;
-import heartwood.server.history.rewind.OnExpired;
-import heartwood.server.history.rewind.ValueRestorer.Outcome;
 import heartwood.storage.Hash64;
 import heartwood.tools.console.Plural;
 import heartwood.tools.console.TextTable;

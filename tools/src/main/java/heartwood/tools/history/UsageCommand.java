@@ -2,9 +2,9 @@ package heartwood.tools.history;
 
 import static heartwood.tools.console.Progress.bytesText;
 
+import heartwood.engine.keyspace.usage.UsageScan.Usage;
+import heartwood.engine.keyspace.usage.Uuids;
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.usage.UsageScan.Usage;
-import heartwood.server.keyspace.usage.Uuids;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;

@@ -2,9 +2,9 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
+import heartwood.engine.history.rewind.Problem;
+import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.rdb.KeyText;
-import heartwood.server.history.rewind.Problem;
-import heartwood.server.history.rewind.ValueRestorer.Outcome;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -3,9 +3,9 @@ package heartwood.tools.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.diff.Change;
+import heartwood.engine.history.diff.DiffPage;
 import heartwood.resp.Reply;
-import heartwood.server.history.diff.Change;
-import heartwood.server.history.diff.DiffPage;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package heartwood.tools.history;
 
+import heartwood.engine.command.Timeline;
 import heartwood.resp.Reply;
-import heartwood.server.command.Timeline;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package heartwood.tools.history;
 
 import static java.util.stream.Collectors.joining;
 
-import heartwood.server.command.Timeline;
+import heartwood.engine.command.Timeline;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package heartwood.tools.history;
 import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 
+import heartwood.engine.keyspace.name.GlobPattern;
 import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Progress;
 import heartwood.tools.console.TextTable;

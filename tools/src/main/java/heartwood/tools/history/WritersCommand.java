@@ -1,7 +1,7 @@
 package heartwood.tools.history;
 
+import heartwood.engine.history.writers.WriterSearch;
 import heartwood.resp.Reply;
-import heartwood.server.history.writers.WriterSearch;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;

@@ -2,9 +2,9 @@ package heartwood.tools.importing;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.data.importing.ImportCommands;
 import heartwood.resp.Reply;
 import heartwood.resp.netty.RequestEncoder;
-import heartwood.server.command.data.importing.ImportCommands;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.tools.client.RespConnection;

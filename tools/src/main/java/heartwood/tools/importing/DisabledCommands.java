@@ -1,9 +1,9 @@
 package heartwood.tools.importing;
 
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.spec.CommandDescription;
+import heartwood.engine.command.spec.CommandFile;
 import heartwood.resp.Reply;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.spec.CommandDescription;
-import heartwood.server.command.spec.CommandFile;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;

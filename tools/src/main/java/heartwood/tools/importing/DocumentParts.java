@@ -2,14 +2,14 @@ package heartwood.tools.importing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.engine.command.CommandException;
+import heartwood.engine.types.json.text.JsonParser;
+import heartwood.engine.types.json.text.JsonPrinter;
+import heartwood.engine.types.json.value.JsonDocument;
+import heartwood.engine.types.json.value.JsonKind;
+import heartwood.engine.types.json.value.JsonMeter;
+import heartwood.engine.types.json.value.JsonValue;
 import heartwood.rdb.KeyText;
-import heartwood.server.command.CommandException;
-import heartwood.server.types.json.text.JsonParser;
-import heartwood.server.types.json.text.JsonPrinter;
-import heartwood.server.types.json.value.JsonDocument;
-import heartwood.server.types.json.value.JsonKind;
-import heartwood.server.types.json.value.JsonMeter;
-import heartwood.server.types.json.value.JsonValue;
 import heartwood.tools.console.Failure;
 
 /**

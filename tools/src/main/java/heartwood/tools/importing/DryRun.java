@@ -2,17 +2,17 @@ package heartwood.tools.importing;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandExecutor;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.SilentSink;
-import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.search.index.Indexer;
-import heartwood.server.types.DataCommands;
-import heartwood.server.types.DataTypes;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandExecutor;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.SilentSink;
+import heartwood.engine.command.spec.KeyPositions;
+import heartwood.engine.keyspace.CommandContext;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.search.index.Indexer;
+import heartwood.engine.types.DataCommands;
+import heartwood.engine.types.DataTypes;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;

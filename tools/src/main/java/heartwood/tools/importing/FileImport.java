@@ -5,7 +5,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ImportConfig;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
+import heartwood.server.disk.directory.NodeData;
 import heartwood.storage.DiskFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;

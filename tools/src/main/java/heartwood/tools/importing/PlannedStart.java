@@ -1,14 +1,14 @@
 package heartwood.tools.importing;
 
+import heartwood.engine.command.CommandTable;
 import heartwood.server.auth.ConfiguredUsers;
-import heartwood.server.command.CommandTable;
 import heartwood.server.config.CacheAdvice;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.HeapShare;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeFile;
+import heartwood.server.disk.directory.NodeFile;
 import heartwood.server.start.StartCheck;
 import heartwood.storage.FileFault;
 import heartwood.tools.console.Failure;

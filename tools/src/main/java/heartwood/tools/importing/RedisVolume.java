@@ -1,14 +1,14 @@
 package heartwood.tools.importing;
 
-import heartwood.server.command.script.ScriptThread;
+import heartwood.engine.command.script.ScriptThread;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.RedisCommandLine;
-import heartwood.server.directory.FileOwner;
-import heartwood.server.directory.NodeFile;
-import heartwood.server.directory.RedisFiles;
-import heartwood.server.export.DumpFiles;
-import heartwood.server.export.StoppedExport;
-import heartwood.server.recovery.SelfRepair;
+import heartwood.server.disk.directory.FileOwner;
+import heartwood.server.disk.directory.NodeFile;
+import heartwood.server.disk.directory.RedisFiles;
+import heartwood.server.disk.export.DumpFiles;
+import heartwood.server.disk.export.StoppedExport;
+import heartwood.server.disk.recovery.SelfRepair;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.FileFault;

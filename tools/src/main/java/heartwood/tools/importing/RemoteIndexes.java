@@ -1,10 +1,10 @@
 package heartwood.tools.importing;
 
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.search.schema.ByteStrings;
 import heartwood.rdb.FileVisitor;
 import heartwood.rdb.SavedIndex;
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.search.schema.ByteStrings;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;

@@ -1,11 +1,11 @@
 package heartwood.tools.importing;
 
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.resp.Reply;
-import heartwood.server.command.CommandTable;
 import heartwood.server.config.CacheAdvice;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.RedisModules;
-import heartwood.server.keyspace.Keyspace;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.importing.Obstacles.Kind;

@@ -3,12 +3,12 @@ package heartwood.tools.importing;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.engine.keyspace.name.Slots;
 import heartwood.rdb.FileVisitor;
 import heartwood.rdb.RdbException;
 import heartwood.rdb.RdbFile;
 import heartwood.rdb.SortedRecords;
 import heartwood.server.config.TextFile;
-import heartwood.server.keyspace.name.Slots;
 import heartwood.storage.Directories;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;

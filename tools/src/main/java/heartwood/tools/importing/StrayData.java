@@ -1,9 +1,9 @@
 package heartwood.tools.importing;
 
 import heartwood.server.config.RedisCommandLine;
-import heartwood.server.directory.NodeFile;
-import heartwood.server.directory.RedisFiles;
-import heartwood.server.export.DumpFiles;
+import heartwood.server.disk.directory.NodeFile;
+import heartwood.server.disk.directory.RedisFiles;
+import heartwood.server.disk.export.DumpFiles;
 import heartwood.storage.DirectoryLock;
 import heartwood.tools.console.Failure;
 import java.io.IOException;

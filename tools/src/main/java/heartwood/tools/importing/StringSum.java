@@ -2,13 +2,13 @@ package heartwood.tools.importing;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.KeyScan;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.MetadataRow;
+import heartwood.engine.types.string.StringType;
 import heartwood.rdb.ValueVisitor;
-import heartwood.server.keyspace.KeyEntry;
-import heartwood.server.keyspace.KeyLayout;
-import heartwood.server.keyspace.KeyScan;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MetadataRow;
-import heartwood.server.types.string.StringType;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 

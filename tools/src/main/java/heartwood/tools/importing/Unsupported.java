@@ -1,7 +1,7 @@
 package heartwood.tools.importing;
 
+import heartwood.engine.command.data.importing.ImportCommands;
 import heartwood.rdb.KeyText;
-import heartwood.server.command.data.importing.ImportCommands;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.util.Arrays;

@@ -2,14 +2,14 @@ package heartwood.tools.importing;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
+import heartwood.engine.types.json.text.JsonPrinter;
+import heartwood.engine.types.json.value.JsonKind;
+import heartwood.engine.types.json.value.JsonMeter;
+import heartwood.engine.types.json.value.JsonValue;
+import heartwood.engine.types.string.hyperloglog.HyperLogLogCommands;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
-import heartwood.server.types.json.text.JsonPrinter;
-import heartwood.server.types.json.value.JsonKind;
-import heartwood.server.types.json.value.JsonMeter;
-import heartwood.server.types.json.value.JsonValue;
-import heartwood.server.types.string.hyperloglog.HyperLogLogCommands;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package heartwood.tools.init;
 
-import heartwood.server.command.acl.Rules;
+import heartwood.engine.command.acl.Rules;
 import heartwood.server.config.ConfigFile;
 import heartwood.server.config.Directives;
 import heartwood.server.config.PeerAddress;

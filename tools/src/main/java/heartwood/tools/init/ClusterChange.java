@@ -1,11 +1,11 @@
 package heartwood.tools.init;
 
+import heartwood.server.cluster.founding.Answer;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TextFile;
-import heartwood.server.founding.Answer;
 import heartwood.tools.certs.CertificateAuthority;
 import heartwood.tools.certs.ClusterCertificates;
 import heartwood.tools.client.ClusterDir;

@@ -1,7 +1,7 @@
 package heartwood.tools.init;
 
-import heartwood.server.command.Login;
-import heartwood.server.command.acl.Rules;
+import heartwood.engine.command.Login;
+import heartwood.engine.command.acl.Rules;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.RedisConfig;

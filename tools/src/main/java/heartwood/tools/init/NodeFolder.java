@@ -1,17 +1,17 @@
 package heartwood.tools.init;
 
-import heartwood.server.command.acl.RuleException;
+import heartwood.engine.command.acl.RuleException;
+import heartwood.engine.users.PasswordHash;
+import heartwood.server.cluster.founding.ClusterIds;
+import heartwood.server.command.AclFile;
 import heartwood.server.config.ConfigFile;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TextFile;
-import heartwood.server.founding.ClusterIds;
-import heartwood.server.local.AclFile;
+import heartwood.server.disk.recovery.ReplayCommands;
 import heartwood.server.net.tls.NodeTls;
-import heartwood.server.recovery.ReplayCommands;
-import heartwood.server.users.PasswordHash;
 import heartwood.storage.Directories;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.certs.CertificateAuthority;

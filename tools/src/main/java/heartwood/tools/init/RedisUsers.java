@@ -2,18 +2,18 @@ package heartwood.tools.init;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.Login;
-import heartwood.server.command.acl.RuleException;
-import heartwood.server.command.acl.Rules;
-import heartwood.server.command.acl.UserLines;
-import heartwood.server.command.spec.AclCategory;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Login;
+import heartwood.engine.command.acl.RuleException;
+import heartwood.engine.command.acl.Rules;
+import heartwood.engine.command.acl.UserLines;
+import heartwood.engine.command.spec.AclCategory;
+import heartwood.engine.unicode.Lookalikes;
+import heartwood.engine.users.PasswordHash;
 import heartwood.server.config.RedisConfig;
 import heartwood.server.config.TextFile;
-import heartwood.server.recovery.ReplayCommands;
-import heartwood.server.unicode.Lookalikes;
-import heartwood.server.users.PasswordHash;
+import heartwood.server.disk.recovery.ReplayCommands;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;

@@ -1,8 +1,8 @@
 package heartwood.tools.init;
 
-import heartwood.server.command.acl.Rules;
+import heartwood.engine.command.acl.Rules;
+import heartwood.engine.users.PasswordHash;
 import heartwood.server.config.Directives;
-import heartwood.server.users.PasswordHash;
 import heartwood.tools.client.ClusterDir;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.Failure;

@@ -1,12 +1,12 @@
 package heartwood.tools.init;
 
 import heartwood.resp.Reply;
+import heartwood.server.cluster.founding.Answer;
+import heartwood.server.cluster.founding.Probe;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.founding.Answer;
-import heartwood.server.founding.Probe;
 import heartwood.server.net.probe.ProbeClient;
 import heartwood.server.net.tls.ProbeTls;
 import heartwood.tools.client.ClientOptions;

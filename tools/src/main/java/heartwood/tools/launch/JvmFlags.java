@@ -4,7 +4,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.MeteredMark;
+import heartwood.server.disk.directory.MeteredMark;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
 import java.io.IOException;

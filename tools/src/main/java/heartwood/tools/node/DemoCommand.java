@@ -1,7 +1,7 @@
 package heartwood.tools.node;
 
-import heartwood.server.AdjustableClock;
 import heartwood.server.ServerNode;
+import heartwood.server.clock.AdjustableClock;
 import heartwood.server.threads.Daemons;
 import heartwood.tools.cli.LineEditor;
 import heartwood.tools.cli.PipedCommands;

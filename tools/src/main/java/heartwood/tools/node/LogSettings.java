@@ -9,7 +9,7 @@ import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.export.DropInDumps;
+import heartwood.server.disk.export.DropInDumps;
 import heartwood.server.report.AuditLog;
 import heartwood.server.report.LogOutput;
 import heartwood.storage.FileFault;

@@ -9,7 +9,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
-import heartwood.server.directory.NodeData;
+import heartwood.server.disk.directory.NodeData;
 import heartwood.server.start.StartCheck;
 import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;

@@ -5,7 +5,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.recovery.Restore;
+import heartwood.server.disk.recovery.Restore;
 import heartwood.tools.backup.SandboxSource;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.cluster.FreePorts;

@@ -1,10 +1,10 @@
 package heartwood.tools.sandbox;
 
+import heartwood.engine.command.Timeline;
 import heartwood.server.ServerNode;
-import heartwood.server.command.Timeline;
-import heartwood.server.recovery.Restore;
-import heartwood.server.recovery.RestorePins;
-import heartwood.server.recovery.SandboxState;
+import heartwood.server.disk.recovery.Restore;
+import heartwood.server.disk.recovery.RestorePins;
+import heartwood.server.disk.recovery.SandboxState;
 import heartwood.tools.console.Plural;
 import heartwood.tools.importing.SourceUrl;
 import java.io.PrintWriter;

@@ -6,8 +6,8 @@
  *   SandboxSource ─► restore ─► SandboxFolder ─► ServerNode ─► Welcome
  * </pre>
  *
- * <p>{@code server.recovery.SandboxState} has what the restore changes. The main thread does the
- * work, and a signal closes the node from the shutdown hook. Begin with {@link
+ * <p>{@code server.disk.recovery.SandboxState} has what the restore changes. The main thread does
+ * the work, and a signal closes the node from the shutdown hook. Begin with {@link
  * heartwood.tools.sandbox.SandboxCommand}.
  */
 @NullMarked

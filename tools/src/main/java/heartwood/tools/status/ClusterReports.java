@@ -3,7 +3,7 @@ package heartwood.tools.status;
 import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingLong;
 
-import heartwood.server.admin.JsonText;
+import heartwood.server.admin.http.JsonText;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;

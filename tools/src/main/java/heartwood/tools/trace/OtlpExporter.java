@@ -1,6 +1,6 @@
 package heartwood.tools.trace;
 
-import heartwood.server.BuildInfo;
+import heartwood.server.report.BuildInfo;
 import heartwood.server.threads.Daemons;
 import heartwood.server.trace.Span;
 import heartwood.server.trace.SpanSink;

@@ -5,8 +5,8 @@ import static heartwood.tools.backup.ToolRun.succeeding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.raft.message.LogEntry;
-import heartwood.server.AdjustableClock;
-import heartwood.server.backup.EntryBlock;
+import heartwood.server.clock.AdjustableClock;
+import heartwood.server.disk.backup.EntryBlock;
 import heartwood.storage.Directories;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

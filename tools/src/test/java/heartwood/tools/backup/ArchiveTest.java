@@ -5,7 +5,7 @@ import static heartwood.tools.backup.ToolRun.failing;
 import static heartwood.tools.backup.ToolRun.succeeding;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.backup.BackupService;
+import heartwood.server.disk.backup.BackupService;
 import heartwood.storage.Directories;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Proxies;

@@ -3,8 +3,8 @@ package heartwood.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.backup.Backups.Point;
-import heartwood.server.users.PasswordChange;
+import heartwood.engine.users.PasswordChange;
+import heartwood.server.disk.backup.Backups.Point;
 import heartwood.tools.console.Failure;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -5,9 +5,9 @@ import static heartwood.tools.backup.ToolRun.succeeding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.AdjustableClock;
 import heartwood.server.StartException;
-import heartwood.server.backup.Backups.Point;
+import heartwood.server.clock.AdjustableClock;
+import heartwood.server.disk.backup.Backups.Point;
 import heartwood.storage.Directories;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.RedisClient;

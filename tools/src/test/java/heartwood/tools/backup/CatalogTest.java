@@ -3,7 +3,7 @@ package heartwood.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.Moment;
+import heartwood.engine.command.Moment;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

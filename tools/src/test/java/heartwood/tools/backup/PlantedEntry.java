@@ -1,13 +1,13 @@
 package heartwood.tools.backup;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.keyspace.OnceToken;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.resp.Bytes;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.keyspace.OnceToken;
-import heartwood.server.recovery.ReplayCommands;
+import heartwood.server.disk.recovery.ReplayCommands;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.version.ClusterVersion;
 import java.util.Arrays;
 import java.util.Objects;
 

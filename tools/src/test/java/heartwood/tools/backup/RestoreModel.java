@@ -3,7 +3,7 @@ package heartwood.tools.backup;
 import static heartwood.tools.backup.ToolRun.succeeding;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.AdjustableClock;
+import heartwood.server.clock.AdjustableClock;
 import heartwood.server.config.ConfigException;
 import heartwood.storage.Directories;
 import heartwood.tools.backup.NodeContent.Item;

@@ -3,16 +3,16 @@ package heartwood.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.recovery.Recovery;
+import heartwood.server.disk.recovery.Recovery;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.StepBudget;
-import heartwood.server.version.ClusterVersion;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
 import java.nio.file.Path;

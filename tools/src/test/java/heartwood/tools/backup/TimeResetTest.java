@@ -4,12 +4,12 @@ import static heartwood.tools.backup.ToolRun.succeeding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.AdjustableClock;
+import heartwood.server.clock.AdjustableClock;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.recovery.Recovery;
+import heartwood.server.disk.recovery.Recovery;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -3,7 +3,7 @@ package heartwood.tools.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.version.ClusterVersion;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.testsupport.Await;
 import java.nio.charset.Charset;
 import java.nio.file.Path;

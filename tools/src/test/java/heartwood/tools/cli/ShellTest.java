@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.version.ClusterVersion;
 import heartwood.testsupport.SingleNode;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;

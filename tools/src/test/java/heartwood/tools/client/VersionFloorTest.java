@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.BuildInfo;
-import heartwood.server.version.ClusterVersion;
+import heartwood.engine.version.ClusterVersion;
+import heartwood.server.report.BuildInfo;
 import heartwood.tools.backup.ToolRun;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;

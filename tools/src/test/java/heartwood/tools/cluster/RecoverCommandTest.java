@@ -13,7 +13,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
-import heartwood.server.recovery.Recovery;
+import heartwood.server.disk.recovery.Recovery;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.tools.backup.PlantedEntry;

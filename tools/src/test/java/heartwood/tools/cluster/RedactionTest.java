@@ -2,7 +2,7 @@ package heartwood.tools.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.admin.JsonText;
+import heartwood.server.admin.http.JsonText;
 import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.Secrets;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.engine.keyspace.name.GlobPattern;
 import heartwood.rdb.KeyText;
-import heartwood.server.keyspace.name.GlobPattern;
 import java.util.HexFormat;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;

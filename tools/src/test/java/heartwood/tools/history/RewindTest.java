@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.engine.history.rewind.OnExpired;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.history.rewind.OnExpired;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.Failure;

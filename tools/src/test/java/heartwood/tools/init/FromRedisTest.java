@@ -3,7 +3,7 @@ package heartwood.tools.init;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.acl.Rules;
+import heartwood.engine.command.acl.Rules;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;

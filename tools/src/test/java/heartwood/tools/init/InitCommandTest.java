@@ -2,12 +2,12 @@ package heartwood.tools.init;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.AclFile;
 import heartwood.server.config.Directives;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.local.AclFile;
-import heartwood.server.recovery.ReplayCommands;
+import heartwood.server.disk.recovery.ReplayCommands;
 import heartwood.storage.Directories;
 import heartwood.tools.backup.ToolRun;
 import heartwood.tools.client.ClusterDir;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.directory.ReplacementSteps;
+import heartwood.server.disk.directory.ReplacementSteps;
 import heartwood.server.report.AuditLog;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.testsupport.Await;

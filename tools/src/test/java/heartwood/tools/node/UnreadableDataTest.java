@@ -7,7 +7,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
+import heartwood.server.disk.directory.NodeData;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;

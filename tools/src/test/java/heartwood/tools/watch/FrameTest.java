@@ -2,7 +2,7 @@ package heartwood.tools.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.admin.JsonText;
+import heartwood.server.admin.http.JsonText;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.NodeReport.Health;

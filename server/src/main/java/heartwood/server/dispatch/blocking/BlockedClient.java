@@ -1,8 +1,8 @@
 package heartwood.server.dispatch.blocking;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.BlockingRequest;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.command.BlockingRequest;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryNames;

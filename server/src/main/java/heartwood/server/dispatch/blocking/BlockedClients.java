@@ -1,17 +1,17 @@
 package heartwood.server.dispatch.blocking;
 
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.command.BlockingRequest;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.BlockingRequest;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
 import heartwood.server.dispatch.blocking.Waiter.State;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.WritePath;
-import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Deadlines;
 import heartwood.server.replication.EntryProposal.Tries;

@@ -1,8 +1,8 @@
 package heartwood.server.dispatch.blocking;
 
+import heartwood.engine.command.BlockingRequest;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
-import heartwood.server.command.BlockingRequest;
 import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.BlockedExecution;

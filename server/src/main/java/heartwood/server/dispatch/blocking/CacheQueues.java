@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.blocking;
 
-import heartwood.server.keyspace.event.BusiestKeys;
-import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.engine.keyspace.event.BusiestKeys;
+import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.server.report.NodeStatistics.CacheQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.blocking;
 
+import heartwood.engine.keyspace.event.WriteListener;
 import heartwood.server.dispatch.client.WaitedKey;
-import heartwood.server.keyspace.event.WriteListener;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.LinkedHashMap;

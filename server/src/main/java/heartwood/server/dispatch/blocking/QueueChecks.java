@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.blocking;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockingRequest;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockingRequest;
 import heartwood.server.dispatch.blocking.WaitQueue.Place;
 import heartwood.server.replication.Deadlines;
 import heartwood.server.replication.apply.BlockedExecution;

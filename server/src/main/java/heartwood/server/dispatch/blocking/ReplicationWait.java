@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.blocking;
 
-import heartwood.server.command.Acknowledgements;
-import heartwood.server.command.WaitCommand;
+import heartwood.engine.command.Acknowledgements;
+import heartwood.engine.command.WaitCommand;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.consensus.RaftLoopRequest;
 

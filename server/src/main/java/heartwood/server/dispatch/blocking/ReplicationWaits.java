@@ -2,12 +2,12 @@ package heartwood.server.dispatch.blocking;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.Acknowledgements;
 import heartwood.raft.core.RaftCore;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.Acknowledgements;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.consensus.BatchCompletion;

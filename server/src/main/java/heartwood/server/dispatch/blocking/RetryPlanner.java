@@ -2,11 +2,11 @@ package heartwood.server.dispatch.blocking;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.command.CarriedCommands;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.server.dispatch.blocking.WaitQueue.Place;
 import heartwood.server.dispatch.blocking.Waiter.State;
 import heartwood.server.dispatch.client.WaitedKey;

@@ -1,10 +1,10 @@
 package heartwood.server.dispatch.blocking;
 
-import heartwood.server.command.BlockingRequest;
+import heartwood.engine.command.BlockingRequest;
+import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.server.dispatch.blocking.WaitQueue.Place;
 import heartwood.server.dispatch.blocking.WaitQueue.Rivals;
 import heartwood.server.dispatch.client.WaitedKey;
-import heartwood.server.keyspace.limit.KeptMemory;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;

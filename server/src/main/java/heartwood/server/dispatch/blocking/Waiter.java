@@ -1,8 +1,8 @@
 package heartwood.server.dispatch.blocking;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockingRequest;
-import heartwood.server.command.CommandSpec;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockingRequest;
+import heartwood.engine.command.CommandSpec;
 import heartwood.server.dispatch.blocking.WaitQueue.Place;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;

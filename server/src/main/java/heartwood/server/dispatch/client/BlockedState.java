@@ -1,8 +1,8 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockingRequest;
-import heartwood.server.keyspace.limit.KeptMemory;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockingRequest;
+import heartwood.engine.keyspace.limit.KeptMemory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

@@ -1,15 +1,15 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.engine.command.ClientState;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Connection;
+import heartwood.engine.command.HeldWork;
+import heartwood.engine.command.PortKind;
 import heartwood.raft.message.NodeId;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.ClientState;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.Connection;
-import heartwood.server.command.HeldWork;
-import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.NoResult;

@@ -1,6 +1,6 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.leadership.LeaderWait;
+import heartwood.server.cluster.leadership.LeaderWait;
 
 /** What a client's unanswered commands need from the dispatcher. Called on the event loop. */
 public interface Dispatcher {

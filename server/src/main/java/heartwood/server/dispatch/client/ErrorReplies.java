@@ -1,14 +1,14 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.engine.command.CommandAction.ChangeMembers;
+import heartwood.engine.command.CommandAction.InTransaction;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.Moment;
+import heartwood.engine.command.RedisText;
+import heartwood.engine.command.SlicedDrop;
+import heartwood.engine.command.Timeline;
+import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.raft.message.Member;
-import heartwood.server.command.CommandAction.ChangeMembers;
-import heartwood.server.command.CommandAction.InTransaction;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.Moment;
-import heartwood.server.command.RedisText;
-import heartwood.server.command.SlicedDrop;
-import heartwood.server.command.Timeline;
-import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.replication.NoResult;
 
 /**

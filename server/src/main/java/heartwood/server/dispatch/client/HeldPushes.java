@@ -1,6 +1,6 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.tracking.Invalidation;
+import heartwood.engine.tracking.Invalidation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -2,7 +2,7 @@ package heartwood.server.dispatch.client;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.pubsub.MessagePace;
+import heartwood.engine.pubsub.MessagePace;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.tracking.Invalidation;
+import heartwood.engine.tracking.Invalidation;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

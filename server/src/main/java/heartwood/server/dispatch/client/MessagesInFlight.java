@@ -1,6 +1,6 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.pubsub.MessagePace;
+import heartwood.engine.pubsub.MessagePace;
 import java.util.ArrayDeque;
 
 /**

@@ -1,6 +1,6 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.keyspace.name.SipHash;
+import heartwood.engine.keyspace.name.SipHash;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**

@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
 import java.io.ByteArrayOutputStream;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

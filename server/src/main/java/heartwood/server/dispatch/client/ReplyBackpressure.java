@@ -1,6 +1,6 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import java.util.ArrayDeque;
 
 /**

@@ -1,8 +1,8 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.script.Sha1;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.script.Sha1;
 import java.util.BitSet;
 
 /**

@@ -1,15 +1,15 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.RedisText;
+import heartwood.engine.command.transaction.CommandQueue;
+import heartwood.engine.command.transaction.QueuedCommand;
+import heartwood.engine.command.transaction.TransactionRequest;
+import heartwood.engine.command.transaction.WatchedKey;
+import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.RedisText;
-import heartwood.server.command.transaction.CommandQueue;
-import heartwood.server.command.transaction.QueuedCommand;
-import heartwood.server.command.transaction.TransactionRequest;
-import heartwood.server.command.transaction.WatchedKey;
-import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.replication.CommandBatch;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.HistoryRead;
+import heartwood.engine.command.OnceRequest;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.HistoryRead;
-import heartwood.server.command.OnceRequest;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import org.jspecify.annotations.Nullable;

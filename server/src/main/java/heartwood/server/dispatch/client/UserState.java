@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.engine.command.Arguments;
 import heartwood.resp.EncodedReply;
-import heartwood.server.command.Arguments;
 import org.jspecify.annotations.Nullable;
 
 /** What the dispatcher remembers of a client for access control. Confined to the client's loop. */

@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockingRequest;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockingRequest;
 import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 

@@ -1,8 +1,8 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.command.transaction.CommandQueue;
-import heartwood.server.command.transaction.WatchedKey;
-import heartwood.server.history.KeyWatch;
+import heartwood.engine.command.transaction.CommandQueue;
+import heartwood.engine.command.transaction.WatchedKey;
+import heartwood.engine.history.KeyWatch;
 import java.nio.ByteBuffer;
 
 /**

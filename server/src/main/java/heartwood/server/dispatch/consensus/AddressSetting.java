@@ -1,10 +1,10 @@
 package heartwood.server.dispatch.consensus;
 
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.acl.User;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.acl.User;
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import java.util.Map;

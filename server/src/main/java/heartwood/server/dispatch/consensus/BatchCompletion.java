@@ -1,16 +1,16 @@
 package heartwood.server.dispatch.consensus;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.KeyPositions;
+import heartwood.engine.keyspace.name.Slots;
 import heartwood.raft.message.Member;
 import heartwood.resp.ReplySink;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.cluster.leadership.Leadership;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.UnexecutedCommand;
-import heartwood.server.keyspace.name.Slots;
-import heartwood.server.leadership.Leadership;
-import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.NoResult;

@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.consensus;
 
-import heartwood.server.cache.CacheStatus;
-import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.engine.cache.CacheStatus;
+import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
 import java.util.concurrent.TimeUnit;

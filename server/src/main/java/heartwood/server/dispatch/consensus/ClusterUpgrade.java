@@ -1,17 +1,17 @@
 package heartwood.server.dispatch.consensus;
 
-import static heartwood.server.version.ClusterVersion.FLOOR;
+import static heartwood.engine.version.ClusterVersion.FLOOR;
 
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.acl.User;
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.settings.DataTraits;
+import heartwood.engine.version.Feature;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.acl.User;
-import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.keyspace.settings.DataTraits;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.version.Feature;
 import java.util.EnumMap;
 import java.util.Map;
 

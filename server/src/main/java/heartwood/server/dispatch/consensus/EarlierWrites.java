@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.consensus;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.spec.KeyPositions;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.spec.KeyPositions;
 import heartwood.server.replication.CommandBatch;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package heartwood.server.dispatch.consensus;
 
-import heartwood.server.cache.Cache;
-import heartwood.server.cache.Eviction;
-import heartwood.server.cache.VictimSearch;
-import heartwood.server.leadership.Leadership;
-import heartwood.server.leadership.LeadershipView;
+import heartwood.engine.cache.Cache;
+import heartwood.engine.cache.Eviction;
+import heartwood.engine.cache.VictimSearch;
+import heartwood.server.cluster.leadership.Leadership;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;

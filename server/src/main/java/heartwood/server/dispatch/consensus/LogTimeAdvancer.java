@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.consensus;
 
 import heartwood.raft.node.RaftNode;
-import heartwood.server.leadership.LeaderWait;
+import heartwood.server.cluster.leadership.LeaderWait;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 

@@ -2,10 +2,10 @@ package heartwood.server.dispatch.consensus;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.Arguments;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
-import heartwood.server.command.Arguments;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.LoneWrite;
 import heartwood.server.dispatch.consensus.EarlierWrites.Keys;

@@ -1,15 +1,15 @@
 package heartwood.server.dispatch.consensus;
 
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.version.ClusterVersion;
+import heartwood.engine.version.NodeLimits;
+import heartwood.engine.version.NodeLimits.OldData;
 import heartwood.raft.core.Quorum;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.version.ClusterVersion;
-import heartwood.server.version.NodeLimits;
-import heartwood.server.version.NodeLimits.OldData;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

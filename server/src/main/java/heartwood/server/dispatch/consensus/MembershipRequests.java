@@ -7,9 +7,9 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.ChangeRequest;
 import heartwood.raft.node.RaftNode;
+import heartwood.server.command.MembershipRequest;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.local.MembershipRequest;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 

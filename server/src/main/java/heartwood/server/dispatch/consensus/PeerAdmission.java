@@ -1,17 +1,17 @@
 package heartwood.server.dispatch.consensus;
 
-import static heartwood.server.version.ClusterVersion.FLOOR;
+import static heartwood.engine.version.ClusterVersion.FLOOR;
 
+import heartwood.engine.keyspace.RevisionMeter;
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.version.ClusterVersion;
+import heartwood.engine.version.NodeLimits;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
-import heartwood.server.keyspace.RevisionMeter;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.version.ClusterVersion;
-import heartwood.server.version.NodeLimits;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;

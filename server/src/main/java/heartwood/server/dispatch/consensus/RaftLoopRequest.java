@@ -1,8 +1,8 @@
 package heartwood.server.dispatch.consensus;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.client.DispatchedClient;
 
 /**

@@ -4,7 +4,7 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
-import heartwood.server.leadership.LeaderWait;
+import heartwood.server.cluster.leadership.LeaderWait;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.read.Reads;
 import java.util.ArrayDeque;

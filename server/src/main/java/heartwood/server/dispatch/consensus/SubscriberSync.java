@@ -1,13 +1,13 @@
 package heartwood.server.dispatch.consensus;
 
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.pubsub.SubscriberRegistry;
+import heartwood.engine.pubsub.SubscriberReport;
+import heartwood.engine.pubsub.SubscriberReporter;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.Cadence;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.pubsub.SubscriberRegistry;
-import heartwood.server.pubsub.SubscriberReport;
-import heartwood.server.pubsub.SubscriberReporter;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.AppliedView;
 import java.io.ByteArrayOutputStream;

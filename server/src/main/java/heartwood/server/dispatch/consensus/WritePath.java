@@ -1,12 +1,13 @@
 package heartwood.server.dispatch.consensus;
 
+import heartwood.engine.history.DiskLimit;
+import heartwood.engine.keyspace.ScriptClock;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ThreadCheck;
 import heartwood.server.dispatch.turns.TrialHost;
 import heartwood.server.dispatch.turns.WriteQueue;
-import heartwood.server.history.DiskLimit;
-import heartwood.server.keyspace.ScriptClock;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Cut;
 import heartwood.server.replication.EntryFormat;
@@ -18,7 +19,6 @@ import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.read.DryRuns;
 import heartwood.server.threads.Relay;
-import heartwood.server.version.ClusterVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,9 +1,9 @@
 package heartwood.server.dispatch.consensus;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.command.spec.KeyPositions;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.command.spec.KeyPositions;
 import heartwood.server.replication.CommandBatch;
 import java.util.Arrays;
 

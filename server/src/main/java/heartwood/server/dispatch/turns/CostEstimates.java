@@ -1,9 +1,9 @@
 package heartwood.server.dispatch.turns;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CarriedCommands;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.StepBudget;
 import java.util.zip.CRC32C;

@@ -1,7 +1,7 @@
 package heartwood.server.dispatch.turns;
 
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;

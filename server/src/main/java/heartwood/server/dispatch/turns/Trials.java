@@ -2,9 +2,9 @@ package heartwood.server.dispatch.turns;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.turns.ScriptCaps.Suspect;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandBatch.Cursor;
 import heartwood.server.replication.StepBudget;

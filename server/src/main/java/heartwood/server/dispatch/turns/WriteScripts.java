@@ -1,10 +1,10 @@
 package heartwood.server.dispatch.turns;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CarriedCommands;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.command.transaction.TransactionRequest;
 import heartwood.server.replication.CommandBatch;
 import heartwood.storage.Hash64;
 import java.util.HashSet;

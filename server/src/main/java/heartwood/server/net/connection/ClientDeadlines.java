@@ -1,6 +1,6 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.command.ClientState;
+import heartwood.engine.command.ClientState;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.report.Refusal;
 

@@ -1,8 +1,8 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.command.ClientState;
-import heartwood.server.command.PortKind;
-import heartwood.server.command.acl.User;
+import heartwood.engine.command.ClientState;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.command.acl.User;
 import heartwood.server.threads.Loop;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.push.Push;
-import heartwood.server.push.Receiver;
+import heartwood.engine.push.Push;
+import heartwood.engine.push.Receiver;
 import heartwood.server.report.Refusal;
 import heartwood.server.threads.Loop;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.keyspace.author.SenderText;
+import heartwood.engine.keyspace.author.SenderText;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What the clients of all services draw from together. Thread-safe. */

@@ -1,7 +1,7 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.command.CommandTable;
-import heartwood.server.pubsub.SubscriberRegistry;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.pubsub.SubscriberRegistry;
 
 /**
  * What the clients of a port can do.

@@ -1,6 +1,6 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.command.RawOutput;
+import heartwood.engine.command.RawOutput;
 import io.netty.buffer.ByteBuf;
 
 /**

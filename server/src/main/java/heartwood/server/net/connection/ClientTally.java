@@ -1,6 +1,6 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.local.ClientRegistry;
+import heartwood.server.command.ClientRegistry;
 import heartwood.server.report.NodeStatistics.Blocking;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

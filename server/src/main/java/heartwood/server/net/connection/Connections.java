@@ -1,17 +1,17 @@
 package heartwood.server.net.connection;
 
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.Connection;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.tracking.TrackingTable;
 import heartwood.resp.netty.FrameLimits;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.Connection;
-import heartwood.server.command.PortKind;
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.command.ClientRegistry;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.OutputLimits;
-import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.local.ClientRegistry;
 import heartwood.server.report.Refusals;
-import heartwood.server.tracking.TrackingTable;
 import java.time.Clock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;

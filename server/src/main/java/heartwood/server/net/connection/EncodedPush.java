@@ -1,6 +1,6 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.pubsub.Message;
+import heartwood.engine.pubsub.Message;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;

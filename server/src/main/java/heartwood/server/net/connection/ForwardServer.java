@@ -1,11 +1,11 @@
 package heartwood.server.net.connection;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.keyspace.ScriptText;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandTable;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.keyspace.ScriptText;
 import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.CommandHeader;

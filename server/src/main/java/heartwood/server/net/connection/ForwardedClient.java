@@ -1,15 +1,15 @@
 package heartwood.server.net.connection;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.ClientState;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Connection;
+import heartwood.engine.command.OnceRequest;
+import heartwood.engine.keyspace.author.SenderText;
 import heartwood.raft.message.NodeId;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.ClientState;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.Connection;
-import heartwood.server.command.OnceRequest;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.keyspace.author.SenderText;
 import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.CommandHeader;

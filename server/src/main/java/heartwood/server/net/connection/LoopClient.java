@@ -1,11 +1,11 @@
 package heartwood.server.net.connection;
 
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.EncodedReply;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.Pipeline;
 import heartwood.server.dispatch.client.ReplyQueue;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.net.reply.Recipient;
 import heartwood.server.net.reply.ReplyAccount;

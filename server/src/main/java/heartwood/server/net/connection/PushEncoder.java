@@ -2,10 +2,10 @@ package heartwood.server.net.connection;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import heartwood.engine.pubsub.Delivery;
+import heartwood.engine.push.Push;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
-import heartwood.server.pubsub.Delivery;
-import heartwood.server.push.Push;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

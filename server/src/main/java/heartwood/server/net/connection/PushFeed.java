@@ -1,7 +1,7 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.pubsub.Delivery;
-import heartwood.server.pubsub.MessagePace;
+import heartwood.engine.pubsub.Delivery;
+import heartwood.engine.pubsub.MessagePace;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

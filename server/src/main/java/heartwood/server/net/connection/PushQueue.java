@@ -1,6 +1,6 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.pubsub.MessagePace;
+import heartwood.engine.pubsub.MessagePace;
 import heartwood.server.threads.Loop;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,14 +1,14 @@
 package heartwood.server.net.connection;
 
+import heartwood.engine.command.ClientState;
+import heartwood.engine.pubsub.Delivery;
+import heartwood.engine.push.Push;
+import heartwood.engine.tracking.Invalidation;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.ClientState;
 import heartwood.server.dispatch.client.HeldPushes;
-import heartwood.server.pubsub.Delivery;
-import heartwood.server.push.Push;
 import heartwood.server.report.Monitors.Monitor;
 import heartwood.server.report.Refusal;
-import heartwood.server.tracking.Invalidation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

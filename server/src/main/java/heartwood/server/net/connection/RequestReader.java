@@ -1,9 +1,9 @@
 package heartwood.server.net.connection;
 
+import heartwood.engine.command.spec.AsciiWords;
 import heartwood.resp.ProtocolException;
 import heartwood.resp.Request;
 import heartwood.resp.netty.RespDecoder;
-import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.dispatch.client.Outcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;

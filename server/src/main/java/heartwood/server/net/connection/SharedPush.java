@@ -1,8 +1,8 @@
 package heartwood.server.net.connection;
 
+import heartwood.engine.pubsub.Delivery;
+import heartwood.engine.push.Push;
 import heartwood.resp.RespVersion;
-import heartwood.server.pubsub.Delivery;
-import heartwood.server.push.Push;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 

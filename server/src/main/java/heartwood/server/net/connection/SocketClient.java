@@ -1,14 +1,14 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.command.ClientState;
-import heartwood.server.command.CommandAction;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.Connection;
-import heartwood.server.command.Moment;
-import heartwood.server.command.PortKind;
-import heartwood.server.command.RawOutput;
-import heartwood.server.keyspace.author.SenderText;
+import heartwood.engine.command.ClientState;
+import heartwood.engine.command.CommandAction;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Connection;
+import heartwood.engine.command.Moment;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.command.RawOutput;
+import heartwood.engine.keyspace.author.SenderText;
 import heartwood.server.net.reply.ReplyMemory;
 import heartwood.server.report.Refusal;
 import heartwood.storage.Sender;

@@ -1,6 +1,6 @@
 package heartwood.server.net.connection;
 
-import heartwood.server.leadership.LeadershipView;
+import heartwood.server.cluster.leadership.LeadershipView;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package heartwood.server.net.forward;
 
+import heartwood.engine.keyspace.ScriptText;
 import heartwood.raft.message.MalformedException;
 import heartwood.resp.RespVersion;
-import heartwood.server.keyspace.ScriptText;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.SpanIds;
 import io.netty.buffer.ByteBuf;

@@ -1,12 +1,12 @@
 package heartwood.server.net.forward;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CarriedCommands;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.UnexecutedCommand;
 import heartwood.server.replication.CommandBatch;

@@ -1,12 +1,12 @@
 package heartwood.server.net.forward;
 
+import heartwood.engine.command.HistoryRead;
+import heartwood.engine.command.script.ScriptMentions;
+import heartwood.engine.command.script.ScriptMentions.Use;
+import heartwood.engine.keyspace.RecentScripts;
+import heartwood.engine.keyspace.ScriptText;
 import heartwood.resp.Request;
-import heartwood.server.command.HistoryRead;
-import heartwood.server.command.script.ScriptMentions;
-import heartwood.server.command.script.ScriptMentions.Use;
 import heartwood.server.dispatch.CommandEngine;
-import heartwood.server.keyspace.RecentScripts;
-import heartwood.server.keyspace.ScriptText;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

@@ -1,17 +1,17 @@
 package heartwood.server.net.forward;
 
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.Login;
 import heartwood.raft.message.Member;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.Login;
+import heartwood.server.cluster.leadership.LeaderWait;
+import heartwood.server.cluster.leadership.Leadership;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.Forwarding;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.leadership.LeaderWait;
-import heartwood.server.leadership.Leadership;
-import heartwood.server.leadership.LeadershipView;
 import heartwood.server.net.forward.ForwardedCommand.State;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.Ticket;

@@ -2,15 +2,15 @@ package heartwood.server.net.forward;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.pubsub.UncertainMessages;
 import heartwood.raft.message.MalformedException;
 import heartwood.resp.EncodedReplies;
 import heartwood.resp.EncodedReply;
+import heartwood.server.cluster.leadership.LeaderWait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.leadership.LeaderWait;
 import heartwood.server.net.forward.ForwardedCommand.State;
 import heartwood.server.net.forward.ReplyRecord.Kind;
-import heartwood.server.pubsub.UncertainMessages;
 import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import heartwood.server.replication.apply.ForwardOutcomes.Outcome;

@@ -1,8 +1,12 @@
 package heartwood.server.net.peer;
 
+import heartwood.engine.users.PasswordChange;
+import heartwood.engine.users.PasswordHash;
+import heartwood.engine.version.NodeLimits;
+import heartwood.engine.version.NodeLimits.OldData;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
-import heartwood.server.health.Vitals;
+import heartwood.server.cluster.health.Vitals;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
@@ -10,10 +14,6 @@ import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.UserProgress;
 import heartwood.server.space.Offer;
-import heartwood.server.users.PasswordChange;
-import heartwood.server.users.PasswordHash;
-import heartwood.server.version.NodeLimits;
-import heartwood.server.version.NodeLimits.OldData;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

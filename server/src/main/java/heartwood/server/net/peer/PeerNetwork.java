@@ -1,12 +1,12 @@
 package heartwood.server.net.peer;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.log.PeerBindings;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.tls.NodeTls;
-import heartwood.server.version.ClusterVersion;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;

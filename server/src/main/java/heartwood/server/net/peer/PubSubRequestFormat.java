@@ -1,10 +1,10 @@
 package heartwood.server.net.peer;
 
+import heartwood.engine.pubsub.PubSubRequest;
+import heartwood.engine.pubsub.PubSubRequest.Kind;
+import heartwood.engine.pubsub.PubSubRequest.Place;
+import heartwood.engine.pubsub.SubscriberCounts;
 import heartwood.raft.message.MalformedException;
-import heartwood.server.pubsub.PubSubRequest;
-import heartwood.server.pubsub.PubSubRequest.Kind;
-import heartwood.server.pubsub.PubSubRequest.Place;
-import heartwood.server.pubsub.SubscriberCounts;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package heartwood.server.net.peer;
 
+import heartwood.engine.pubsub.SubscriberCounts;
 import heartwood.raft.message.Frame;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.Member;
-import heartwood.server.pubsub.SubscriberCounts;
 import io.netty.channel.EventLoop;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

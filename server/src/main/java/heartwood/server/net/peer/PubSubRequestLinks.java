@@ -1,9 +1,9 @@
 package heartwood.server.net.peer;
 
+import heartwood.engine.pubsub.MessageExchange;
+import heartwood.engine.pubsub.PubSubRequest;
+import heartwood.engine.pubsub.SubscriberCounts;
 import heartwood.raft.message.NodeId;
-import heartwood.server.pubsub.MessageExchange;
-import heartwood.server.pubsub.PubSubRequest;
-import heartwood.server.pubsub.SubscriberCounts;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.Collection;

@@ -2,10 +2,10 @@ package heartwood.server.net.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.keyspace.KeyLayout;
-import heartwood.server.pubsub.PubSubRequest;
-import heartwood.server.pubsub.SubscriberCounts;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.pubsub.PubSubRequest;
+import heartwood.engine.pubsub.SubscriberCounts;
 import heartwood.server.report.LongScript;
 import heartwood.server.report.LongScripts;
 import java.nio.ByteBuffer;

@@ -1,11 +1,11 @@
 package heartwood.server.net.probe;
 
 import heartwood.raft.message.MalformedException;
+import heartwood.server.cluster.founding.Answer;
+import heartwood.server.cluster.founding.Answer.Failed.Port;
+import heartwood.server.cluster.founding.Probe;
+import heartwood.server.cluster.founding.ProbeFormat;
 import heartwood.server.config.PeerAddress;
-import heartwood.server.founding.Answer;
-import heartwood.server.founding.Answer.Failed.Port;
-import heartwood.server.founding.Probe;
-import heartwood.server.founding.ProbeFormat;
 import heartwood.server.net.tls.ProbeTls;
 import heartwood.server.net.tls.TlsFailures;
 import heartwood.server.threads.Daemons;

@@ -1,9 +1,9 @@
 package heartwood.server.net.probe;
 
 import heartwood.raft.message.MalformedException;
+import heartwood.server.cluster.founding.Answer;
+import heartwood.server.cluster.founding.ProbeFormat;
 import heartwood.server.config.BindAddress;
-import heartwood.server.founding.Answer;
-import heartwood.server.founding.ProbeFormat;
 import heartwood.server.net.tls.ProbeTls;
 import heartwood.server.threads.Daemons;
 import java.io.IOException;

@@ -5,7 +5,7 @@
  * Tools, and nodes that look for a rival cluster, use the client too.
  *
  * <p>An empty node has no event loops, so these classes use blocking sockets on their own threads.
- * They decide nothing: see {@code heartwood.server.founding}.
+ * They decide nothing: see {@code heartwood.server.cluster.founding}.
  */
 @NullMarked
 package heartwood.server.net.probe;

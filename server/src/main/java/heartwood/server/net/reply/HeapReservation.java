@@ -1,6 +1,6 @@
 package heartwood.server.net.reply;
 
-import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -1,8 +1,8 @@
 package heartwood.server.net.reply;
 
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.DeferredReply;
 import heartwood.server.replication.NoResult;

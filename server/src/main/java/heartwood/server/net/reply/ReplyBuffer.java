@@ -1,11 +1,11 @@
 package heartwood.server.net.reply;
 
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.dispatch.ReplyScratch;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Objects;

@@ -1,13 +1,13 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.RevisionGaps;
-import heartwood.server.keyspace.RevisionMeter;
-import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.keyspace.settings.DataTraits;
-import heartwood.server.keyspace.settings.SharedLimit;
-import heartwood.server.version.ClusterVersion;
-import heartwood.server.version.Feature;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.RevisionGaps;
+import heartwood.engine.keyspace.RevisionMeter;
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.keyspace.settings.DataTraits;
+import heartwood.engine.keyspace.settings.SharedLimit;
+import heartwood.engine.version.ClusterVersion;
+import heartwood.engine.version.Feature;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 

@@ -1,15 +1,15 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.BlockingRequest;
-import heartwood.server.command.CommandException;
-import heartwood.server.command.SilentSink;
-import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.WrongTypeException;
-import heartwood.server.keyspace.limit.LongReadException;
-import heartwood.server.keyspace.limit.ReadBudget;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.command.BlockingRequest;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.SilentSink;
+import heartwood.engine.keyspace.CommandContext;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.WrongTypeException;
+import heartwood.engine.keyspace.limit.LongReadException;
+import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;

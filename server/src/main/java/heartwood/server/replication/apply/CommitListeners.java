@@ -1,16 +1,16 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.SlicedRewind;
-import heartwood.server.history.PurgedSlots;
-import heartwood.server.history.rewind.PastFlushes;
-import heartwood.server.keyspace.KeyEventFlags;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.KeyspaceEvents;
-import heartwood.server.keyspace.event.DestructiveWrites;
-import heartwood.server.keyspace.event.KeyspaceChanges;
-import heartwood.server.keyspace.event.KeyspaceEvent;
-import heartwood.server.keyspace.event.WriteListener;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.SlicedRewind;
+import heartwood.engine.history.PurgedSlots;
+import heartwood.engine.history.rewind.PastFlushes;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceEvents;
+import heartwood.engine.keyspace.NotificationFlags;
+import heartwood.engine.keyspace.event.DestructiveWrites;
+import heartwood.engine.keyspace.event.KeyspaceChanges;
+import heartwood.engine.keyspace.event.KeyspaceEvent;
+import heartwood.engine.keyspace.event.WriteListener;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.report.SlowLog;
 import heartwood.storage.Sender;
@@ -35,8 +35,8 @@ public final class CommitListeners {
   private @Nullable WriteListener writes;
   private KeyspaceEvent.@Nullable Listener events;
   private KeyspaceChanges.@Nullable Listener changes;
-  private volatile KeyEventFlags flags = KeyEventFlags.NONE;
-  private Consumer<KeyEventFlags> onFlags = shared -> {};
+  private volatile NotificationFlags flags = NotificationFlags.NONE;
+  private Consumer<NotificationFlags> onFlags = shared -> {};
   private volatile Consumer<DestructiveWrites.Undo> undone = undo -> {};
   private volatile DestructiveListener destructive = (total, user, revision, stampMillis) -> {};
 
@@ -135,7 +135,7 @@ public final class CommitListeners {
    * @param initial the flags to use until CONFIG SET has set a value for all nodes
    * @param listener gets the value that all nodes share, now and whenever it changes
    */
-  public void onNotificationFlags(KeyEventFlags initial, Consumer<KeyEventFlags> listener) {
+  public void onNotificationFlags(NotificationFlags initial, Consumer<NotificationFlags> listener) {
     flags = initial;
     onFlags = listener;
     followFlags();
@@ -224,7 +224,7 @@ public final class CommitListeners {
   /** Called after each write, which may have changed the flags. */
   void followFlags() {
     KeyspaceEvents current = state.keyspace().events();
-    KeyEventFlags shared = current.shared();
+    NotificationFlags shared = current.shared();
     if (shared != null && !shared.equals(flags)) {
       flags = shared;
       onFlags.accept(shared);

@@ -1,9 +1,9 @@
 package heartwood.server.replication.apply;
 
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.UnknownCommandException;
+import heartwood.engine.keyspace.limit.HeapTooSmallException;
 import heartwood.raft.message.MalformedException;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.UnknownCommandException;
-import heartwood.server.keyspace.limit.HeapTooSmallException;
 import org.jspecify.annotations.Nullable;
 
 /**

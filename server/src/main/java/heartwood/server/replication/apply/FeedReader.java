@@ -1,8 +1,8 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.feed.FeedName;
-import heartwood.server.command.feed.FeedRead;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.feed.FeedName;
+import heartwood.engine.command.feed.FeedRead;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Deadlines.Deadline;

@@ -2,11 +2,11 @@ package heartwood.server.replication.apply;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.keyspace.job.Jobs;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.ReplySink;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.keyspace.job.Jobs;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.ReplyCapture;
 import heartwood.server.replication.SlicedWrite;

@@ -1,9 +1,9 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.command.RedisText;
-import heartwood.server.command.feed.FeedName;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.statistics.KeyspaceSizes;
+import heartwood.engine.command.RedisText;
+import heartwood.engine.command.feed.FeedName;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.statistics.KeyspaceSizes;
 import heartwood.server.replication.CurrentState;
 import java.util.List;
 import java.util.stream.Stream;

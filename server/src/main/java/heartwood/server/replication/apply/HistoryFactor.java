@@ -1,8 +1,8 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.history.Pins;
-import heartwood.server.keyspace.GarbageSize;
-import heartwood.server.keyspace.KeyLayout;
+import heartwood.engine.history.Pins;
+import heartwood.engine.keyspace.GarbageSize;
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;

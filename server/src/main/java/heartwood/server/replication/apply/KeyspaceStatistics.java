@@ -1,11 +1,11 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.keyspace.GarbageSize;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.script.FunctionLibraries;
-import heartwood.server.keyspace.script.ScriptBodies;
-import heartwood.server.keyspace.statistics.KeyspaceSizes;
-import heartwood.server.keyspace.statistics.TtlSampler;
+import heartwood.engine.keyspace.GarbageSize;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.script.FunctionLibraries;
+import heartwood.engine.keyspace.script.ScriptBodies;
+import heartwood.engine.keyspace.statistics.KeyspaceSizes;
+import heartwood.engine.keyspace.statistics.TtlSampler;
 import heartwood.server.replication.CurrentState;
 import heartwood.storage.Past;
 import heartwood.storage.version.VersionedStore;

@@ -1,13 +1,13 @@
 package heartwood.server.replication.apply;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.statistics.KeyspaceCounters;
 import heartwood.raft.message.LogEntry;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.DeferredReply;
 import heartwood.server.replication.Replies;

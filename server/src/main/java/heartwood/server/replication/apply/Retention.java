@@ -1,13 +1,13 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.history.DiskLimit;
-import heartwood.server.history.Pins;
-import heartwood.server.history.UndoHold;
-import heartwood.server.keyspace.job.Jobs;
-import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.engine.history.DiskLimit;
+import heartwood.engine.history.Pins;
+import heartwood.engine.history.UndoHold;
+import heartwood.engine.keyspace.job.Jobs;
+import heartwood.engine.keyspace.settings.HistorySettings;
+import heartwood.engine.version.Feature;
 import heartwood.server.space.Measurement.Control;
 import heartwood.server.space.Measurement.Keeping;
-import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.Store;
 import java.util.List;

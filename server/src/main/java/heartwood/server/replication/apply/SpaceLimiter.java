@@ -1,10 +1,10 @@
 package heartwood.server.replication.apply;
 
+import heartwood.engine.cache.Cache;
+import heartwood.engine.cache.SpaceLimit;
+import heartwood.engine.history.DiskLimit;
+import heartwood.engine.history.SpaceUse;
 import heartwood.raft.message.NodeId;
-import heartwood.server.cache.Cache;
-import heartwood.server.cache.SpaceLimit;
-import heartwood.server.history.DiskLimit;
-import heartwood.server.history.SpaceUse;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.space.CacheLimits;
 import heartwood.server.space.Decision;

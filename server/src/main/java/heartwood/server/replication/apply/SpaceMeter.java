@@ -1,11 +1,11 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.cache.Cache;
-import heartwood.server.cache.CacheStatus;
-import heartwood.server.keyspace.Databases;
-import heartwood.server.keyspace.GarbageSize;
-import heartwood.server.keyspace.settings.CacheSettings;
-import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.engine.cache.Cache;
+import heartwood.engine.cache.CacheStatus;
+import heartwood.engine.keyspace.Databases;
+import heartwood.engine.keyspace.GarbageSize;
+import heartwood.engine.keyspace.settings.CacheSettings;
+import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.space.Measurement;
 import heartwood.server.space.StateSpace;

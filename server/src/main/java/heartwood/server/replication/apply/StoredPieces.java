@@ -1,6 +1,6 @@
 package heartwood.server.replication.apply;
 
-import heartwood.server.keyspace.GarbageSize;
+import heartwood.engine.keyspace.GarbageSize;
 import heartwood.server.space.HistoryPieces;
 import heartwood.storage.Past;
 import heartwood.storage.version.VersionedStore;

@@ -1,7 +1,7 @@
 package heartwood.server.replication.apply;
 
+import heartwood.engine.command.CommandSpec;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.replication.Ticket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

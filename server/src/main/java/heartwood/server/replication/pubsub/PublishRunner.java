@@ -1,11 +1,11 @@
 package heartwood.server.replication.pubsub;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandAction.PubSub;
-import heartwood.server.command.CommandException;
-import heartwood.server.command.PubSubCommand.Call;
-import heartwood.server.pubsub.MessageExchange;
-import heartwood.server.pubsub.SubscriberCounts;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandAction.PubSub;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.PubSubCommand.Call;
+import heartwood.engine.pubsub.MessageExchange;
+import heartwood.engine.pubsub.SubscriberCounts;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;

@@ -1,7 +1,7 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.command.CommandTable;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.EntryFormat;

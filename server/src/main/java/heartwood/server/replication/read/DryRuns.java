@@ -1,9 +1,9 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.NoOpWrites;
-import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.NoOpWrites;
+import heartwood.engine.keyspace.CommandContext;
+import heartwood.engine.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;

@@ -1,12 +1,12 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandException;
-import heartwood.server.keyspace.Rights;
-import heartwood.server.keyspace.limit.LongReadException;
-import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.keyspace.limit.ReadBudget;
-import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.keyspace.Rights;
+import heartwood.engine.keyspace.limit.LongReadException;
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.keyspace.limit.ReadBudget;
+import heartwood.engine.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;

@@ -1,6 +1,6 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.engine.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.Replies;
 import heartwood.server.report.NodeStatistics.LongReadCounts;

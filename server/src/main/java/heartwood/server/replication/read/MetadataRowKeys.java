@@ -1,11 +1,11 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CarriedCommands;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.spec.KeyPositions;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;

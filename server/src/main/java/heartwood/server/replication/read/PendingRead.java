@@ -1,6 +1,6 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.command.CommandAction.PubSub;
+import heartwood.engine.command.CommandAction.PubSub;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.DeferredReply;

@@ -1,10 +1,10 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.keyspace.Rights;
-import heartwood.server.keyspace.limit.LongReadException;
-import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
+import heartwood.engine.keyspace.Rights;
+import heartwood.engine.keyspace.limit.LongReadException;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.ReplyCapture;

@@ -1,11 +1,11 @@
 package heartwood.server.replication.read;
 
+import heartwood.engine.command.CommandAction.PubSub;
+import heartwood.engine.keyspace.Rights;
+import heartwood.engine.keyspace.limit.LongReadException;
+import heartwood.engine.keyspace.statistics.KeyspaceCounters;
+import heartwood.engine.pubsub.MessageExchange;
 import heartwood.resp.ReplySink;
-import heartwood.server.command.CommandAction.PubSub;
-import heartwood.server.keyspace.Rights;
-import heartwood.server.keyspace.limit.LongReadException;
-import heartwood.server.keyspace.statistics.KeyspaceCounters;
-import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;

@@ -1,6 +1,6 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.command.CommandException;
+import heartwood.engine.command.CommandException;
 import heartwood.server.replication.Client;
 import heartwood.server.report.LongScripts;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import static heartwood.server.replication.read.ReadOutcome.AWAITS_READER;
 import static heartwood.server.replication.read.ReadOutcome.AWAITS_TIME;
 import static heartwood.server.replication.read.ReadOutcome.TAKEN;
 
-import heartwood.server.command.Moment;
+import heartwood.engine.command.Moment;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;

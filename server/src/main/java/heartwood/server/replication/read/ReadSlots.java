@@ -1,6 +1,6 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;

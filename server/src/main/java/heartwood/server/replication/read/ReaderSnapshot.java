@@ -1,10 +1,10 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.command.CommandExecutor;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.engine.command.CommandExecutor;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.types.DataTypes;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.ReadableState;
-import heartwood.server.types.DataTypes;
 import heartwood.storage.Past;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.concurrent.CountDownLatch;

@@ -1,12 +1,13 @@
 package heartwood.server.replication.read;
 
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.keyspace.limit.LongReadException;
+import heartwood.engine.keyspace.statistics.KeyspaceCounters;
+import heartwood.engine.pubsub.MessageExchange;
+import heartwood.engine.search.command.Cursors;
 import heartwood.raft.node.ThreadCheck;
 import heartwood.resp.ReplySink;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
-import heartwood.server.keyspace.limit.LongReadException;
-import heartwood.server.keyspace.statistics.KeyspaceCounters;
-import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
@@ -16,7 +17,6 @@ import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.ReadableState;
 import heartwood.server.replication.SlicedWrite;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
-import heartwood.server.search.command.Cursors;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

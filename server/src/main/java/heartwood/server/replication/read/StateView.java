@@ -1,7 +1,7 @@
 package heartwood.server.replication.read;
 
-import heartwood.server.command.CommandException;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.server.replication.CurrentState;
 import java.util.function.Consumer;
 

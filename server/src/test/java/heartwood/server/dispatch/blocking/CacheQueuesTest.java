@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.settings.CacheSettings;
+import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.server.report.NodeStatistics.CacheQueue;
 import java.util.List;
 import org.junit.jupiter.api.Test;

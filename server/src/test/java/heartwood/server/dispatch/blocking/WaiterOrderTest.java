@@ -2,8 +2,8 @@ package heartwood.server.dispatch.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.RealRedis;
-import heartwood.server.command.RespChannel;
+import heartwood.engine.command.RealRedis;
+import heartwood.engine.command.RespChannel;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.testsupport.RealServer;

@@ -2,9 +2,9 @@ package heartwood.server.dispatch.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.event.WriteListener;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.keyspace.event.WriteListener;
 import heartwood.testsupport.Seeds;
 import heartwood.testsupport.Sizes;
 import heartwood.testsupport.TestLog;

@@ -2,10 +2,10 @@ package heartwood.server.dispatch.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.version.ClusterVersion;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

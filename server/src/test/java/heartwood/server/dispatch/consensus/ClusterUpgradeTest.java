@@ -1,21 +1,21 @@
 package heartwood.server.dispatch.consensus;
 
+import static heartwood.engine.version.ClusterVersion.FLOOR;
+import static heartwood.engine.version.ClusterVersion.LATEST;
 import static heartwood.server.dispatch.DispatchRig.PEER;
 import static heartwood.server.dispatch.DispatchRig.RIVAL;
-import static heartwood.server.version.ClusterVersion.FLOOR;
-import static heartwood.server.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.settings.SharedSetting;
+import heartwood.engine.keyspace.settings.SharedLimit;
+import heartwood.engine.version.NodeLimits;
+import heartwood.engine.version.NodeLimits.OldData;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.CurrentState;
-import heartwood.server.version.NodeLimits;
-import heartwood.server.version.NodeLimits.OldData;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package heartwood.server.dispatch.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.PortKind;
 import heartwood.raft.message.Message;
-import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
 import org.junit.jupiter.api.Test;

@@ -3,14 +3,14 @@ package heartwood.server.dispatch.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import heartwood.engine.command.ClientPause;
+import heartwood.engine.tracking.TrackingOptions;
 import heartwood.raft.message.Message;
-import heartwood.server.command.ClientPause;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.Listener;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.replication.Ticket;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
-import heartwood.server.tracking.TrackingOptions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -1,15 +1,15 @@
 package heartwood.server.dispatch.consensus;
 
+import static heartwood.engine.version.ClusterVersion.FLOOR;
+import static heartwood.engine.version.ClusterVersion.LATEST;
 import static heartwood.server.dispatch.DispatchRig.RIVAL;
-import static heartwood.server.version.ClusterVersion.FLOOR;
-import static heartwood.server.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.version.NodeLimits;
+import heartwood.engine.version.NodeLimits.OldData;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.SnapshotId;
 import heartwood.server.dispatch.DispatchRig;
-import heartwood.server.version.NodeLimits;
-import heartwood.server.version.NodeLimits.OldData;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package heartwood.server.dispatch.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.TenantRequests;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.TenantRequests;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
 import java.util.List;

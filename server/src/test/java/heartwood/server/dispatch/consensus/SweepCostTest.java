@@ -3,14 +3,14 @@ package heartwood.server.dispatch.consensus;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.NotificationFlags;
+import heartwood.engine.pubsub.ChannelKind;
+import heartwood.engine.pubsub.Subscriptions;
+import heartwood.engine.tracking.TrackingOptions.Mode;
 import heartwood.raft.message.LogEntry;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.keyspace.KeyEventFlags;
-import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.Subscriptions;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.tracking.TrackingOptions.Mode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,7 +55,7 @@ class SweepCostTest {
   void listenerKeepsSweepsPrompt(String kind) {
     rig.state
         .listeners()
-        .onNotificationFlags(requireNonNull(KeyEventFlags.parse("Ex")), flags -> {});
+        .onNotificationFlags(requireNonNull(NotificationFlags.parse("Ex")), flags -> {});
     assertThat(entriesOfTrickle()).isEqualTo(ONE_SWEEP);
 
     ScriptedClient listener = rig.proxiedClient();

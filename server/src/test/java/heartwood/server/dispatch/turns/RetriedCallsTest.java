@@ -2,10 +2,10 @@ package heartwood.server.dispatch.turns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.job.JobLimits;
 import heartwood.resp.RespVersion;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.replication.StepBudget;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,16 +2,16 @@ package heartwood.server.dispatch.turns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.ClientPause;
-import heartwood.server.command.script.ScriptThread;
+import heartwood.engine.command.ClientPause;
+import heartwood.engine.command.script.ScriptThread;
+import heartwood.engine.keyspace.limit.MemoryBounds;
+import heartwood.engine.pubsub.NotificationPublisher;
+import heartwood.engine.tracking.TrackingOptions;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.pubsub.NotificationPublisher;
 import heartwood.server.replication.StepBudget;
-import heartwood.server.tracking.TrackingOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -160,7 +160,7 @@ class TrialsTest {
                   events.add("event");
                   return 0;
                 },
-                ServerConfig.defaults().get(Directives.NOTIFY_KEYSPACE_EVENTS)));
+                ServerConfig.defaults().get(Directives.NOTIFY_KEYSPACE_EVENTS).flags()));
     ScriptedClient cache = rig.proxiedClient().track(TrackingOptions.Mode.READ, false);
     cache.ask("GET runs");
     ScriptedClient worker = rig.proxiedClient().run("BLPOP q 0");

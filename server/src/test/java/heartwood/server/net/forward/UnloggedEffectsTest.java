@@ -2,11 +2,11 @@ package heartwood.server.net.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
+import heartwood.server.command.FakeNode;
 import heartwood.server.config.ConfigException;
-import heartwood.server.local.FakeNode;
 import org.junit.jupiter.api.Test;
 
 class UnloggedEffectsTest {

@@ -1,13 +1,16 @@
 package heartwood.server.net.peer;
 
-import static heartwood.server.users.PasswordHash.hashed;
+import static heartwood.engine.users.PasswordHash.hashed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.engine.users.PasswordChange;
+import heartwood.engine.version.NodeLimits;
+import heartwood.engine.version.NodeLimits.OldData;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
-import heartwood.server.health.Problem;
-import heartwood.server.health.Vitals;
+import heartwood.server.cluster.health.Problem;
+import heartwood.server.cluster.health.Vitals;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
@@ -15,9 +18,6 @@ import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.UserProgress;
 import heartwood.server.space.Offer;
-import heartwood.server.users.PasswordChange;
-import heartwood.server.version.NodeLimits;
-import heartwood.server.version.NodeLimits.OldData;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package heartwood.server.net.reply;
 import static heartwood.testsupport.Texts.latin1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.keyspace.limit.MemoryBounds;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package heartwood.server.replication.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.BlockedRetry;
+import heartwood.engine.command.CommandSpec;
 import heartwood.resp.RespVersion;
-import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.net.reply.BoundedCapture;
 import heartwood.server.replication.apply.ForwardOutcomes.Outcome;

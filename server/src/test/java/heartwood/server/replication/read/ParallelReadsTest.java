@@ -2,11 +2,11 @@ package heartwood.server.replication.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.tracking.TrackingOptions.Mode;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.read.Readers.Policy;
-import heartwood.server.tracking.TrackingOptions.Mode;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,11 +1,11 @@
 package heartwood.server.net.connection;
 
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.PortKind;
+import heartwood.engine.command.RawOutput;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandException;
-import heartwood.server.command.PortKind;
-import heartwood.server.command.RawOutput;
 import heartwood.server.dispatch.client.DispatchedClient;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

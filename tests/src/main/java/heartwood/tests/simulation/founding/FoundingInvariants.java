@@ -10,7 +10,7 @@ import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
-import heartwood.server.founding.Answer;
+import heartwood.server.cluster.founding.Answer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import java.util.List;
 /** Mutants of founding a cluster and of replacing a lost disk. Stateless. */
 final class FoundingMutants {
   private static final String FOUNDING =
-      "server/src/main/java/heartwood/server/founding/Founding.java";
+      "server/src/main/java/heartwood/server/cluster/founding/Founding.java";
   private static final String RAFT = "raft/src/main/java/heartwood/raft/";
 
   private FoundingMutants() {}

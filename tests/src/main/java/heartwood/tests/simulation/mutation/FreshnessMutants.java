@@ -40,7 +40,7 @@ final class FreshnessMutants {
             "apply.execute(this::ready);"),
         freshness(
             "a no-op ignores the clock",
-            "server/engine/src/main/java/heartwood/server/command/NoOpWrites.java",
+            "server/engine/src/main/java/heartwood/engine/command/NoOpWrites.java",
             " && keyspace.clock().soonestExpiryMet() > context.clockMillis()",
             ""),
         freshness(

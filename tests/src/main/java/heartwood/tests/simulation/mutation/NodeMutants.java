@@ -8,7 +8,7 @@ import java.util.List;
  * Stateless.
  */
 final class NodeMutants {
-  private static final String ENGINE = "server/engine/src/main/java/heartwood/server/";
+  private static final String ENGINE = "server/engine/src/main/java/heartwood/engine/";
   private static final String SERVER = "server/src/main/java/heartwood/server/";
   private static final String STATE = SERVER + "replication/apply/ReplicatedKeyspace.java";
   private static final String PRESENT = SERVER + "replication/CurrentState.java";

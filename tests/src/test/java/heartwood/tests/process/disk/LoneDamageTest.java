@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.server.StartException;
-import heartwood.server.directory.UnusableDirectoryException;
+import heartwood.server.disk.directory.UnusableDirectoryException;
 import heartwood.storage.Directories;
 import heartwood.storage.lmdb.FileRemains;
 import heartwood.tests.cluster.Replied;

@@ -2,17 +2,17 @@ package heartwood.tests.process.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.Arguments;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.command.Arguments;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
-import heartwood.server.directory.NodeFile;
-import heartwood.server.directory.StateFiles;
+import heartwood.server.disk.directory.NodeData;
+import heartwood.server.disk.directory.NodeFile;
+import heartwood.server.disk.directory.StateFiles;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Applied;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
-import heartwood.server.directory.NodeFile;
-import heartwood.server.directory.Replacement;
-import heartwood.server.directory.ReplacementSteps;
+import heartwood.server.disk.directory.NodeFile;
+import heartwood.server.disk.directory.Replacement;
+import heartwood.server.disk.directory.ReplacementSteps;
 import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.storage.Directories;
 import heartwood.tests.cluster.RawConnection;

@@ -6,12 +6,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.types.DataTypes;
 import heartwood.server.ServerNode;
-import heartwood.server.keyspace.KeyLayout;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.recovery.DataCheck;
-import heartwood.server.recovery.Recovery;
-import heartwood.server.types.DataTypes;
+import heartwood.server.disk.recovery.DataCheck;
+import heartwood.server.disk.recovery.Recovery;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
 import heartwood.storage.WriteTxn;

@@ -1,7 +1,7 @@
 package heartwood.tests.process.members;
 
-import static heartwood.server.version.ClusterVersion.FLOOR;
-import static heartwood.server.version.ClusterVersion.LATEST;
+import static heartwood.engine.version.ClusterVersion.FLOOR;
+import static heartwood.engine.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

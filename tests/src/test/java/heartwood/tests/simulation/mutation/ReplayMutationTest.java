@@ -2,7 +2,7 @@ package heartwood.tests.simulation.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.version.ClusterVersion;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.tests.docs.DocPages;
 import heartwood.tests.replay.Replayer;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class ReplayMutationTest {
   private static String runMutant(
       String type, String snippet, String replacement, Path classes, String main, int version)
       throws Exception {
-    String source = "server/engine/src/main/java/heartwood/server/" + type + ".java";
+    String source = "server/engine/src/main/java/heartwood/engine/" + type + ".java";
     Mutant mutant = new Mutant(replacement, source, snippet, replacement, Mutant.Mode.NODE);
     new MutantCompiler(DocPages.root()).compile(mutant, classes);
     return CatalogueTest.run(classes, main, "" + version);

@@ -1,0 +1,242 @@
+package heartwood.engine.cache;
+
+import heartwood.engine.keyspace.CacheHazards;
+import heartwood.engine.keyspace.CacheListener;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.settings.CacheSettings;
+import heartwood.storage.ReadTxn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one node knows about the cache: its size, and the use of its keys. While the settings name
+ * no key, the keyspace does not call it. Confined to the apply thread, except {@link #status} and
+ * {@link #onUse}.
+ */
+public final class Cache implements CacheListener {
+  /**
+   * An eviction frees this part of the limit beyond the excess, so that its victims are a batch.
+   */
+  private static final int BATCH_SHARE = 100;
+
+  private static final int MAX_OVERSIZED = 16;
+
+  /** The metadata keys that were larger than the limit, since the last search. */
+  private final List<byte[]> oversized = new ArrayList<>();
+
+  private final CacheHazards hazards = new CacheHazards();
+
+  private volatile CacheStatus status = CacheStatus.NONE;
+
+  /** Null while the settings name no key. */
+  private volatile @Nullable UseTable uses;
+
+  private @Nullable Keyspace keyspace;
+  private SpaceLimit space = SpaceLimit.NONE;
+
+  /** Null while the settings name no key. */
+  private @Nullable CacheSize size;
+
+  /** The bytes that the present entry has added to keys. */
+  private long grownBytes;
+
+  private final long heapBytes;
+
+  public Cache() {
+    this(Runtime.getRuntime().maxMemory());
+  }
+
+  /**
+   * @param heapBytes limits how many sizes and positions of keys are remembered
+   */
+  Cache(long heapBytes) {
+    this.heapBytes = heapBytes;
+  }
+
+  /** Follows the keyspace of a store that was just opened or installed, and counts again. */
+  public void attachTo(Keyspace loaded) {
+    keyspace = loaded;
+    size = null;
+    status = CacheStatus.NONE;
+  }
+
+  /** Called after each entry, and after {@link #attachTo}, once the keyspace is initialized. */
+  @SuppressWarnings("ReferenceEquality") // Each change creates new settings.
+  public void endEntry(long revision) {
+    CacheSettings settings = keyspace().history().cache();
+    boolean hasChanged = settings != status.settings();
+    if (hasChanged) {
+      follow(settings);
+    }
+    if (size != null) {
+      size.endEntry(keyspace().latest());
+    }
+    if (size != null || hasChanged) {
+      publish(settings);
+      fitUses(revision);
+    }
+    grownBytes = 0;
+  }
+
+  private void follow(CacheSettings settings) {
+    if (size == null || !size.suits(settings)) {
+      size =
+          settings.namesKeys()
+              ? new CacheSize(keyspace(), settings, heapBytes, this::onMeasured)
+              : null;
+      keyspace().cache().listener(size == null ? null : this);
+    }
+  }
+
+  /** Use is tracked without a limit too, or the first eviction would not know the hot keys. */
+  private void fitUses(long revision) {
+    UseTable table = uses;
+    if (size == null) {
+      uses = null;
+      return;
+    }
+    UseTable fitting =
+        (table == null ? new UseTable(revision) : table)
+            .fitFor(status.keys(), status.settings().maxBytes());
+    if (fitting != table) {
+      uses = fitting;
+    }
+  }
+
+  private void publish(CacheSettings settings) {
+    Amount total = size == null ? new Amount() : size.total();
+    boolean isCounted = size == null || size.isCounted();
+    status =
+        new CacheStatus(settings, total.bytes, total.keys, total.evictableKeys, isCounted, space);
+  }
+
+  /** How often the present count was inconsistent, and began again. Only a bug causes that. */
+  public long miscounts() {
+    return size == null ? 0 : size.miscounts();
+  }
+
+  /** Sets a further limit, which applies only if cache-max-bytes is set. */
+  public void limitTo(SpaceLimit limit) {
+    space = limit;
+    publish(status.settings());
+  }
+
+  /** Any thread. */
+  public CacheStatus status() {
+    return status;
+  }
+
+  /** Whether {@link #countPage} has work. */
+  public boolean isCounting() {
+    return size != null && size.isCounting();
+  }
+
+  /** Counts some more keys, between two entries. */
+  public void countPage(ReadTxn txn) {
+    size().countPage(txn);
+    publish(status.settings());
+  }
+
+  /** How many bytes an eviction should free now; 0 if the cache is within its limit. */
+  public long excessBytes() {
+    long maxBytes = status.limitBytes();
+    return status.isOverLimit() ? status.bytes() - maxBytes + maxBytes / BATCH_SHARE : 0;
+  }
+
+  /** Begins a search, if there are {@link #excessBytes}. It is valid until another is attached. */
+  public VictimSearch searchVictims(ReadTxn txn) {
+    UseTable table = Objects.requireNonNull(uses);
+    VictimSearch search =
+        new VictimSearch(keyspace(), status.settings(), table, size(), excessBytes(), space, txn);
+    oversized.forEach(each -> search.addIfOversized(each, txn));
+    oversized.clear();
+    return search;
+  }
+
+  @Override
+  public void onUse(byte[] metadataKey) {
+    UseTable table = uses;
+    if (table != null) {
+      table.touch(KeyLayout.hashOf(metadataKey));
+    }
+  }
+
+  @Override
+  public void onSave(byte[] metadataKey, boolean wasStored, byte @Nullable [] row, ReadTxn txn) {
+    if (isFollowing()) {
+      onGrowth(size().onSave(metadataKey, wasStored, row, txn));
+    }
+    if (row != null) {
+      onUse(metadataKey);
+    }
+  }
+
+  /** Once an entry has named other keys, the count begins again at its end. */
+  private boolean isFollowing() {
+    return size().suits(keyspace().history().cache());
+  }
+
+  private void onMeasured(byte[] metadataKey, long bytes) {
+    if (exceedsLimit(bytes)) {
+      if (oversized.size() == MAX_OVERSIZED) {
+        oversized.remove(0); // A follower never searches.
+      }
+      oversized.add(metadataKey);
+    }
+  }
+
+  private boolean exceedsLimit(long bytes) {
+    long maxBytes = status.settings().maxBytes();
+    return maxBytes > 0 && bytes > maxBytes;
+  }
+
+  @Override
+  public void onElement(
+      byte[] metadataKey, byte[] elementKey, byte @Nullable [] value, ReadTxn txn) {
+    if (isFollowing()) {
+      onGrowth(size().onElement(metadataKey, elementKey, value, txn));
+    }
+  }
+
+  private void onGrowth(long bytes) {
+    UseTable table = uses;
+    if (table != null && bytes > 0 && !exceedsLimit(bytes)) {
+      grownBytes += bytes;
+      table.onInserted(bytes, status.bytes() + grownBytes, keyspace().context().revision());
+    }
+  }
+
+  @Override
+  public void onUnlink(byte[] metadataKey, byte[] from, byte[] to, ReadTxn txn) {
+    if (isFollowing()) {
+      size().onUnlink(metadataKey, from, to, txn);
+    }
+  }
+
+  /** Any thread. */
+  @Override
+  public CacheHazards hazards() {
+    return hazards;
+  }
+
+  @Override
+  public void keep() {
+    size().keep();
+  }
+
+  @Override
+  public void discard() {
+    size().discard();
+  }
+
+  private Keyspace keyspace() {
+    return Objects.requireNonNull(keyspace, "no keyspace is attached");
+  }
+
+  private CacheSize size() {
+    return Objects.requireNonNull(size, "the settings name no key");
+  }
+}

@@ -1,0 +1,107 @@
+package heartwood.engine.command.acl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.storage.Cursor;
+import heartwood.storage.ReadTxn;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The rows of the ACL users, from cluster version 3 on. They have no history, so no old password
+ * hash can be read. Stateless.
+ *
+ * <pre>
+ *   46 │ 01               →   format 1 (1 byte) │ revision of the last change 8 │ next user number 4
+ *   46 │ 02 │ name │ 00   →   the user, see {@code UserFormat}
+ * </pre>
+ */
+final class UserRows {
+  private static final byte FORMAT = 1;
+  private static final byte HEAD = 1;
+  private static final byte USER = 2;
+  private static final int NAME_OFFSET = 2;
+
+  /**
+   * @param revision of the last change; 0 if the users were never changed
+   * @param nextNumber the number of the next new user. Numbers are never reused
+   */
+  record Head(long revision, int nextNumber) {
+    static final Head UNCHANGED = new Head(0, 1);
+  }
+
+  private UserRows() {}
+
+  static Head head(ReadTxn txn) {
+    Row row = txn.get(headKey());
+    if (row == null) {
+      return Head.UNCHANGED;
+    }
+    ByteBuffer value = ByteBuffer.wrap(KeyLayout.bytes(row.value()));
+    byte format = value.get();
+    if (format != FORMAT) {
+      throw new IllegalStateException("format of the users: " + format);
+    }
+    return new Head(value.getLong(), value.getInt());
+  }
+
+  static Head head(Keyspace keyspace) {
+    return head(keyspace.reads());
+  }
+
+  /** The encoded users by name. The caller may change the map. */
+  static SortedMap<String, byte[]> all(ReadTxn txn) {
+    SortedMap<String, byte[]> users = new TreeMap<>();
+    try (Cursor cursor =
+        txn.scan(new byte[] {KeyLayout.USER, USER}, new byte[] {KeyLayout.USER, USER + 1})) {
+      while (cursor.next()) {
+        byte[] key = KeyLayout.bytes(cursor.key());
+        String name = new String(key, NAME_OFFSET, key.length - NAME_OFFSET - 1, UTF_8);
+        users.put(name, KeyLayout.bytes(cursor.value()));
+      }
+    }
+    return users;
+  }
+
+  static SortedMap<String, byte[]> all(Keyspace keyspace) {
+    return all(keyspace.reads());
+  }
+
+  static void put(Keyspace keyspace, String name, byte[] user) {
+    keyspace.writer().putRow(keyOf(name), user);
+  }
+
+  static void delete(Keyspace keyspace, String name) {
+    keyspace.writer().deleteRow(keyOf(name));
+  }
+
+  /** Records that the current revision has changed the users. */
+  static void markChanged(Keyspace keyspace, int nextNumber) {
+    keyspace
+        .writer()
+        .putRow(headKey(), encode(new Head(keyspace.context().revision(), nextNumber)));
+  }
+
+  static byte[] headKey() {
+    return new byte[] {KeyLayout.USER, HEAD};
+  }
+
+  static byte[] encode(Head head) {
+    ByteBuffer row = ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES);
+    return row.put(FORMAT).putLong(head.revision()).putInt(head.nextNumber()).array();
+  }
+
+  /** A zero byte ends the name, so no raw key is the beginning of another. */
+  static byte[] keyOf(String name) {
+    byte[] bytes = name.getBytes(UTF_8);
+    return ByteBuffer.allocate(NAME_OFFSET + bytes.length + 1)
+        .put(KeyLayout.USER)
+        .put(USER)
+        .put(bytes)
+        .array();
+  }
+}

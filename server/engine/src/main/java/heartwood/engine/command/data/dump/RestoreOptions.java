@@ -1,0 +1,55 @@
+package heartwood.engine.command.data.dump;
+
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Errors;
+import heartwood.engine.command.Numbers;
+import heartwood.engine.keyspace.KeyEntry;
+
+/** The options of RESTORE. IDLETIME and FREQ are only checked: no key stores its use. */
+record RestoreOptions(boolean mayReplace, boolean isTtlAbsolute) {
+  private static final int TTL = 2;
+  private static final int MAX_FREQUENCY = 255;
+
+  static RestoreOptions parse(Arguments args) {
+    boolean mayReplace = false;
+    boolean isTtlAbsolute = false;
+    boolean hasIdleTime = false;
+    boolean hasFrequency = false;
+    for (int i = 4; i < args.count(); i++) {
+      boolean hasValue = i + 1 < args.count();
+      if (args.is(i, "replace")) {
+        mayReplace = true;
+      } else if (args.is(i, "absttl")) {
+        isTtlAbsolute = true;
+      } else if (args.is(i, "idletime") && hasValue && !hasFrequency) {
+        require(args, ++i, Long.MAX_VALUE, "ERR Invalid IDLETIME value, must be >= 0");
+        hasIdleTime = true;
+      } else if (args.is(i, "freq") && hasValue && !hasIdleTime) {
+        require(args, ++i, MAX_FREQUENCY, "ERR Invalid FREQ value, must be >= 0 and <= 255");
+        hasFrequency = true;
+      } else {
+        throw Errors.syntax();
+      }
+    }
+    return new RestoreOptions(mayReplace, isTtlAbsolute);
+  }
+
+  /** When the key expires, or {@link KeyEntry#NO_EXPIRY}. */
+  long expiry(Arguments args, long stampMillis) {
+    long ttl = require(args, TTL, Long.MAX_VALUE, "ERR Invalid TTL value, must be >= 0");
+    if (ttl == 0) {
+      return KeyEntry.NO_EXPIRY;
+    }
+    if (isTtlAbsolute) {
+      return ttl;
+    }
+    if (ttl > Long.MAX_VALUE - stampMillis) {
+      throw Errors.invalidExpireTime("restore");
+    }
+    return stampMillis + ttl;
+  }
+
+  private static long require(Arguments args, int argument, long max, String error) {
+    return Numbers.requireRange(Numbers.requireLong(args, argument), 0, max, error);
+  }
+}

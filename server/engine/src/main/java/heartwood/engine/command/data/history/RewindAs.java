@@ -1,0 +1,73 @@
+package heartwood.engine.command.data.history;
+
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Errors;
+import heartwood.engine.command.RewindAsForm;
+import heartwood.engine.history.rewind.RewindJob;
+import heartwood.engine.history.rewind.RewindJob.Mode;
+import heartwood.engine.history.rewind.RewindJob.Plan;
+import heartwood.engine.history.rewind.UndoScope;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.job.JobLimits;
+import heartwood.engine.version.Feature;
+import java.util.List;
+
+/**
+ * REWIND key TO time AS newkey [ONEXPIRED RENEW] [DRYRUN]: copies an old value to a key that does
+ * not exist.
+ */
+final class RewindAs {
+  private RewindAs() {}
+
+  /** Whether a REWIND has this form, in the entry's cluster version. */
+  static boolean matches(Arguments args, Keyspace keyspace) {
+    return RewindAsForm.matches(args)
+        && keyspace.has(
+            RewindAsForm.hasOnExpired(args) ? Feature.EXPIRED_UNDOS : Feature.REWIND_AS);
+  }
+
+  static RewindJob begin(
+      Arguments args, Keyspace keyspace, JobLimits limits, UndoScope.Operations operations) {
+    byte[] key = args.bytes(RewindAsForm.KEY);
+    byte[] newKey = args.bytes(RewindAsForm.NEW_KEY);
+    boolean isRenewed = RewindAsForm.hasOnExpired(args);
+    if (isRenewed && !args.is(RewindAsForm.ON_EXPIRED, "renew")) {
+      throw new CommandException("ERR with AS, ONEXPIRED must be RENEW");
+    }
+    List<Keyspace> moments = RewindCommand.moments(args, RewindAsForm.TIME, 1, keyspace);
+    if (isRenewed && args.text(RewindAsForm.TIME).startsWith("~")) {
+      moments = List.of(whenWritten(keyspace, key, moments.get(0)));
+    }
+    if (!moments.get(0).find(key).exists()) {
+      throw new CommandException("ERR no such key at that moment");
+    }
+    requireAbsent(keyspace, newKey);
+    Mode mode =
+        new Mode(
+            RewindAsForm.isDryRun(args),
+            true,
+            false,
+            RewindJob.NONE,
+            RewindJob.NONE,
+            null,
+            RewindJob.NONE);
+    Plan plan = new Plan(List.of(newKey), moments, List.of(), mode, RewindJob.NONE, RewindJob.NONE);
+    RewindJob job = RewindJob.begin(keyspace, plan, limits, operations);
+    job.copyFrom(key, isRenewed);
+    return job;
+  }
+
+  /** A version has no time of its own, so its TTLs count from its write. */
+  private static Keyspace whenWritten(Keyspace keyspace, byte[] key, Keyspace version) {
+    long written = Math.max(version.find(key).version(), keyspace.past().horizon());
+    return keyspace.at(version.context().revision(), keyspace.stampOf(written));
+  }
+
+  /** Each slice checks this again, because a client may create the key meanwhile. */
+  static void requireAbsent(Keyspace keyspace, byte[] newKey) {
+    if (keyspace.find(newKey).exists()) {
+      throw new CommandException(Errors.BUSY_KEY);
+    }
+  }
+}

@@ -1,0 +1,574 @@
+package heartwood.engine.command.data.history;
+
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
+import heartwood.engine.command.Moment;
+import heartwood.engine.command.Numbers;
+import heartwood.engine.command.RedisText;
+import heartwood.engine.command.SlicedRewind;
+import heartwood.engine.command.Timeline;
+import heartwood.engine.history.HistoryEvent;
+import heartwood.engine.history.KeyDiff;
+import heartwood.engine.history.KeyHistory;
+import heartwood.engine.history.LaterWrites;
+import heartwood.engine.history.MissingKeys;
+import heartwood.engine.history.RevisionAuthors;
+import heartwood.engine.history.rewind.EarlierUndos;
+import heartwood.engine.history.rewind.RewindJob;
+import heartwood.engine.history.rewind.RewindJob.KeyResult;
+import heartwood.engine.history.rewind.RewindJob.Mode;
+import heartwood.engine.history.rewind.RewindJob.Plan;
+import heartwood.engine.history.rewind.UndoScope;
+import heartwood.engine.history.rewind.ValueRestorer;
+import heartwood.engine.keyspace.BelowFloorException;
+import heartwood.engine.keyspace.CommandContext;
+import heartwood.engine.keyspace.FloorReason;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyIndexes;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.Namespaces;
+import heartwood.engine.keyspace.RevisionMeter;
+import heartwood.engine.keyspace.event.DestructiveWrites.Undo;
+import heartwood.engine.keyspace.name.GlobPattern;
+import heartwood.engine.version.Feature;
+import heartwood.resp.ReplySink;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * REWIND: restores keys to old values, as a new revision. The word TO decides between its forms:
+ * MATCH is not a key if TO follows the pattern after it, and DB is not a key if TO follows it.
+ */
+public final class RewindCommand {
+  /** A page ends once it has this many rows to copy. */
+  private static final long MAX_PAGE_ROWS = 10_000;
+
+  /** A page also ends once its keys, without their elements, take this part of the budget. */
+  private static final int PAGES_IN_BUDGET = 4;
+
+  /** The most rows that one revision writes for several named keys. */
+  private static final long MAX_ROWS_OF_KEYS = 100_000;
+
+  /**
+   * The undo of a damage may write another small value than the old one, and stores its progress.
+   */
+  private static final int UNDO_BYTES = 8 << 10;
+
+  /** The switch reads each key of such a page at several moments, which costs this many rows. */
+  private static final int UNDO_ROWS = 10;
+
+  private static final int MAX_VERSIONS_BACK = 1000;
+  private static final String TOO_MANY_VERSIONS =
+      "ERR more than " + KeyHistory.MAX_VERSIONS + " versions to read: ";
+
+  private RewindCommand() {}
+
+  public static void register(CommandTable table) {
+    table.write("rewind", (args, keyspace, reply) -> rewind(args, keyspace, table, reply));
+    UndoScope.Operations operations = new TableOperations(table);
+    RewindSlices.register(table, operations);
+    UndoCommands.register(table, operations);
+    WritersCommand.register(table);
+    SummaryCommand.register(table, operations);
+  }
+
+  /** Rewinds in one revision, as leaders log it before cluster version 3. */
+  private static void rewind(
+      Arguments args, Keyspace keyspace, CommandTable table, ReplySink reply) {
+    Plan plan = plan(args, keyspace, table, false);
+    ValueRestorer rewinding = new ValueRestorer(keyspace, plan.mode().isDryRun());
+    List<KeyResult> results = new ArrayList<>();
+    for (int i = 0; i < plan.keys().size(); i++) {
+      byte[] key = plan.keys().get(i);
+      results.add(new KeyResult(key, rewinding.rewind(key, plan.moments().get(i))));
+    }
+    keyspace.destructiveWrites().endRewind(keyspace.context().revision());
+    reply(results, plan.mode(), keyspace, reply);
+  }
+
+  /**
+   * Finds the keys that a command rewinds and their moments, and checks that each old value can be
+   * read. Writes nothing.
+   *
+   * @param isSliced whether a {@link RewindJob} copies the elements
+   */
+  static Plan plan(Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
+    if (args.count() >= 5 && args.is(1, "match") && args.is(3, "to")) {
+      return planMatching(args, keyspace, table, isSliced);
+    } else if (args.is(1, "db") && args.is(2, "to")) {
+      return planDatabase(args, keyspace, table, isSliced);
+    }
+    return planKeys(args, keyspace, table, isSliced);
+  }
+
+  /**
+   * For named keys, replies for each key with its name, the result, and the revision that wrote the
+   * old value. For a page, replies with the number of restored or deleted keys, the next cursor or
+   * 0, and its own revision, which the next call must confirm. WITHKEYS adds the results of its
+   * keys. The undo of an {@link UndoScope} adds to each result the key's type, its conflicts, its
+   * loss, and whether both sides created it.
+   */
+  static void reply(List<KeyResult> results, Mode mode, Keyspace keyspace, ReplySink reply) {
+    if (mode.cursor() != RewindJob.NONE) {
+      reply.array((mode.listsKeys() ? 4 : 3) + (mode.measuresSpace() ? 1 : 0));
+      reply.integer(results.stream().filter(each -> each.result().outcome().isWrite()).count());
+      reply.bulk(Long.toString(mode.cursor()));
+      reply.integer(keyspace.context().revision());
+      if (!mode.listsKeys()) {
+        return;
+      }
+    }
+    reply.array(results.size());
+    for (KeyResult each : results) {
+      ValueRestorer.Result result = each.result();
+      reply.array(mode.scope() == null ? 3 : mode.listsCauses() ? 9 : 7);
+      reply.bulk(each.key());
+      reply.bulk(result.outcome().name().toLowerCase(Locale.ROOT));
+      reply.integer(result.origin());
+      if (mode.scope() != null) {
+        reply.bulk(result.type() == null ? "none" : result.type().redisName());
+        reply.integer(result.conflicts());
+        reply.integer(result.loss());
+        reply.integer(result.isRecreated() ? 1 : 0);
+      }
+      if (mode.listsCauses()) {
+        reply.bulk(result.cause().word());
+        reply.integer(result.isRevived() ? 1 : 0);
+      }
+    }
+  }
+
+  /**
+   * REWIND key [key ...] TO time [UNTIL time] [option ...] [DRYRUN]. TO ~n goes back n versions of
+   * each key.
+   */
+  private static Plan planKeys(
+      Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
+    boolean isDryRun = args.is(args.count() - 1, "dryrun");
+    UndoOptions options = new UndoOptions(keyspace, table);
+    int end =
+        SlicedRewind.lastMomentOf(
+            args,
+            word ->
+                isSliced && keyspace.has(Feature.MERGING_REWIND) && options.isOption(args, word),
+            options.rules.selectsParts());
+    for (int i = end + 1; i < args.count(); i++) {
+      i = options.startsAt(args, i) ? options.take(args, i) : i;
+    }
+    if (!options.keys().isEmpty()) {
+      throw new CommandException("ERR KEY needs MATCH or DB");
+    }
+    boolean hasUntil = isSliced && args.is(end - 1, "until");
+    int time = hasUntil ? end - 2 : end;
+    int keyCount = time - 2;
+    if (keyCount < 1 || !args.is(time - 1, "to")) {
+      throw Errors.syntax();
+    }
+    List<Keyspace> moments = moments(args, time, keyCount, keyspace);
+    List<byte[]> keys = new ArrayList<>();
+    long rows = 0;
+    for (int i = 0; i < keyCount; i++) {
+      keys.add(args.bytes(1 + i));
+      KeyEntry was = moments.get(i).find(keys.get(i));
+      rows += isSliced ? 1 : rowsOf(was);
+    }
+    if (keyCount > 1 && rows > MAX_ROWS_OF_KEYS) {
+      throw new CommandException(
+          "ERR these keys have over " + MAX_ROWS_OF_KEYS + " elements: name fewer keys");
+    }
+    long until = hasUntil ? new Moments(keyspace).find(args, end).revision() : RewindJob.NONE;
+    if (hasUntil) {
+      moments.forEach(then -> requireOrder(then.context().revision(), until));
+    }
+    UndoScope scope = null;
+    if (!options.isEmpty()) {
+      if (args.text(time).startsWith("~")) {
+        throw options.lack("a time after TO, not ~n");
+      }
+      CommandContext then = moments.get(0).context();
+      scope = options.scope(then.revision(), then.stampMillis(), until, false);
+    }
+    Mode mode = new Mode(isDryRun, true, false, RewindJob.NONE, until, scope, RewindJob.NONE);
+    return new Plan(keys, moments, List.of(), mode, RewindJob.NONE, RewindJob.NONE);
+  }
+
+  private static void requireOrder(long toRevision, long untilRevision) {
+    if (toRevision > untilRevision) {
+      throw new CommandException("ERR the time after TO is later than the time after UNTIL");
+    }
+  }
+
+  /** The number of rows to copy for a key. */
+  private static long rowsOf(KeyEntry entry) {
+    return 1 + (entry.exists() ? entry.requireType().rowsOf(entry.size()) : 0);
+  }
+
+  /** Finds the moment for each key. This happens for all keys before the first is written. */
+  static List<Keyspace> moments(Arguments args, int time, int keyCount, Keyspace keyspace) {
+    List<Keyspace> moments = new ArrayList<>();
+    boolean isVersion = args.length(time) > 0 && args.byteAt(time, 0) == '~';
+    if (isVersion) {
+      long versionsBack = requireVersionsBack(args, time);
+      if (versionsBack * keyCount > KeyHistory.MAX_VERSIONS) {
+        throw new CommandException(TOO_MANY_VERSIONS + "name fewer keys");
+      }
+      for (int i = 0; i < keyCount; i++) {
+        moments.add(versionBack(keyspace, args.bytes(1 + i), versionsBack));
+      }
+      return moments;
+    }
+    Timeline.Point point = new Moments(keyspace).find(args, time);
+    Keyspace then = keyspace.at(point.revision(), point.stampMillis());
+    for (int i = 0; i < keyCount; i++) {
+      moments.add(then);
+    }
+    return moments;
+  }
+
+  private static long requireVersionsBack(Arguments args, int argument) {
+    String text = args.text(argument);
+    long versionsBack =
+        Numbers.requireLong(RedisText.ascii(text.substring(1)), Errors.NOT_AN_INTEGER);
+    if (versionsBack < 1 || versionsBack > MAX_VERSIONS_BACK) {
+      throw new CommandException("ERR '" + text + "' must be between ~1 and ~" + MAX_VERSIONS_BACK);
+    }
+    return versionsBack;
+  }
+
+  /** The moment before one of a key's last events. The stamp 0 hides no expired values. */
+  private static Keyspace versionBack(Keyspace keyspace, byte[] key, long versionsBack) {
+    List<HistoryEvent> events = new ArrayList<>();
+    KeyHistory history = new KeyHistory(keyspace, key);
+    long horizon = history.horizon();
+    boolean isWhole =
+        history.walk(
+            horizon,
+            keyspace.lastRevision(),
+            event -> {
+              events.add(event);
+              return events.size() < versionsBack;
+            });
+    if (!isWhole) {
+      throw new CommandException(TOO_MANY_VERSIONS + "give a revision or a time");
+    }
+    if (events.size() == versionsBack) {
+      return keyspace.at(events.get(events.size() - 1).revision() - 1, 0);
+    }
+    history.requireAskable(horizon - 1);
+    String name = new String(key, StandardCharsets.UTF_8);
+    if (horizon > 0) {
+      throw new CommandException(
+          "COMPACTED version ~" + versionsBack + " of '" + name + "' is no longer kept");
+    }
+    throw new CommandException("ERR '" + name + "' has no version ~" + versionsBack);
+  }
+
+  /** REWIND MATCH pattern TO time [option ...]. */
+  private static Plan planMatching(
+      Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
+    PageRequest request = new PageRequest(args, 4, keyspace, table, isSliced);
+    request.options.page.pattern = new GlobPattern(args.bytes(2));
+    if (request.options.confirmed != null) {
+      throw Errors.syntax();
+    }
+    request.hasAllKeys = args.is(2, "*");
+    return request.plan(RewindJob.NONE);
+  }
+
+  /**
+   * REWIND DB TO time CONFIRM revision [option ...]: fails if the database has changed since the
+   * revision that the caller confirms. UNTIL and DRYRUN lose no write, so they need no CONFIRM.
+   */
+  private static Plan planDatabase(
+      Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
+    if (args.count() < 4) {
+      throw Errors.syntax();
+    }
+    PageRequest request = new PageRequest(args, 3, keyspace, table, isSliced);
+    request.hasAllKeys = true;
+    RewindOptions options = request.options;
+    Moment.Revision confirmed = options.confirmed;
+    if (confirmed == null && isSliced && (options.until != null || options.isDryRun)) {
+      if (!options.isDryRun
+          && keyspace.has(Feature.UNAMBIGUOUS_DB)
+          && request.hasKey(args.bytes(1))) {
+        throw new CommandException(
+            "ERR '"
+                + args.text(1)
+                + "' is also the name of a key. Use REWIND MATCH "
+                + args.text(1)
+                + " for that key, or REWIND MATCH * for the database");
+      }
+      return request.plan(RewindJob.NONE);
+    }
+    if (confirmed == null) {
+      throw new CommandException(
+          "ERR add CONFIRM and the last revision that you have seen, as TIMELINE NOW shows it");
+    }
+    requireUnchanged(keyspace, request.moments.find(confirmed).revision());
+    return request.plan(keyspace.lastRevision());
+  }
+
+  /** Throws if the selected database has changed after a revision. */
+  static void requireUnchanged(Keyspace keyspace, long seen) {
+    long changed = KeyDiff.firstChange(keyspace, seen);
+    if (changed == KeyDiff.UNKNOWN) {
+      throw new CommandException(
+          "ERR more than "
+              + KeyDiff.MAX_CHANGES
+              + " changes since @"
+              + seen
+              + ": confirm a later revision");
+    }
+    if (changed != 0) {
+      throw new CommandException(
+          "ERR the database has changed since @" + seen + ": in @" + changed);
+    }
+  }
+
+  /**
+   * Finds one page of the keys that differ from the moment. Without UNTIL, keys of an earlier page
+   * may appear again. They are equal by then and do not count.
+   */
+  private static final class PageRequest {
+    private final Keyspace keyspace;
+    private final Moments moments;
+    private final RewindOptions options;
+    private final List<byte[]> keys = new ArrayList<>();
+    private final Map<ByteBuffer, MissingKeys.Key> missing = new LinkedHashMap<>();
+    private boolean hasAllKeys;
+    private long pageRows;
+
+    /** A page lists one cache key, which stands for all. Millions would only slow the undo. */
+    private boolean hasCacheKey;
+
+    /** What the revision that switches the page's keys writes, without their elements. */
+    private long pageBytes;
+
+    PageRequest(Arguments args, int time, Keyspace keyspace, CommandTable table, boolean isSliced) {
+      this.keyspace = keyspace;
+      this.moments = new Moments(keyspace);
+      this.options = new RewindOptions(args, time, isSliced, keyspace, table);
+    }
+
+    /** Whether a key exists now, or did at the moment to go back to. */
+    boolean hasKey(byte[] key) {
+      Timeline.Point point = moments.find(options.moment);
+      try {
+        return keyspace.find(key).exists()
+            || keyspace.at(point.revision(), point.stampMillis()).find(key).exists();
+      } catch (BelowFloorException e) {
+        return false; // Nobody can mean a key without history.
+      }
+    }
+
+    Plan plan(long confirmedRevision) {
+      Timeline.Point point = moments.find(options.moment);
+      Keyspace then = keyspace.at(point.revision(), point.stampMillis());
+      Keyspace end = keyspace;
+      if (options.until != null) {
+        Timeline.Point until = moments.find(options.until);
+        requireOrder(point.revision(), until.revision());
+        end = keyspace.at(until.revision(), Math.max(point.stampMillis(), until.stampMillis()));
+      }
+      long endRevision = options.until == null ? keyspace.lastRevision() : end.context().revision();
+      KeyDiff diff = new KeyDiff(keyspace, then, point.revision(), end, endRevision, true);
+      if (options.listsMissing) {
+        diff.visitMissing(this::addMissing);
+      }
+      long until = options.until == null ? RewindJob.NONE : endRevision;
+      UndoScope scope =
+          options.undo.isEmpty()
+              ? null
+              : options
+                  .undo
+                  .scope(point.revision(), point.stampMillis(), until, options.isOnlyRewound)
+                  .within(options.page.pattern, options.page.excluded);
+      if (!options.undo.keys().isEmpty()) {
+        return planListedKeys(then, scope, until, confirmedRevision);
+      }
+      // An author's key may exist at neither moment. The job finds out who wrote each key.
+      boolean hasAuthor = scope != null && scope.hasAuthor();
+      boolean hasTransientKeys =
+          hasAuthor
+              || (scope != null
+                  && (scope.requeues() || EarlierUndos.mayHaveRevivedKeys(keyspace, scope)));
+      if (hasTransientKeys) {
+        diff.visitTransient(
+            key -> options.page.matches(key, keyspace) ? add(key, then) : hasRoom());
+      }
+      TimelineCommands.requireCursor(diff, options.page.cursor);
+      // Pages would read the changes of all other databases. A client cannot skip this one itself,
+      // because DBSIZE leaves out the missing keys.
+      boolean isEmpty =
+          options.listsMissing && !hasTransientKeys && options.page.cursor == 0 && diff.isEmpty();
+      long next =
+          isEmpty
+              ? 0
+              : diff.page(
+                  options.page.cursor,
+                  options.page.count,
+                  (key, change, type, revision, laterRevision) -> {
+                    if (options.page.matches(key, keyspace)
+                        && (!options.isOnlyRewound
+                            || hasAuthor
+                            || isRewind(laterRevision)
+                            || isRewind(
+                                LaterWrites.last(keyspace, key, point.revision(), endRevision)))) {
+                      add(key, then);
+                    }
+                    return hasRoom();
+                  });
+      boolean undoesAll =
+          hasAllKeys && options.page.excluded.isEmpty() && !options.isOnlyRewound && !hasAuthor;
+      if (options.page.cursor == 0 && hasAllKeys && !options.isDryRun) {
+        keyspace.destructiveWrites().beginFirstPage(keyspace.databases().selected());
+      }
+      if (next == 0 && undoesAll && !options.isDryRun) {
+        Undo undo = new Undo(keyspace.databases().selected(), point.revision(), endRevision);
+        keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
+      }
+
+      boolean mayRestoreIndexes =
+          keyspace.has(Feature.SEARCH) && next == 0 && (!options.isDryRun || options.listsCauses);
+      long flush =
+          mayRestoreIndexes && !undoesAll
+              ? lastUndoneFlush(point.revision(), endRevision, scope)
+              : 0;
+      if (flush != 0 && hasAllKeys && options.page.excluded.isEmpty() && !options.isDryRun) {
+        Undo undo = new Undo(keyspace.databases().selected(), flush - 1, flush);
+        keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
+      }
+      boolean restoresIndexes = mayRestoreIndexes && (undoesAll || flush != 0);
+      return planOf(
+          then,
+          modeOf(next, until, scope),
+          confirmedRevision,
+          restoresIndexes ? point.revision() : RewindJob.NONE);
+    }
+
+    /** With KEY, a cursor is the number of listed keys that earlier pages have taken. */
+    private Plan planListedKeys(
+        Keyspace then, @Nullable UndoScope scope, long until, long confirmedRevision) {
+      List<byte[]> listed = options.undo.keys();
+      if (options.page.cursor < 0 || options.page.cursor >= listed.size()) {
+        throw new CommandException(Errors.INVALID_CURSOR);
+      }
+      int next = (int) options.page.cursor;
+      for (long end = Math.min(listed.size(), next + options.page.count);
+          next < end && hasRoom();
+          next++) {
+        byte[] key = listed.get(next);
+        try {
+          if (options.page.matches(key, keyspace) && mayBeWritten(key, then, until)) {
+            add(key, then);
+          }
+        } catch (BelowFloorException e) {
+          addMissing(new MissingKeys.Key(key, true, e.reason()), 0);
+        }
+      }
+      return planOf(
+          then, modeOf(next % listed.size(), until, scope), confirmedRevision, RewindJob.NONE);
+    }
+
+    /**
+     * Like any other page, one of listed keys leaves out those that the interval has not written.
+     */
+    private boolean mayBeWritten(byte[] key, Keyspace then, long until) {
+      long to = then.context().revision();
+      return new KeyHistory(keyspace, key).horizon() > to
+          || LaterWrites.last(keyspace, key, to, until) != 0;
+    }
+
+    private Mode modeOf(long cursor, long until, @Nullable UndoScope scope) {
+      return new Mode(
+          options.isDryRun,
+          options.listsKeys,
+          options.listsCauses,
+          cursor,
+          until,
+          scope,
+          options.earlierBytes);
+    }
+
+    private Plan planOf(Keyspace then, Mode mode, long confirmedRevision, long indexRevision) {
+      return new Plan(
+          keys,
+          Collections.nCopies(keys.size(), then),
+          List.copyOf(missing.values()),
+          mode,
+          confirmedRevision,
+          indexRevision);
+    }
+
+    /** The last flush or swap of the database among the writes that are undone, or 0. */
+    private long lastUndoneFlush(long to, long until, @Nullable UndoScope scope) {
+      RevisionAuthors authors = new RevisionAuthors(keyspace);
+      return options.isOnlyRewound
+          ? 0
+          : Namespaces.spans(keyspace.past(), keyspace.databases().selected(), to, until).stream()
+              .mapToLong(Namespaces.Span::first)
+              .filter(
+                  first ->
+                      first > to && (scope == null || scope.takesReset(keyspace, authors, first)))
+              .findFirst()
+              .orElse(0);
+    }
+
+    /** Returns whether the page has room for more. */
+    private boolean add(byte[] key, Keyspace then) {
+      if (isCacheKey(key)) { // Its value from before the setting may be stale.
+        return !options.listsMissing
+            || addMissing(new MissingKeys.Key(key, true, FloorReason.CACHE), 0);
+      }
+      KeyEntry was = then.find(key);
+      keys.add(key);
+      pageRows += rowsOf(was) + (options.undo.isEmpty() ? 0 : UNDO_ROWS);
+      pageBytes += ValueRestorer.keyBytes(was) + (options.undo.isEmpty() ? 0 : UNDO_BYTES);
+      long indexBytes = keyspace.indexes().bytesToRewind(then, was);
+      pageRows += indexBytes / KeyIndexes.ROW_BYTES;
+      pageBytes += indexBytes;
+      return hasRoom();
+    }
+
+    /** A name that is not whole may match the pattern. */
+    private boolean addMissing(MissingKeys.Key key, long revision) {
+      boolean isOfCache = key.reason() == FloorReason.CACHE;
+      if (!(isOfCache && hasCacheKey)
+          && (!key.isWhole() || options.page.matches(key.name(), keyspace))
+          && (key.rest() == null || options.page.mayMatchSomeOf(key.rest()))
+          && (!options.isOnlyRewound || isRewind(revision))
+          && missing.putIfAbsent(ByteBuffer.wrap(key.name()), key) == null) {
+        hasCacheKey |= isOfCache;
+        pageRows++;
+        pageBytes += ValueRestorer.keyBytes(key.name());
+      }
+      return hasRoom();
+    }
+
+    private boolean isCacheKey(byte[] key) {
+      return keyspace.history().cache().covers(keyspace.databases().selected(), key);
+    }
+
+    private boolean hasRoom() {
+      RevisionMeter meter = keyspace.meter();
+      long maxBytes = meter.isOn() ? meter.budgetBytes() / PAGES_IN_BUDGET : Long.MAX_VALUE;
+      return pageRows < MAX_PAGE_ROWS && pageBytes < maxBytes;
+    }
+
+    /** REWIND is never part of a transaction, so the first change speaks for its revision. */
+    private boolean isRewind(long revision) {
+      return revision > keyspace.past().horizon()
+          && SlicedRewind.isRewind(KeyHistory.firstOperationOf(keyspace, revision));
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package heartwood.engine.command.data.history;
+
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.Moment;
+import heartwood.engine.command.SlicedRewind;
+import heartwood.engine.history.Pins;
+import heartwood.engine.history.RevisionAuthors;
+import heartwood.engine.history.UndoHold;
+import heartwood.engine.history.rewind.RewindJob;
+import heartwood.engine.history.rewind.UndoScope;
+import heartwood.engine.keyspace.FlushedDatabase;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.Namespaces;
+import heartwood.engine.keyspace.settings.SharedLimit;
+import heartwood.engine.version.Feature;
+import heartwood.storage.Hash64;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets, renews and removes the {@link UndoHold} of one REWIND. A job pins its moment only while it
+ * runs. The hold also covers the time between two pages, and after a refused or interrupted slice.
+ * Confined to the thread of its keyspace, valid within one revision.
+ */
+final class RewindHolds {
+  private static final byte[] ALL_KEYS = {'*'};
+
+  /** The name of a hold, and its moment. */
+  private record Held(String name, long revision) {}
+
+  private final Keyspace keyspace;
+  private final Pins pins;
+  private final long job;
+
+  /** Null for a dry run, before cluster version 11, and after the hold was given up. */
+  private final @Nullable Held held;
+
+  private RewindHolds(Keyspace keyspace, long job, @Nullable Held held) {
+    this.keyspace = keyspace;
+    this.pins = new Pins(keyspace);
+    this.job = job;
+    this.held = held;
+  }
+
+  /** For a job that begins in this revision. */
+  static RewindHolds ofBegin(Arguments rewind, RewindJob job, Keyspace keyspace) {
+    Held held = null;
+    if (keyspace.has(Feature.UNDO_HOLDS) && !job.mode().isDryRun()) {
+      held =
+          job.mode().cursor() == RewindJob.NONE
+              ? ofKeys(rewind, job.oldestRevision(), keyspace)
+              : ofPages(rewind, keyspace);
+    }
+    return new RewindHolds(keyspace, keyspace.context().revision(), held);
+  }
+
+  /** For a later slice of a job. */
+  static RewindHolds ofSlice(long job, Keyspace keyspace) {
+    Held held = null;
+    if (keyspace.has(Feature.UNDO_HOLDS)) {
+      for (Pins.Pin pin : new Pins(keyspace).all()) {
+        held = pin.job() == job ? new Held(pin.name(), pin.revision()) : held;
+      }
+    }
+    return new RewindHolds(keyspace, job, held);
+  }
+
+  /**
+   * Holds the moment of a page that the quota refuses, so that even a first page can be repeated.
+   * It renews nothing, or a client that retries would keep the cluster full for ever.
+   */
+  static void onRefused(Arguments page, Keyspace keyspace) {
+    Held held = ofPages(page, keyspace);
+    if (new Pins(keyspace).find(held.name) == null) {
+      new RewindHolds(keyspace, keyspace.context().revision(), held).put(held);
+    }
+  }
+
+  private static Held ofPages(Arguments page, Keyspace keyspace) {
+    int time = SlicedRewind.momentOfPages(page);
+    long revision = new Moments(keyspace).find(Moment.parse(page.text(time))).revision();
+    byte[] pattern = page.is(1, "match") ? page.bytes(2) : ALL_KEYS;
+    List<byte[]> options = IntStream.range(time + 1, page.count()).mapToObj(page::bytes).toList();
+    int database = keyspace.databases().selected();
+    return new Held(UndoHold.nameOf(revision, database, pattern, options), revision);
+  }
+
+  /** The same command gets the same name, so its repetition removes the hold. */
+  private static Held ofKeys(Arguments rewind, long revision, Keyspace keyspace) {
+    long hash = 0;
+    for (int i = 1; i < rewind.count(); i++) {
+      hash = Hash64.hash(hash, rewind.array(), rewind.offset(i), rewind.length(i));
+    }
+    byte[] words = ByteBuffer.allocate(Long.BYTES).putLong(hash).array();
+    int database = keyspace.databases().selected();
+    return new Held(UndoHold.nameOf(revision, database, words, List.of()), revision);
+  }
+
+  /** More slices follow. */
+  void onUnfinished() {
+    if (held != null) {
+      put(held);
+    }
+  }
+
+  /** The job has failed for a reason that a repetition meets again. Other pages may still work. */
+  void onAbandoned(RewindJob.Mode mode) {
+    if (held != null && mode.cursor() == RewindJob.NONE) {
+      remove(held);
+    }
+  }
+
+  void onFinished(RewindJob.Mode mode) {
+    if (held == null) {
+      return;
+    } else if (mode.cursor() != RewindJob.NONE && mode.cursor() != 0) {
+      put(held);
+      return;
+    }
+    remove(held);
+    if (SharedLimit.MAX_DATA_BYTES.read(keyspace.reads()) > 0) {
+      maybeHoldNextFlushedDatabase(held, mode.scope());
+    }
+  }
+
+  /**
+   * The undo of a FLUSHALL goes from database to database, and the quota must not take its history
+   * between two of them. So the hold passes to the next one that still lacks most of its keys.
+   */
+  private void maybeHoldNextFlushedDatabase(Held ended, @Nullable UndoScope scope) {
+    int selected = keyspace.databases().selected();
+    for (int next = selected + 1; next < keyspace.databases().count(); next++) {
+      String name = UndoHold.nameIn(next, ended.name, ended.revision, selected);
+      if (name != null
+          && undoesLossOfLastingKeys(next, ended.revision, scope)
+          && 2 * keyCount(keyspace, next) < keyCount(keyspace.at(ended.revision, 0), next)) {
+        put(new Held(name, ended.revision));
+        return;
+      }
+    }
+  }
+
+  /** A hold would outlive an undo that does not select the flush, or if it emptied only a cache. */
+  private boolean undoesLossOfLastingKeys(int database, long revision, @Nullable UndoScope scope) {
+    long until = scope == null ? keyspace.lastRevision() : scope.untilRevision();
+    List<Namespaces.Span> spans = Namespaces.spans(keyspace.past(), database, revision, until);
+    Namespaces.Span then = spans.get(spans.size() - 1);
+    long flush = then.last() + 1;
+    return spans.size() > 1
+        && (scope == null || scope.takesReset(keyspace, new RevisionAuthors(keyspace), flush))
+        && new FlushedDatabase(keyspace, flush, database, then.namespace()).loss()
+            != FlushedDatabase.Loss.ROUTINE;
+  }
+
+  private static long keyCount(Keyspace view, int database) {
+    int selected = view.databases().selected();
+    view.databases().select(database);
+    long count = view.databases().rowCount();
+    view.databases().select(selected);
+    return count;
+  }
+
+  /** If there are too many holds, that of the newest moment goes: the older ones cover it. */
+  private void put(Held hold) {
+    Pins.Pin pin =
+        new Pins.Pin(
+            hold.name,
+            hold.revision,
+            keyspace.stampOf(hold.revision),
+            keyspace.context().stampMillis() + UndoHold.MILLIS,
+            new Pins.Owner(keyspace.rights().user(), false),
+            job);
+    if (!isUsersPin(hold) && !pins.put(pin)) {
+      List<Pins.Pin> holds = Pins.holds(keyspace.reads(), keyspace.context().stampMillis());
+      Pins.Pin newest = holds.get(holds.size() - 1);
+      if (newest.revision() >= hold.revision) {
+        pins.remove(newest.name());
+        pins.put(pin);
+      }
+    }
+  }
+
+  private void remove(Held hold) {
+    if (!isUsersPin(hold)) {
+      pins.remove(hold.name);
+    }
+  }
+
+  /** A user may have given this name to a pin, which an undo must neither move nor remove. */
+  private boolean isUsersPin(Held hold) {
+    Pins.Pin pin = pins.find(hold.name);
+    return pin != null && !pin.isHold();
+  }
+}

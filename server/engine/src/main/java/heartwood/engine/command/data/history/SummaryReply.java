@@ -1,0 +1,168 @@
+package heartwood.engine.command.data.history;
+
+import static heartwood.engine.command.ReplyParts.bulkOrNull;
+import static heartwood.engine.command.ReplyParts.field;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.history.rewind.UndoScope;
+import heartwood.engine.history.summary.Listing;
+import heartwood.engine.history.summary.NumberRules;
+import heartwood.engine.history.summary.PartChange;
+import heartwood.engine.history.summary.RowUndo;
+import heartwood.engine.history.summary.Summary;
+import heartwood.engine.history.summary.SummaryRow;
+import heartwood.engine.history.summary.WriteSpan;
+import heartwood.resp.ReplySink;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the last field of a reply of TIMELINE SUMMARY. Confined to one command. */
+record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
+  private static final List<String> EXPIRY_COMMANDS =
+      List.of("expire", "pexpire", "expireat", "pexpireat", "persist");
+
+  /** Only the last page has rows. */
+  void rows(Summary summary, boolean isLast, Predicate<SummaryRow> getsUndo) {
+    List<SummaryRow> rows = isLast ? summary.rows() : List.of();
+    reply.bulk("rows");
+    reply.array(rows.size());
+    RowUndo.Finder undos = new RowUndo.Finder(summary, scope);
+    for (SummaryRow row : rows) {
+      reply.map(18);
+      field(reply, "db", row.database());
+      field(reply, "pattern", row.pattern());
+      part(row.example(), row.field());
+      field(reply, "keys", row.keyCount());
+      field(reply, "values", row.valueCount());
+      NumberRules.Rule rule = row.rule();
+      field(reply, "estimated", row.isEstimate() ? 1 : 0);
+      field(reply, "key", row.exampleKey());
+      bytesOrNull("name", row.example().part().name());
+      values(row.example());
+      rule(row, rule);
+      writers(row, rule);
+      texts("suspects", row.suspects());
+      interval(row.spanOfFactor());
+      undo(getsUndo.test(row) ? undos.of(row) : null);
+    }
+  }
+
+  private void part(PartChange change, byte @Nullable [] name) {
+    field(reply, "type", change.type());
+    field(reply, "part", change.part().kind().word());
+    bytesOrNull("field", name);
+    field(reply, "change", change.kind().word());
+  }
+
+  private void values(PartChange change) {
+    bytesOrNull("old", change.before());
+    bytesOrNull("new", change.after());
+  }
+
+  private void rule(SummaryRow row, NumberRules.@Nullable Rule rule) {
+    reply.bulk("rule");
+    if (rule == null) {
+      reply.nullArray();
+      return;
+    }
+    reply.map(4);
+    field(reply, "kind", rule.kind.word());
+    field(reply, "amount", rule.amount());
+    field(reply, "unexplained", row.valueCount() - rule.count());
+    field(reply, "estimated", rule.isEstimate() ? 1 : 0);
+  }
+
+  private void writers(SummaryRow row, NumberRules.@Nullable Rule rule) {
+    reply.bulk("writers");
+    reply.array(row.countsByAddress().size());
+    row.countsByAddress().entrySet().stream()
+        .sorted(Map.Entry.comparingByKey())
+        .forEach(
+            each -> {
+              reply.array(3);
+              reply.bulk(each.getKey());
+              reply.integer(each.getValue());
+              reply.integer(rule == null ? 0 : rule.countOf(each.getKey()));
+            });
+  }
+
+  private void interval(@Nullable WriteSpan span) {
+    reply.bulk("interval");
+    if (span == null) {
+      reply.nullArray();
+      return;
+    }
+    reply.array(2);
+    reply.integer(span.first() - 1);
+    reply.integer(span.last());
+  }
+
+  private void undo(@Nullable RowUndo undo) {
+    List<String> commands =
+        (undo == null ? List.<Integer>of() : undo.commands())
+            .stream()
+                .map(table::byId)
+                .filter(Objects::nonNull)
+                .filter(SelectorLists::isSelectable)
+                .map(CommandSpec::name)
+                .toList();
+    reply.bulk("undo");
+    if (undo == null || (undo.isOnlyDeleted() && commands.isEmpty())) {
+      reply.nullArray(); // No selector takes the deletions of a REWIND.
+      return;
+    }
+    reply.map(11);
+    field(reply, "to", undo.toRevision());
+    field(reply, "until", scope.untilRevision());
+    field(reply, "match", undo.match());
+    list("exclude", undo.excluded());
+    list("fields", undo.fields());
+    list("paths", undo.paths());
+    texts(
+        "commands",
+        undo.isOfExpiries() ? EXPIRY_COMMANDS : undo.needsCommands() ? commands : List.of());
+    field(reply, "deleted", undo.isOnlyDeleted() ? 1 : 0);
+    field(reply, "requeue", undo.requeues() ? 1 : 0);
+    textOrNull(reply, "on-conflict", undo.subtracts() ? "subtract" : null);
+    field(reply, "wider", undo.isWider() ? 1 : 0);
+  }
+
+  void changes(Listing listing) {
+    reply.bulk("changes");
+    reply.array(listing.entries().size());
+    for (Listing.Entry each : listing.entries()) {
+      reply.map(10);
+      field(reply, "db", each.database());
+      field(reply, "key", each.key());
+      part(each.change(), each.change().part().name());
+      values(each.change());
+      field(reply, "cut", each.isCut() ? 1 : 0);
+      textOrNull(reply, "address", each.change().address());
+    }
+  }
+
+  static void textOrNull(ReplySink reply, String name, @Nullable String text) {
+    reply.bulk(name);
+    bulkOrNull(reply, text == null ? null : text.getBytes(UTF_8));
+  }
+
+  private void bytesOrNull(String name, byte @Nullable [] value) {
+    reply.bulk(name);
+    bulkOrNull(reply, value);
+  }
+
+  private void texts(String name, List<String> texts) {
+    list(name, texts.stream().map(each -> each.getBytes(UTF_8)).toList());
+  }
+
+  private void list(String name, List<byte[]> values) {
+    reply.bulk(name);
+    reply.array(values.size());
+    values.forEach(reply::bulk);
+  }
+}

@@ -1,0 +1,204 @@
+package heartwood.engine.command.data.history;
+
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.SlicedRewind;
+import heartwood.engine.history.rewind.ListedKeys;
+import heartwood.engine.history.rewind.OnExpired;
+import heartwood.engine.history.rewind.Parts;
+import heartwood.engine.history.rewind.RewindJob;
+import heartwood.engine.history.rewind.UndoRules;
+import heartwood.engine.history.rewind.UndoScope;
+import heartwood.engine.history.rewind.WriteSelector;
+import heartwood.engine.keyspace.Keyspace;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options ONCONFLICT, ONEXPIRED, BY, CLIENT, KEY and REQUEUE, the {@link SelectorLists} and the
+ * {@link PartOptions}, which describe an {@link UndoScope}. Confined to one command.
+ */
+final class UndoOptions {
+  /** A job stores the user and the pattern in each slice. */
+  private static final int MAX_TEXT_BYTES = 1024;
+
+  final UndoRules rules;
+  private final SelectorLists lists;
+  private final PartOptions parts;
+  private final Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+  private boolean isOnlyDeleted;
+  private boolean requeues;
+  private UndoScope.@Nullable Policy policy;
+  private @Nullable OnExpired onExpired;
+  private @Nullable String user;
+  private @Nullable String client;
+
+  UndoOptions(Keyspace keyspace, CommandTable table) {
+    rules = UndoRules.of(keyspace);
+    lists = new SelectorLists(keyspace, table);
+    parts = new PartOptions(keyspace);
+  }
+
+  /**
+   * Whether an argument is one of these options in the entry's cluster version, and takes a word.
+   */
+  boolean isOption(Arguments args, int argument) {
+    return SlicedRewind.isDamageOption(args, argument)
+        && (rules.treatsExpiredValues() || !SlicedRewind.isOnExpired(args, argument))
+        && (rules.selectsSenders() || !SlicedRewind.isListOption(args, argument))
+        && (rules.selectsParts() || !SlicedRewind.isPartOption(args, argument));
+  }
+
+  /** Whether one of these options begins at an argument. */
+  boolean startsAt(Arguments args, int argument) {
+    return (rules.selectsParts() && SlicedRewind.isFlag(args, argument))
+        || (argument + 1 < args.count() && isOption(args, argument));
+  }
+
+  /**
+   * Reads the option that {@link #startsAt} an argument, and returns the position of its last word.
+   */
+  int take(Arguments args, int argument) {
+    if (SlicedRewind.isFlag(args, argument)) {
+      requeues |= args.is(argument, "requeue");
+      isOnlyDeleted |= args.is(argument, "onlydeleted");
+      return argument;
+    }
+    if (args.is(argument, "key")) {
+      takeKey(args.bytes(argument + 1));
+    } else if (SlicedRewind.isPartOption(args, argument)) {
+      parts.take(args, argument);
+    } else if (SlicedRewind.isOnExpired(args, argument)) {
+      takeOnExpired(args, argument + 1);
+    } else if (SlicedRewind.isListOption(args, argument)) {
+      lists.take(args, argument);
+    } else if (args.is(argument, "by") && user == null) {
+      user = text(args, argument + 1);
+    } else if (args.is(argument, "client") && client == null) {
+      client = text(args, argument + 1);
+    } else if (args.is(argument, "onconflict") && policy == null) {
+      policy = policy(args, argument + 1);
+    } else {
+      throw new CommandException("ERR ONCONFLICT, BY and CLIENT may each be given only once");
+    }
+    return argument + 1;
+  }
+
+  private void takeKey(byte[] key) {
+    if (keys.add(key) && keys.size() > ListedKeys.MAX_KEYS) {
+      throw new CommandException("ERR KEY may be given at most " + ListedKeys.MAX_KEYS + " times");
+    }
+  }
+
+  private void takeOnExpired(Arguments args, int argument) {
+    if (onExpired != null) {
+      throw new CommandException("ERR ONEXPIRED may be given only once");
+    }
+    for (OnExpired each : OnExpired.values()) {
+      if (args.is(argument, each.toString())) {
+        onExpired = each;
+        return;
+      }
+    }
+    throw new CommandException("ERR ONEXPIRED must be KEEP, DELETE or RENEW");
+  }
+
+  private static String text(Arguments args, int argument) {
+    if (args.length(argument) > MAX_TEXT_BYTES) {
+      throw new CommandException("ERR BY and CLIENT take at most " + MAX_TEXT_BYTES + " bytes");
+    }
+    return args.text(argument);
+  }
+
+  private UndoScope.Policy policy(Arguments args, int argument) {
+    for (UndoScope.Policy each : UndoScope.Policy.values()) {
+      boolean isKnown = each != UndoScope.Policy.SUBTRACT || rules.findsCauses();
+      if (isKnown && args.is(argument, each.name().toLowerCase(Locale.ROOT))) {
+        return each;
+      }
+    }
+    throw new CommandException(
+        "ERR ONCONFLICT must be KEEP, RESTORE"
+            + (rules.findsCauses() ? ", MERGE or SUBTRACT" : " or MERGE"));
+  }
+
+  boolean isEmpty() {
+    return policy == null && onExpired == null && selector().isAll() && !hasOptionsOfVersion12();
+  }
+
+  private boolean hasOptionsOfVersion12() {
+    return isOnlyDeleted || requeues || !keys.isEmpty() || !parts().isAll();
+  }
+
+  /** The keys after KEY, sorted and distinct. */
+  List<byte[]> keys() {
+    return List.copyOf(keys);
+  }
+
+  /** Whether KEY names a key, or was not given. */
+  boolean hasKey(byte[] key) {
+    return keys.isEmpty() || keys.contains(key);
+  }
+
+  Parts parts() {
+    return parts.parts();
+  }
+
+  WriteSelector selector() {
+    return lists.with(user, client, isOnlyDeleted);
+  }
+
+  /** The error for a command that lacks what these options need. */
+  CommandException lack(String needed) {
+    if (hasOptionsOfVersion12()) {
+      return new CommandException("ERR FIELD, PATH, KEY, ONLYDELETED and REQUEUE need " + needed);
+    }
+    String options = onExpired == null ? "ONCONFLICT, BY and CLIENT need " : "ONEXPIRED needs ";
+    return new CommandException(
+        "ERR " + (lists.isEmpty() ? options : "ADDRESS, CONNECTION and COMMAND need ") + needed);
+  }
+
+  /** The writes after a moment and up to a revision, which is {@link RewindJob#NONE} if missing. */
+  UndoScope scope(long toRevision, long toStampMillis, long untilRevision, boolean isOnlyRewound) {
+    if (untilRevision == RewindJob.NONE) {
+      throw lack("UNTIL: the end of the bad writes");
+    } else if (isOnlyRewound && !lists.isEmpty()) {
+      throw new CommandException("ERR ONLYREWOUND does not go with ADDRESS, CONNECTION or COMMAND");
+    }
+    requireCompatible(isOnlyRewound);
+    WriteSelector selector = selector();
+    UndoScope.Policy usual =
+        selector.isAll() && parts().isAll() ? UndoScope.Policy.KEEP : UndoScope.Policy.MERGE;
+    return new UndoScope(
+        toRevision,
+        toStampMillis,
+        untilRevision,
+        policy == null ? usual : policy,
+        onExpired == null ? OnExpired.KEEP : onExpired,
+        selector,
+        isOnlyRewound,
+        rules,
+        List.of(),
+        ListedKeys.of(keys()),
+        parts(),
+        requeues);
+  }
+
+  private void requireCompatible(boolean isOnlyRewound) {
+    boolean hasParts = !parts().isAll();
+    if (hasParts && (policy == UndoScope.Policy.KEEP || policy == UndoScope.Policy.RESTORE)) {
+      throw new CommandException("ERR with FIELD or PATH, ONCONFLICT must be MERGE or SUBTRACT");
+    } else if (hasParts && (requeues || (onExpired != null && onExpired != OnExpired.KEEP))) {
+      throw new CommandException("ERR FIELD and PATH do not go with ONEXPIRED or REQUEUE");
+    } else if (requeues && policy == UndoScope.Policy.RESTORE) {
+      throw new CommandException("ERR REQUEUE does not go with ONCONFLICT RESTORE");
+    } else if (isOnlyRewound && isOnlyDeleted) {
+      throw new CommandException("ERR ONLYREWOUND does not go with ONLYDELETED");
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package heartwood.engine.history;
+
+import heartwood.engine.keyspace.FieldExpiries;
+import heartwood.engine.keyspace.FloorReason;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.MetadataRow;
+import heartwood.engine.keyspace.Namespaces;
+import heartwood.engine.keyspace.RaisedFloors;
+import heartwood.engine.keyspace.event.DestructiveWrites;
+import heartwood.engine.keyspace.name.Slots;
+import heartwood.engine.version.Feature;
+import heartwood.storage.Past;
+import heartwood.storage.Row;
+import heartwood.storage.WriteTxn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * Permanently removes the history of a key before a revision. Confined to the thread of its
+ * keyspace, valid within one command.
+ *
+ * <p>To do so, it raises the floors of the name in each namespace that its database had: see {@link
+ * RaisedFloors}. If SWAPDB gave a namespace to several databases, all of them lose the key's
+ * history.
+ */
+public final class HistoryPurge {
+  public static final int MAX_VERSIONS = 1_000_000;
+  public static final int MAX_OBJECTS = 100_000;
+
+  private final Keyspace keyspace;
+  private final Past past;
+  private final RaisedFloors floors;
+
+  /** The key's rows in namespaces that FLUSHDB had emptied before the floor. */
+  private final List<byte[]> flushed = new ArrayList<>();
+
+  public HistoryPurge(Keyspace keyspace) {
+    this.keyspace = keyspace;
+    this.past = keyspace.past();
+    this.floors = new RaisedFloors(keyspace, FloorReason.PURGED);
+  }
+
+  /**
+   * Purges the history of a key of the selected database before a revision, which may be the
+   * present one.
+   *
+   * @param isRename whether an operation is a command that gives a value another name
+   * @return false, without any change, if there were more than {@link #MAX_VERSIONS} versions or
+   *     {@link #MAX_OBJECTS} objects
+   */
+  public boolean purge(byte[] key, long revision, IntPredicate isRename) {
+    long horizon = past.horizon();
+    FormerNames formerNames = new FormerNames(keyspace, floors, isRename);
+    List<Namespaces.Span> spans =
+        Namespaces.spans(past, keyspace.databases().selected(), horizon, keyspace.lastRevision());
+    byte[] anyRawKey = keyspace.layout().metadataKey(0, key); // Hashes a long name only once.
+    for (int i = 0; i < spans.size(); i++) {
+      Namespaces.Span span = spans.get(i);
+      long floor = i == 0 ? revision : Math.min(revision, span.last() + 1);
+      byte[] rawKey = KeyLayout.metadataKeyIn(span.namespace(), anyRawKey);
+      long from = Math.max(horizon, floors.floorOf(rawKey));
+      if (floor > from) {
+        floors.add(rawKey, from, floor, MAX_VERSIONS + 1 - floors.versionCount());
+        if (keyspace.has(Feature.PURGED_FORMER_NAMES)) {
+          formerNames.add(rawKey, from, floor);
+        }
+      }
+      if (floor > from || keyspace.has(Feature.PURGED_ORPHANS)) {
+        byte[] death =
+            KeyLayout.deadKey(span.last() + 1, KeyLayout.DEAD_NAMESPACE, span.namespace());
+        if (floor == span.last() + 1 && keyspace.reads().get(death) != null) {
+          addFlushed(rawKey, floor);
+        }
+      }
+    }
+    if (!formerNames.purge()
+        || floors.versionCount() > MAX_VERSIONS
+        || floors.objectCount() > MAX_OBJECTS) {
+      return false;
+    }
+    removeExpired(key, revision);
+    clearRemains(key, revision);
+    IntStream.concat(IntStream.of(Slots.slotOf(key)), floors.slots())
+        .distinct()
+        .forEach(slot -> PurgedSlots.add(keyspace, slot));
+    floors.write();
+    flushed.forEach(this::forget);
+    int database = keyspace.databases().selected();
+    keyspace.destructiveWrites().add(DestructiveWrites.Kind.PURGE, database, 1);
+    return true;
+  }
+
+  /** The revision of the flush may have written the row. Then no earlier version has its object. */
+  private void addFlushed(byte[] rawKey, long floor) {
+    flushed.add(rawKey);
+    Row row = keyspace.has(Feature.PURGED_ORPHANS) ? keyspace.reads().get(rawKey) : null;
+    long objectId = row == null ? KeyEntry.NO_OBJECT : MetadataRow.objectIdOf(row.value());
+    if (objectId != KeyEntry.NO_OBJECT) {
+      floors.addRows(KeyLayout.objectPosition(objectId), floor);
+    }
+  }
+
+  /**
+   * Deletes the key if it has expired but was not swept. Its value is history then, and not a
+   * present value.
+   */
+  private void removeExpired(byte[] key, long revision) {
+    KeyEntry present = keyspace.find(key);
+    if (present.isStored() && !present.exists() && revision > keyspace.lastRevision()) {
+      keyspace.writer().remove(present);
+    }
+  }
+
+  /** The old versions of these rows end in this revision, so only a floor there covers them. */
+  private void clearRemains(byte[] key, long revision) {
+    if (keyspace.has(Feature.PURGED_REMAINS) && revision > keyspace.lastRevision()) {
+      KeyEntry present = keyspace.find(key);
+      if (present.exists() && present.hasElementRows()) {
+        present.detach();
+        if (present.expiringElements() > 0
+            && keyspace.clock().isDue(present.firstElementExpiry())) {
+          new FieldExpiries(keyspace, present).sweepAll();
+        }
+        present.requireType().clearRemains(keyspace, present);
+      }
+    }
+  }
+
+  /** Deletes a row that would otherwise stay until the sweep reaches its namespace. */
+  private void forget(byte[] rawKey) {
+    Row row = keyspace.reads().get(rawKey);
+    if (row != null) {
+      long objectId = MetadataRow.objectIdOf(row.value());
+      WriteTxn txn = keyspace.writes();
+      txn.forget(rawKey);
+      if (objectId != KeyEntry.NO_OBJECT) {
+        keyspace.writer().dropObject(objectId);
+      }
+    }
+  }
+}

@@ -1,0 +1,309 @@
+package heartwood.engine.history;
+
+import heartwood.engine.keyspace.BelowFloorException;
+import heartwood.engine.keyspace.Floor;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.MetadataRow;
+import heartwood.engine.keyspace.Namespaces;
+import heartwood.engine.keyspace.author.AmendingMark;
+import heartwood.storage.Past;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The history of a key: one event for each revision that wrote or deleted its metadata row, which
+ * every change of the key does. The history follows the name, not the value. Where FLUSHDB or
+ * SWAPDB gave the database another namespace, the walk continues in the previous namespace. Such a
+ * revision is an event if the name had a value before or after it. Confined to the thread of its
+ * keyspace, valid until the next write.
+ */
+public final class KeyHistory {
+  /** The most versions that one walk may read, including those of the database's mapping. */
+  public static final int MAX_VERSIONS = 100_000;
+
+  public static final int TOO_MANY_CHANGES = -1;
+
+  private static final long UNKNOWN = -1;
+
+  private final Keyspace keyspace;
+  private final Past past;
+  private final byte[] key;
+
+  /** The key's row in any namespace. A long name is too costly to hash again for each flush. */
+  private byte @Nullable [] anyRawKey;
+
+  private long maxVersions = MAX_VERSIONS;
+  private long versionCount;
+  private @Nullable HistoryEvent base;
+  private long horizon = UNKNOWN;
+
+  /** The floor of the name; null if its history goes back to the common horizon. */
+  private @Nullable Floor floor;
+
+  /** The history of a key of the selected database. */
+  public KeyHistory(Keyspace keyspace, byte[] key) {
+    this.keyspace = keyspace;
+    this.past = keyspace.past();
+    this.key = key;
+  }
+
+  /**
+   * The same for the history of a part, whose events may lie behind any number of the key's. Only a
+   * write keeps {@link #MAX_VERSIONS}, because all nodes run it, and nothing else would end it.
+   */
+  static KeyHistory forPart(Keyspace keyspace, byte[] key) {
+    KeyHistory history = new KeyHistory(keyspace, key);
+    history.maxVersions = keyspace.budget().isWrite() ? MAX_VERSIONS : Long.MAX_VALUE;
+    return history;
+  }
+
+  /**
+   * Visits the events of the revisions {@code from} to {@code to}, newest first, until the visitor
+   * returns false. The revision of the {@link #horizon} is not an event, because the state before
+   * it is unknown.
+   *
+   * @return false if there were more than {@link #MAX_VERSIONS} to read
+   * @throws BelowFloorException when the walk reaches elements that were purged under another name
+   */
+  public boolean walk(long from, long to, Predicate<HistoryEvent> visitor) {
+    long seen = Math.max(horizon(), from - 1);
+    if (seen > to) {
+      return true;
+    }
+    List<Namespaces.Span> spans = Namespaces.spans(past, keyspace.databases().selected(), seen, to);
+    for (int i = 0; i < spans.size(); i++) {
+      Namespaces.Span span = spans.get(i);
+      versionCount++;
+      if (!walkSpan(span, visitor)) {
+        return versionCount <= maxVersions;
+      }
+      if (i + 1 < spans.size()) {
+        HistoryEvent event = atBorder(spans.get(i + 1), span);
+        base = null;
+        if (event != null && !visitor.test(event)) {
+          return true;
+        }
+      }
+    }
+    return true;
+  }
+
+  /**
+   * The oldest revision of this name that can be read. It may be later than the common horizon of
+   * all keys.
+   */
+  public long horizon() {
+    if (horizon == UNKNOWN) {
+      floor = highestFloor();
+      horizon = floor == null ? past.horizon() : floor.revision();
+    }
+    return horizon;
+  }
+
+  /**
+   * @throws BelowFloorException if the history of the name begins later
+   */
+  public void requireAskable(long revision) {
+    if (revision < horizon() && floor != null) {
+      throw new BelowFloorException(floor);
+    }
+  }
+
+  private @Nullable Floor highestFloor() {
+    Floor highest = keyspace.history().hasFloors() ? floorOfRows() : null;
+    long above = Math.max(past.horizon(), highest == null ? 0 : highest.revision());
+    int database = keyspace.databases().selected();
+    Floor excluded = keyspace.history().exclusions().floorAfter(above, database, key, keyspace);
+    return excluded == null ? highest : excluded;
+  }
+
+  /** The floor of the name in the last namespace that has one. */
+  private @Nullable Floor floorOfRows() {
+    for (Namespaces.Span span :
+        Namespaces.spans(
+            past, keyspace.databases().selected(), past.horizon(), keyspace.lastRevision())) {
+      Floor found = keyspace.floor(rawKey(span));
+      if (found != null && found.revision() > span.first()) {
+        return until(found, span.last() + 1);
+      }
+    }
+    return null;
+  }
+
+  /** Throws if the object was purged under another name that also referred to it. */
+  private void requireObjectAskable(long objectId, long from, long died) {
+    Floor found =
+        objectId == KeyEntry.NO_OBJECT ? null : keyspace.floor(KeyLayout.objectPosition(objectId));
+    if (found != null && found.revision() > from) {
+      throw new BelowFloorException(until(found, died));
+    }
+  }
+
+  /** Returns the floor, capped at the given revision. */
+  private Floor until(Floor found, long revision) {
+    long first = Math.min(found.revision(), revision);
+    return new Floor(found.reason(), first, keyspace.stampOf(first));
+  }
+
+  /** After a complete walk: the value before the first event, with the revision that wrote it. */
+  public @Nullable HistoryEvent base() {
+    return base;
+  }
+
+  /**
+   * Visits the events after the first revision of a span, and keeps the value at that revision as
+   * {@link #base}. Returns false if the walk must end.
+   */
+  private boolean walkSpan(Namespaces.Span span, Predicate<HistoryEvent> visitor) {
+    byte[] rawKey = rawKey(span);
+    long youngerBorn = Past.Versions.ALIVE;
+    try (Past.Versions versions = past.versions(rawKey, span.first(), span.last())) {
+      while (versions.next()) {
+        if (++versionCount > maxVersions) {
+          return false;
+        } else if (versionCount > MAX_VERSIONS) {
+          keyspace.budget().onRow(); // The read ends when it has taken too long.
+        }
+        long died = versions.died();
+        requireObjectAskable(
+            MetadataRow.objectIdOf(versions.value()),
+            Math.max(span.first(), versions.born()),
+            died);
+        boolean isDeletion = died <= span.last() && died != youngerBorn;
+        if (isDeletion && !visitor.test(HistoryEvent.absence(died))) {
+          return false;
+        }
+        youngerBorn = versions.born();
+        HistoryEvent event =
+            HistoryEvent.ofRow(keyspace, versions.born(), key, rawKey, versions.value());
+        if (versions.born() <= span.first()) {
+          base = event;
+        } else if (!visitor.test(event)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /**
+   * The event of the first revision of a span. Null if the name had no value either before or after
+   * it.
+   */
+  private @Nullable HistoryEvent atBorder(Namespaces.Span older, Namespaces.Span younger) {
+    long revision = younger.first();
+    long stampMillis = keyspace.stampOf(revision);
+    HistoryEvent after = base;
+    if (after != null && isVisible(younger, revision, stampMillis)) {
+      return after.in(revision);
+    }
+    return isVisible(older, older.last(), stampMillis) ? HistoryEvent.absence(revision) : null;
+  }
+
+  private boolean isVisible(Namespaces.Span span, long revision, long stampMillis) {
+    byte[] rawKey = rawKey(span);
+    Row row = past.at(revision).get(rawKey);
+    if (row == null) {
+      return false;
+    }
+    return keyspace.decode(key, rawKey, row, stampMillis).exists();
+  }
+
+  /**
+   * The operation of a revision that changed this key. A transaction or a script has several in one
+   * revision.
+   */
+  public int operationOf(long revision) {
+    return AmendingMark.removeFrom(markedOperationOf(revision, Long.MAX_VALUE));
+  }
+
+  /**
+   * The same with its {@link AmendingMark}, or {@link #TOO_MANY_CHANGES} if the key is not among
+   * the revision's first changes.
+   */
+  public int markedOperationOf(long revision, long maxChanges) {
+    int first;
+    try (Past.Changes changes = past.changes(revision - 1, revision)) {
+      if (!changes.next()) {
+        return 0;
+      }
+      first = changes.operation();
+      if (!changes.next()) {
+        return first;
+      }
+    }
+    int namespace = keyspace.at(revision, 0).databases().counts().namespace;
+    byte[] rawKey = keyspace.layout().metadataKey(namespace, key);
+    try (Past.Changes changes = past.changes(revision - 1, revision)) {
+      for (long count = 0; changes.next(); count++) {
+        if (count == maxChanges) {
+          return TOO_MANY_CHANGES;
+        } else if (changes.key().equals(ByteBuffer.wrap(rawKey))) {
+          return changes.operation();
+        }
+      }
+    }
+    return first; // The database was emptied or swapped: its row comes before those of keys.
+  }
+
+  /** The operation of a revision's first change; 0 if it has none. */
+  public static int firstOperationOf(Keyspace keyspace, long revision) {
+    try (Past.Changes changes = keyspace.past().changes(revision - 1, revision)) {
+      return changes.next() ? AmendingMark.removeFrom(changes.operation()) : 0;
+    }
+  }
+
+  /**
+   * The second key that the given operation wrote in a revision, as with RENAME. Null if it wrote
+   * no other key, or more than one.
+   */
+  public byte @Nullable [] otherKeyOf(long revision, int operation) {
+    Keyspace then = keyspace.at(revision, 0);
+    byte[] rawKey = keyspace.layout().metadataKey(then.databases().counts().namespace, key);
+    byte[] other = null;
+    try (Past.Changes changes = past.changes(revision - 1, revision)) {
+      while (changes.next()) {
+        byte[] changed = new byte[changes.key().remaining()];
+        changes.key().get(changes.key().position(), changed);
+        if (changed[0] != KeyLayout.DIRECTORY
+            || AmendingMark.removeFrom(changes.operation()) != operation
+            || Arrays.equals(changed, rawKey)) {
+          continue;
+        }
+        if (other != null) {
+          return null;
+        }
+        other = changed;
+      }
+    }
+    if (other == null) {
+      return null;
+    }
+    if (!KeyLayout.isHashed(other.length, KeyLayout.DIRECTORY_HEAD)) {
+      return KeyLayout.tail(ByteBuffer.wrap(other), KeyLayout.DIRECTORY_HEAD);
+    }
+    Floor found = keyspace.floor(other);
+    boolean isHidden = keyspace.history().exclusions().hideSome(revision, keyspace.lastRevision());
+    if (isHidden || (found != null && found.revision() >= revision)) {
+      return null; // Its name may have been purged.
+    }
+    Row row = then.reads().get(other);
+    if (row == null) {
+      row = past.at(revision - 1).get(other);
+    }
+    return row == null ? null : MetadataRow.keyOf(ByteBuffer.wrap(other), row.value());
+  }
+
+  private byte[] rawKey(Namespaces.Span span) {
+    if (anyRawKey == null) {
+      anyRawKey = keyspace.layout().metadataKey(span.namespace(), key);
+    }
+    return KeyLayout.metadataKeyIn(span.namespace(), anyRawKey);
+  }
+}

@@ -1,0 +1,136 @@
+package heartwood.engine.history;
+
+import heartwood.engine.keyspace.FieldExpiries;
+import heartwood.engine.keyspace.Floor;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.Namespaces;
+import heartwood.engine.keyspace.RecentCreations;
+import heartwood.engine.version.Feature;
+import heartwood.storage.Hash64;
+import heartwood.storage.Past;
+import heartwood.storage.Row;
+import java.util.List;
+
+/**
+ * Decides whether a key has changed, for conditions. Confined to the thread of its keyspace, valid
+ * within one command.
+ *
+ * <p>WATCH takes a <i>mark</i> of the key. EXEC carries it into the log, where every node checks
+ * it.
+ *
+ * <pre>
+ *   r           the key has the revision r, and no expired field
+ *   2^62 + h    it has expired fields: h is a hash of its revision and the next expiry of a field
+ *   -2 - r      it is absent, and has been since the revision r
+ *   0           it is absent; taken before cluster version 5
+ * </pre>
+ */
+public final class KeyWatch {
+  /** The mark of a key that has changed already. It never holds. */
+  public static final long CHANGED = -1;
+
+  private static final long ABSENT = -2;
+  private static final long EXPIRED_FIELDS = 1L << 62;
+
+  /** The cost of a key's history in rows, for each namespace that its database had. */
+  private static final int ROWS_A_NAMESPACE = 5;
+
+  private final Keyspace keyspace;
+  private final int database;
+  private final KeyEntry entry;
+
+  /** For a key of the selected database. */
+  public KeyWatch(Keyspace keyspace, byte[] key) {
+    this(keyspace, keyspace.databases().selected(), key);
+  }
+
+  public KeyWatch(Keyspace keyspace, int database, byte[] key) {
+    this.keyspace = keyspace;
+    this.database = database;
+    this.entry = keyspace.find(database, key);
+  }
+
+  /** One mark for a key that was watched twice. */
+  public static long combine(long earlier, long later) {
+    return earlier == later || (earlier <= ABSENT && later <= ABSENT) ? earlier : CHANGED;
+  }
+
+  /**
+   * The revision of the key's last change, or 0 if it is absent. The expiry of a field has no
+   * revision before its sweep, so the current one stands in for it.
+   */
+  public long revision() {
+    long state = state();
+    return state < EXPIRED_FIELDS ? state : keyspace.context().revision();
+  }
+
+  /** Like {@link #mark}, but 0 for every absent key. */
+  public long state() {
+    if (!entry.exists() || !keyspace.has(Feature.COMPLETE_WATCH)) {
+      return entry.version();
+    }
+    // SWAPDB changes all keys, but writes only the database's row.
+    Row mapping = keyspace.reads().get(KeyLayout.metaKey(KeyLayout.META_DATABASE, database));
+    long revision = Math.max(entry.version(), mapping == null ? 0 : mapping.born());
+    long nextExpiry = new FieldExpiries(keyspace, entry).next();
+    return nextExpiry == entry.firstElementExpiry()
+        ? revision
+        : EXPIRED_FIELDS + (Hash64.mix(revision, nextExpiry) >>> 2);
+  }
+
+  public long mark() {
+    return entry.exists() || !keyspace.has(Feature.COMPLETE_WATCH)
+        ? state()
+        : ABSENT - keyspace.lastRevision();
+  }
+
+  /** Whether the key is known to be unchanged since a mark was taken. */
+  public boolean holds(long mark) {
+    if (mark > ABSENT || entry.exists()) {
+      return state() == mark;
+    }
+    long since = ABSENT - mark;
+    return new RecentCreations(keyspace).rulesOutSince(database, entry, since)
+        || isUnwrittenSince(since);
+  }
+
+  /** Whether history shows that no write or swap after a revision has given the key a value. */
+  public boolean isUnwrittenSince(long revision) {
+    long last = keyspace.lastRevision();
+    if (revision >= last) {
+      return true;
+    }
+    if (new RecentCreations(keyspace).hasSince(database, entry, revision)
+        || keyspace.past().horizon() > revision
+        || keyspace.history().exclusions().floorAfter(revision, database, entry.key, keyspace)
+            != null) {
+      return false;
+    }
+    List<Namespaces.Span> spans = Namespaces.spans(keyspace.past(), database, revision, last);
+    keyspace.budget().willVisit((long) ROWS_A_NAMESPACE * spans.size());
+    byte[] anyRawKey = keyspace.layout().metadataKey(0, entry.key); // Hashes a long name only once.
+    return spans.stream().allMatch(span -> isUnwrittenIn(span, anyRawKey, revision));
+  }
+
+  private boolean isUnwrittenIn(Namespaces.Span span, byte[] anyRawKey, long since) {
+    byte[] rawKey = KeyLayout.metadataKeyIn(span.namespace(), anyRawKey);
+    Floor floor = keyspace.floor(rawKey);
+    if (floor != null && floor.revision() > since) {
+      return false;
+    }
+    // The revision that ends a span may have written the key first.
+    long to = Math.min(span.last() + 1, keyspace.lastRevision());
+    long firstMillis = keyspace.stampOf(span.first());
+    try (Past.Versions newest = keyspace.past().versions(rawKey, span.first(), to)) {
+      if (!newest.next()) {
+        return true;
+      }
+      Row row = new Row(newest.born(), newest.value());
+      boolean isSwappedIn =
+          span.first() > since && keyspace.decode(entry.key, rawKey, row, firstMillis).exists();
+      return newest.born() <= span.first() && !isSwappedIn;
+    }
+  }
+}

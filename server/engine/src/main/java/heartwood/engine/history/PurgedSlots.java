@@ -1,0 +1,39 @@
+package heartwood.engine.history;
+
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.name.Slots;
+import heartwood.engine.version.Feature;
+import heartwood.storage.ReadTxn;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+
+/**
+ * The revision of the last purge in each hash slot. Older stored replies and entries of the slow
+ * log may hold a purged value. Slots keep the table small, and free of the purged names. Stateless.
+ */
+public final class PurgedSlots {
+  /** Stands for all slots. */
+  public static final int ANY = Slots.COUNT;
+
+  private PurgedSlots() {}
+
+  public static void add(Keyspace keyspace, int slot) {
+    if (keyspace.has(Feature.PURGED_COPIES)) {
+      byte[] revision =
+          ByteBuffer.allocate(Long.BYTES).putLong(keyspace.context().revision()).array();
+      keyspace.writer().putRow(KeyLayout.purgedSlotKey(slot), revision);
+      keyspace.writer().putRow(KeyLayout.purgedSlotKey(ANY), revision);
+    }
+  }
+
+  public static boolean isPurgedAfter(ReadTxn txn, int slot, long revision) {
+    return lastPurge(txn, slot) > revision;
+  }
+
+  /** Its revision, or 0. */
+  public static long lastPurge(ReadTxn txn, int slot) {
+    Row row = txn.get(KeyLayout.purgedSlotKey(slot));
+    return row == null ? 0 : row.value().slice().getLong();
+  }
+}

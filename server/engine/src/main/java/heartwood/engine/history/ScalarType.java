@@ -1,0 +1,18 @@
+package heartwood.engine.history;
+
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyType;
+import heartwood.engine.keyspace.Keyspace;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A type whose history shows the value itself, and not a number of elements. Its size is in bytes,
+ * and about that of what history shows.
+ */
+public interface ScalarType extends KeyType {
+  /** A copy of the value, if that needs no further row; otherwise null. */
+  byte @Nullable [] inlineBytesOf(KeyEntry entry);
+
+  /** A copy of the value. It is empty if the key does not exist. */
+  byte[] bytesOf(Keyspace keyspace, KeyEntry entry);
+}

@@ -1,0 +1,20 @@
+package heartwood.engine.history.diff;
+
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyType;
+
+/** A type that says what has changed between two of its values. */
+public interface DiffType extends KeyType {
+  /** Adds the changes to a page. Returns false if the page was full before the last one. */
+  boolean diff(ValuePair values, DiffPage page);
+
+  /**
+   * Whether a revision has replaced a value within its object: see {@link
+   * heartwood.engine.keyspace.Rewrites}.
+   *
+   * @param entry the value at that revision, which has an object
+   */
+  default boolean isRewrittenIn(KeyEntry entry, long revision) {
+    return false;
+  }
+}

@@ -1,0 +1,176 @@
+package heartwood.engine.history.diff;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.engine.keyspace.ExpirySweep;
+import heartwood.engine.keyspace.FloorReason;
+import heartwood.engine.keyspace.Footprints;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.KeyType;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.MomentGuard;
+import heartwood.engine.keyspace.collection.MemberType;
+import heartwood.storage.Past;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one revision changed in one key.
+ *
+ * <p>It compares what was stored. So an expired key or field is removed by the revision that
+ * deletes or overwrites it, and the changes of successive revisions fit together.
+ */
+public final class KeyChange {
+  /** A key's metadata row in a view of history, in which nothing has expired. */
+  record Place(Keyspace view, byte[] rawKey) {
+    @Nullable Row row() {
+      return view.reads().get(rawKey);
+    }
+
+    @Nullable FloorReason reasonToHide(byte[] key) {
+      MomentGuard guard = view.guard();
+      FloorReason reason = guard == null ? null : guard.reasonToHide(view.reads(), rawKey, key);
+      if (reason != null) {
+        return reason;
+      } else if (isTruncated(key)) {
+        return FloorReason.EXCLUDED; // The pattern matches only the whole name.
+      }
+      return guard != null && guard.hasPurgedRemains(open(key)) ? FloorReason.PURGED : null;
+    }
+
+    private boolean isTruncated(byte[] key) {
+      return KeyLayout.isHashed(rawKey.length, KeyLayout.DIRECTORY_HEAD)
+          && Arrays.equals(key, KeyLayout.keyPrefix(rawKey));
+    }
+
+    KeyEntry open(byte[] key) {
+      Row row = row();
+      return row == null ? KeyEntry.absent(key) : view.decode(key, rawKey, row, 0);
+    }
+  }
+
+  private static final int LONG_SCAN_ROWS = 2000;
+
+  private final Place before;
+  private final Place after;
+  private final long revision;
+  private final @Nullable FloorReason unknown;
+  private final boolean isNewKnown;
+  private final KeyEntry absent;
+  private final KeyEntry was;
+  private final KeyEntry is;
+  private final boolean isEdit;
+  private final @Nullable List<byte[]> marks;
+
+  /**
+   * @param revision above the horizon
+   */
+  public KeyChange(Keyspace present, long revision, byte[] key, byte[] rawKey) {
+    this(
+        new Place(viewAt(present, revision - 1), rawKey),
+        new Place(viewAt(present, revision), rawKey),
+        revision,
+        key);
+  }
+
+  KeyChange(Place before, Place after, long revision, byte[] key) {
+    this.before = before;
+    this.after = after;
+    this.revision = revision;
+    absent = KeyEntry.absent(key);
+    FloorReason oldHidden = before.reasonToHide(key);
+    FloorReason newHidden = after.reasonToHide(key);
+    unknown = oldHidden == null ? newHidden : oldHidden;
+    isNewKnown = newHidden == null;
+    was = unknown == null ? before.open(key) : absent;
+    is = isNewKnown ? after.open(key) : absent;
+    isEdit =
+        is.hasObject()
+            && is.objectId() == was.objectId()
+            && !(is.type() instanceof DiffType type && type.isRewrittenIn(is, revision));
+    boolean hasMarks = isEdit && is.hasElementRows() && is.version() == revision;
+    marks = hasMarks ? Footprints.read(after.view.present(), requireNonNull(after.row())) : null;
+  }
+
+  /** The page bounds the work in this view. */
+  static Keyspace viewAt(Keyspace present, long revision) {
+    Keyspace view = present.at(revision, 0);
+    view.budget().limitRows(Long.MAX_VALUE);
+    return view;
+  }
+
+  /** Why history does not have both values; null if it does. Without them there are no changes. */
+  public @Nullable FloorReason unknown() {
+    return unknown;
+  }
+
+  /** The type of the new value, or else of the old one; null if neither is known. */
+  @Nullable KeyType type() {
+    return is.exists() ? is.type() : was.type();
+  }
+
+  /** The event, as the change feed calls it. */
+  String event(int operation) {
+    if (!isNewKnown) {
+      return "changed";
+    } else if (is.exists()) {
+      return "set";
+    }
+    return operation == ExpirySweep.OPERATION ? "expired" : "del";
+  }
+
+  /**
+   * Whether a page may be too slow for the apply thread. A scan steps over the members of other
+   * revisions, which the page cannot count. The answer differs between nodes.
+   */
+  public boolean mayScanLong() {
+    return unknown == null && marks == null && (hasManyRows(was) || hasManyRows(is));
+  }
+
+  private boolean hasManyRows(KeyEntry entry) {
+    if (!entry.hasElementRows() || !(entry.type() instanceof MemberType type)) {
+      return false;
+    }
+    byte[] from = KeyLayout.elementPosition(entry.objectId(), type.memberKind());
+    Past past = after.view.present().past();
+    return past.scanCost(from, KeyLayout.after(from), revision - 1, LONG_SCAN_ROWS)
+        == LONG_SCAN_ROWS;
+  }
+
+  /** Adds the changes to a page. Returns false if the page was full before the last one. */
+  public boolean diff(DiffPage page) {
+    if (unknown != null) {
+      return true;
+    }
+    if (was.type() == is.type() && (isEdit || !hadExpired())) {
+      return diff(was, is, page);
+    }
+    return page.inOrder(
+        () -> diff(was, absent, page) && page.add("type", null, typeOf(was), null),
+        () -> page.add("type", null, null, typeOf(is)),
+        () -> diff(absent, is, page));
+  }
+
+  /** A reader may have dropped such a value, so the changes must not build on it. */
+  private boolean hadExpired() {
+    return was.goneAt() != KeyEntry.NO_EXPIRY
+        && was.goneAt() <= after.view.present().stampOf(revision);
+  }
+
+  private boolean diff(KeyEntry older, KeyEntry newer, DiffPage page) {
+    DiffType type = (DiffType) (newer.exists() ? newer.type() : older.type());
+    if (type == null) {
+      return true;
+    }
+    return type.diff(new ValuePair(before.view, older, after.view, newer, isEdit, marks), page)
+        && page.add("expiry", null, Change.expiry(older.expiry()), Change.expiry(newer.expiry()));
+  }
+
+  private static @Nullable ByteBuffer typeOf(KeyEntry entry) {
+    return entry.exists() ? Change.text(entry.requireType().redisName()) : null;
+  }
+}

@@ -1,0 +1,93 @@
+package heartwood.engine.history.diff;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.PackedElements;
+import heartwood.engine.keyspace.collection.MemberType;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Compares two hashes, sets or sorted sets, each of which may be packed or in rows. */
+public final class MemberDiff {
+  private record Member(byte[] name, ByteBuffer value, long expiry) {}
+
+  /** The members of one value, by the ids that their rows have or would have. */
+  private static final class Members {
+    private final MemberType type;
+    private final RowRange rows;
+    private final Map<ByteBuffer, Member> packed = new HashMap<>();
+
+    Members(MemberType type, Keyspace keyspace, KeyEntry entry) {
+      this.type = type;
+      rows = RowRange.of(keyspace, entry, type.memberKind());
+      if (entry.isPacked()) {
+        PackedElements elements = entry.packed();
+        for (int at = elements.first(); at < elements.end(); at = elements.next(at)) {
+          byte[] name = elements.name(at);
+          byte[] rawKey = keyspace.layout().memberKey(0, type.memberKind(), name);
+          packed.put(
+              ByteBuffer.wrap(rawKey).position(KeyLayout.ELEMENT_HEAD),
+              new Member(name, ByteBuffer.wrap(type.valueIn(elements, at)), KeyEntry.NO_EXPIRY));
+        }
+      }
+    }
+
+    @Nullable Member get(byte[] id) {
+      return packed.isEmpty()
+          ? rows.get(
+              id,
+              (rawKey, row) ->
+                  new Member(type.nameIn(rawKey, row), type.valueIn(row), type.expiryIn(row)))
+          : packed.get(ByteBuffer.wrap(id));
+    }
+
+    /** Has the packed members visited, unless the other value has packed the same. */
+    void includeIn(RowPairs pairs, Members other) {
+      packed.forEach(
+          (id, member) -> {
+            Member same = other.packed.get(id);
+            if (same == null || !same.value.equals(member.value)) {
+              pairs.include(KeyLayout.bytes(id));
+            }
+          });
+    }
+  }
+
+  private MemberDiff() {}
+
+  /**
+   * @param shown turns a stored value into what a change shows
+   */
+  public static boolean diff(
+      MemberType type, UnaryOperator<ByteBuffer> shown, ValuePair values, DiffPage page) {
+    Members older = new Members(type, values.before(), values.was());
+    Members newer = new Members(type, values.after(), values.is());
+    page.spend((long) older.packed.size() + newer.packed.size());
+    RowPairs pairs = new RowPairs(older.rows, newer.rows, values.sortedMarks());
+    older.includeIn(pairs, newer);
+    newer.includeIn(pairs, older);
+    return pairs.forEach(
+        page,
+        id -> {
+          Member was = older.get(id);
+          Member is = newer.get(id);
+          ByteBuffer name = ByteBuffer.wrap(requireNonNull(is == null ? was : is).name);
+          page.add(
+              type.unitKind(),
+              name,
+              was == null ? null : shown.apply(was.value),
+              is == null ? null : shown.apply(is.value));
+          return page.add("field-expiry", name, expiryOf(was), expiryOf(is));
+        });
+  }
+
+  private static @Nullable ByteBuffer expiryOf(@Nullable Member member) {
+    return member == null ? null : Change.expiry(member.expiry);
+  }
+}

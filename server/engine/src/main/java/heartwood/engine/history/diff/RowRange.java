@@ -1,0 +1,85 @@
+package heartwood.engine.history.diff;
+
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.storage.Cursor;
+import heartwood.storage.ReadTxn;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of a view whose keys have a prefix. A row's id is the rest of its key.
+ *
+ * @param view null if there are no rows
+ * @param low no raw key is below it
+ * @param high all raw keys are below it
+ */
+public record RowRange(@Nullable ReadTxn view, byte[] prefix, byte[] low, byte[] high) {
+  public static final RowRange NONE =
+      of(null, KeyLayout.elementPosition(KeyEntry.NO_OBJECT, (byte) 0));
+
+  public static RowRange of(@Nullable ReadTxn view, byte[] prefix) {
+    return new RowRange(view, prefix, prefix, KeyLayout.after(prefix));
+  }
+
+  /** A value's rows of one kind. */
+  public static RowRange of(Keyspace keyspace, KeyEntry entry, byte kind) {
+    return entry.hasElementRows()
+        ? of(keyspace.reads(), KeyLayout.elementPosition(entry.objectId(), kind))
+        : NONE;
+  }
+
+  /** Sets the first and last raw key. A scan of history steps over all other rows in its range. */
+  public RowRange between(byte[] first, byte[] last) {
+    return new RowRange(view, prefix, first, KeyLayout.after(last));
+  }
+
+  public byte[] rawKey(byte[] id) {
+    return ByteBuffer.allocate(prefix.length + id.length).put(prefix).put(id).array();
+  }
+
+  /** Decodes a row from its raw key and its value. Returns null if there is none. */
+  public <T> @Nullable T get(byte[] id, BiFunction<ByteBuffer, ByteBuffer, T> decoder) {
+    byte[] rawKey = rawKey(id);
+    boolean isInside =
+        Arrays.compareUnsigned(low, rawKey) <= 0 && Arrays.compareUnsigned(rawKey, high) < 0;
+    Row row = view == null || !isInside ? null : view.get(rawKey);
+    return row == null ? null : decoder.apply(ByteBuffer.wrap(rawKey), row.value());
+  }
+
+  /** The first ids that have a beginning and are not below {@code from}. */
+  List<byte[]> ids(byte[] beginning, byte[] from, int max) {
+    byte[] start =
+        Collections.max(List.of(low, rawKey(beginning), rawKey(from)), Arrays::compareUnsigned);
+    byte[] end =
+        Collections.min(List.of(high, KeyLayout.after(rawKey(beginning))), Arrays::compareUnsigned);
+    List<byte[]> ids = new ArrayList<>();
+    if (view != null && Arrays.compareUnsigned(start, end) < 0) {
+      try (Cursor rows = view.scan(start, end)) {
+        while (ids.size() < max && rows.next()) {
+          ids.add(KeyLayout.bytes(rows.key().slice().position(prefix.length)));
+        }
+      }
+    }
+    return ids;
+  }
+
+  /** The beginnings of the ids that a footprint marks. */
+  List<byte[]> marked(NavigableSet<byte[]> marks) {
+    if (view == null) {
+      return List.of();
+    }
+    byte[] head = Arrays.copyOfRange(prefix, KeyLayout.ELEMENT_HEAD - 1, prefix.length);
+    return marks.subSet(head, KeyLayout.after(head)).stream()
+        .map(mark -> Arrays.copyOfRange(mark, head.length, mark.length))
+        .toList();
+  }
+}

@@ -1,0 +1,50 @@
+package heartwood.engine.history.rewind;
+
+import heartwood.engine.history.HistoryEvent;
+import java.nio.ByteBuffer;
+
+/**
+ * Finds out whether a key has expired, and only because of the damage. It learns the key's events
+ * from the newest to the oldest. Confined to one thread.
+ */
+final class Expirations {
+  /** When the key last expired, or 0. */
+  private long lastMillis;
+
+  /** Whether it has seen an expiration, but not yet the write that caused it. */
+  private boolean lacksCause;
+
+  private boolean hasOtherCause;
+
+  Expirations() {}
+
+  Expirations(ByteBuffer in) {
+    lastMillis = in.getLong();
+    lacksCause = StateWriter.flagIn(in);
+    hasOtherCause = StateWriter.flagIn(in);
+  }
+
+  void encode(StateWriter out) {
+    out.number(lastMillis).flag(lacksCause).flag(hasOtherCause);
+  }
+
+  /**
+   * Takes a value that was stored until a time. Fields that expire are units, and need no cause.
+   */
+  void onValue(HistoryEvent value, long untilMillis) {
+    if (!value.isThereAt(untilMillis)) {
+      lastMillis = Math.max(lastMillis, value.goneAt());
+      lacksCause |= value.goneAt() == value.expiry();
+    }
+  }
+
+  void onExpiryWrite(boolean isDamage) {
+    hasOtherCause |= lacksCause && !isDamage;
+    lacksCause = false;
+  }
+
+  /** See {@link UndoneKey#revivedUntilMillis}. */
+  long revivedUntilMillis() {
+    return lacksCause || hasOtherCause ? 0 : lastMillis;
+  }
+}

@@ -1,0 +1,53 @@
+package heartwood.engine.history.rewind;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last results of the {@link MoveCheck}s of one job. Without them, each target in a large
+ * transaction would judge all its sources again. Confined to one thread.
+ */
+final class KnownMoves {
+  private static final int MAX_REVISIONS = 256;
+
+  /** For each revision, whether the targets of its moves must stay. */
+  private final Map<Long, Boolean> results = new LinkedHashMap<>();
+
+  /** How often the results have become invalid. */
+  private long generation;
+
+  @Nullable Boolean mustStay(long revision) {
+    return results.get(revision);
+  }
+
+  void put(long revision, boolean mustStay) {
+    results.put(revision, mustStay);
+    if (results.size() > MAX_REVISIONS) {
+      results.remove(results.keySet().iterator().next());
+    }
+  }
+
+  /** A client has written a source, which therefore does not come back after all. */
+  void invalidate() {
+    results.clear();
+    generation++;
+  }
+
+  long generation() {
+    return generation;
+  }
+
+  void encode(StateWriter out) {
+    out.number(generation).number(results.size());
+    results.forEach((revision, mustStay) -> out.number(revision).flag(mustStay));
+  }
+
+  void decode(ByteBuffer in) {
+    generation = in.getLong();
+    for (long count = in.getLong(); count > 0; count--) {
+      results.put(in.getLong(), StateWriter.flagIn(in));
+    }
+  }
+}

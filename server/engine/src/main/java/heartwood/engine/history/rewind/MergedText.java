@@ -1,0 +1,45 @@
+package heartwood.engine.history.rewind;
+
+import heartwood.engine.history.BytesType;
+import heartwood.engine.history.TreeType;
+import heartwood.engine.keyspace.KeyType;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.limit.Slice;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The whole string or document that a merge would write now. A {@link ConflictPage} has only its
+ * beginning. Stateless.
+ */
+public final class MergedText {
+  private static final int SLICE_ROWS = 1024;
+
+  private MergedText() {}
+
+  /** For a read whose preview has listed a merged value of the key. Null if there is none. */
+  public static byte @Nullable [] of(
+      Keyspace keyspace, UndoScope scope, UndoScope.Operations operations, byte[] key) {
+    UndoneKey past = new UndoneKey(keyspace, scope, operations, key);
+    WholeTrace trace = new WholeTrace(past, new KnownMoves());
+    complete(keyspace, trace::advance);
+    KeyType type = trace.mergedType();
+    if (type instanceof TreeType trees) {
+      TreeMerge merge = new TreeMerge(past, trees);
+      complete(keyspace, merge::advance);
+      return merge.result().shown(List.of());
+    } else if (type instanceof BytesType) {
+      StringMerge merge = new StringMerge(past, trace, type.code());
+      complete(keyspace, merge::advance);
+      return merge.result();
+    }
+    return null;
+  }
+
+  private static void complete(Keyspace keyspace, Predicate<Slice> step) {
+    while (!step.test(Slice.ofRows(SLICE_ROWS))) {
+      keyspace.budget().willVisit(SLICE_ROWS);
+    }
+  }
+}

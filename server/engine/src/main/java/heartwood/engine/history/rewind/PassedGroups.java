@@ -1,0 +1,270 @@
+package heartwood.engine.history.rewind;
+
+import heartwood.engine.history.HistoryEvent;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.collection.GroupedType;
+import heartwood.engine.keyspace.collection.Unit;
+import heartwood.engine.keyspace.limit.Slice;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the consumer groups of a stream that do not get the entries which a merge restores. It only
+ * reads. Confined to the thread of its keyspace, for one command.
+ *
+ * <p>A group has missed an entry if the entry was absent when the group's position passed it.
+ * Before the undo, the entries in question are those that the selected writes have removed. After
+ * it, they are those that the stream's last rewind has added, until a client sets the group back.
+ */
+public final class PassedGroups {
+  private static final int PAGE_IDS = 1024;
+
+  /**
+   * @param id the position from which the group gets all that it has missed
+   * @param twiceCount the other entries after that position, which it has had already
+   */
+  public record Group(byte[] name, String id, long missedCount, long twiceCount) {}
+
+  private final UndoneKey past;
+  private final IntPredicate movesGroup;
+  private final long top;
+
+  /** The revision before the oldest selected write, or -1 if there is none. */
+  private long intact = -1;
+
+  /** The newest rewind that is not itself undone, or 0. */
+  private long rewind;
+
+  private boolean hasRewindShrunk;
+
+  /** The revisions after that rewind in which a client has set a group's position. */
+  private final List<Long> moves = new ArrayList<>();
+
+  /**
+   * @param movesGroup whether a command sets a group's position, as XGROUP SETID does
+   */
+  public PassedGroups(
+      Keyspace keyspace,
+      UndoScope scope,
+      UndoScope.Operations operations,
+      byte[] key,
+      IntPredicate movesGroup) {
+    past = new UndoneKey(keyspace, scope, operations, key);
+    this.movesGroup = movesGroup;
+    top = keyspace.lastRevision();
+  }
+
+  /** Empty for a key of another type. */
+  public List<Group> find() {
+    if (!(past.at(top).entry().type() instanceof GroupedType type)) {
+      return List.of();
+    }
+    List<byte[]> ids = new ArrayList<>();
+    visit(unitsAt(top, type), new byte[] {type.lastUnitKind()}, Units.END, ids::add);
+    if (!ids.isEmpty()) {
+      readHistory();
+    }
+    List<Group> found = new ArrayList<>();
+    for (byte[] id : intact < 0 ? List.<byte[]>of() : ids) {
+      boolean isUndone = rewind > intact;
+      Group group = isUndone ? new Search(type, id, rewind, rewind - 1).run() : null;
+      // A rewind that has removed entries may have taken this undo back.
+      if (group == null && (!isUndone || hasRewindShrunk)) {
+        group = new Search(type, id, intact, top).run();
+      }
+      if (group != null) {
+        found.add(group);
+      }
+    }
+    return found;
+  }
+
+  private void readHistory() {
+    long floor = past.scope.toRevision();
+    long[] next = {top};
+    boolean isComplete = false;
+    while (!isComplete && next[0] > floor) {
+      isComplete =
+          past.walk(
+              floor,
+              next[0],
+              (newer, older) -> {
+                past.keyspace.budget().willVisit(1);
+                onEvent(newer, older);
+                next[0] = older.revision();
+                return true;
+              });
+    }
+  }
+
+  private void onEvent(HistoryEvent newer, HistoryEvent older) {
+    long revision = newer.revision();
+    if (past.isIn(past.scope, revision)) {
+      intact = revision - 1;
+    } else if (rewind == 0) {
+      int command = past.recorded.commandOf(revision);
+      if (past.operations.isRewind(command)) {
+        rewind = revision;
+        hasRewindShrunk = newer.size() < older.size();
+      } else if (movesGroup.test(command)) {
+        moves.add(revision);
+      }
+    }
+  }
+
+  /** A value of another type counts as absent. */
+  private Units unitsAt(long revision, GroupedType type) {
+    past.keyspace.budget().willVisit(1);
+    UndoneKey.Version version = past.at(revision);
+    if (version.entry().type() != type) {
+      version.entry().setAbsent();
+    }
+    return new Units(past.keyspace, version, type);
+  }
+
+  /** Visits the ids {@code from <= id < end}. */
+  private void visit(Units units, byte[] from, byte[] end, Consumer<byte[]> visitor) {
+    List<byte[]> page;
+    byte[] start = from;
+    do {
+      page = Arrays.compareUnsigned(start, end) < 0 ? units.ids(start, end, PAGE_IDS) : List.of();
+      past.keyspace.budget().willVisit(page.size());
+      page.forEach(visitor);
+      start = page.isEmpty() ? end : successorOf(page.get(page.size() - 1));
+    } while (page.size() == PAGE_IDS);
+  }
+
+  private static byte[] successorOf(byte[] id) {
+    return Arrays.copyOf(id, id.length + 1);
+  }
+
+  private static boolean has(Units units, byte[] id) {
+    return !units.ids(id, successorOf(id), 1).isEmpty();
+  }
+
+  /**
+   * Judges, for one group, the entries that the stream has at one revision and lacks at another.
+   */
+  private final class Search {
+    private final GroupedType type;
+    private final byte[] groupId;
+    private final long lackingRevision;
+    private final Units restored;
+    private final Units lacking;
+    private final Units damaged;
+    private final boolean isPreview;
+
+    /** The group's position before the damage; null if it was created later. */
+    private final byte @Nullable [] start;
+
+    /** The stream just before the group moved to {@link #passedUpTo}; null if it had no part. */
+    private @Nullable Units whenPassed;
+
+    private byte[] passedUpTo = Units.FIRST;
+
+    /** The last entry before the first missed one. */
+    private byte @Nullable [] previous;
+
+    private long missedCount;
+
+    /** The entries after the first missed one that the undo has yet to restore. */
+    private long comingCount;
+
+    Search(GroupedType type, byte[] groupId, long restoredRevision, long lackingRevision) {
+      this.type = type;
+      this.groupId = groupId;
+      this.lackingRevision = lackingRevision;
+      restored = unitsAt(restoredRevision, type);
+      lacking = unitsAt(lackingRevision, type);
+      isPreview = restoredRevision < lackingRevision;
+      damaged = isPreview ? unitsAt(past.scope.untilRevision(), type) : lacking;
+      start = positionAt(intact);
+      previous = start;
+    }
+
+    @Nullable Group run() {
+      Units now = unitsAt(top, type);
+      Unit group = now.get(groupId, Slice.unlimited());
+      byte[] end = lowestPosition();
+      if (group == null || end == null) {
+        return null;
+      }
+      visit(restored, after(start), successorOf(end), this::onEntry);
+      if (missedCount == 0) {
+        return null;
+      }
+      long[] deliveredCount = {comingCount};
+      visit(now, after(previous), successorOf(type.positionOf(group)), id -> deliveredCount[0]++);
+      return new Group(
+          group.name(),
+          previous == null ? "0" : type.textOf(previous),
+          missedCount,
+          Math.max(0, deliveredCount[0] - missedCount)); // A later trim may have taken some.
+    }
+
+    private byte[] after(byte @Nullable [] position) {
+      return position == null ? new byte[] {type.firstUnitKind()} : successorOf(position);
+    }
+
+    /** A group that was set back since the undo gets the entries after that position. */
+    private byte @Nullable [] lowestPosition() {
+      List<Long> revisions = new ArrayList<>(List.of(lackingRevision, top));
+      if (!isPreview) {
+        revisions.add(rewind);
+        revisions.addAll(moves);
+      }
+      byte[] lowest = Units.END;
+      for (long revision : revisions) {
+        byte[] position = positionAt(revision);
+        if (position == null) {
+          return null;
+        }
+        lowest = Arrays.compareUnsigned(position, lowest) < 0 ? position : lowest;
+      }
+      return lowest;
+    }
+
+    private void onEntry(byte[] id) {
+      boolean returns = !has(lacking, id) && !has(damaged, id);
+      if (returns && wasAbsentWhenPassed(id)) {
+        missedCount++;
+      }
+      if (missedCount == 0) {
+        previous = id;
+      } else if (returns && isPreview) {
+        comingCount++;
+      }
+    }
+
+    /** Entries come in ascending order, so those that one read has passed share a bisection. */
+    private boolean wasAbsentWhenPassed(byte[] id) {
+      if (Arrays.compareUnsigned(id, passedUpTo) > 0) {
+        long before = intact;
+        long after = lackingRevision;
+        while (after - before > 1) {
+          long middle = before + (after - before) / 2;
+          byte[] position = positionAt(middle);
+          if (position != null && Arrays.compareUnsigned(position, id) >= 0) {
+            after = middle;
+          } else {
+            before = middle;
+          }
+        }
+        byte[] position = positionAt(after);
+        passedUpTo = position == null ? id : position;
+        // A new group that began after an entry has never wanted it.
+        whenPassed = start == null && positionAt(before) == null ? null : unitsAt(before, type);
+      }
+      return whenPassed != null && !has(whenPassed, id);
+    }
+
+    private byte @Nullable [] positionAt(long revision) {
+      Unit group = unitsAt(revision, type).get(groupId, Slice.unlimited());
+      return group == null ? null : type.positionOf(group);
+    }
+  }
+}

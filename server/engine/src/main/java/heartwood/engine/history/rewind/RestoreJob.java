@@ -1,0 +1,121 @@
+package heartwood.engine.history.rewind;
+
+import heartwood.engine.history.LaterWrites;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.job.Job;
+import heartwood.engine.keyspace.limit.Slice;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives whole keys their values of a moment. Confined to the thread of its keyspace, valid within
+ * one revision.
+ */
+final class RestoreJob extends RewindJob {
+  /** The last moment that was opened. Most keys of a job have the same one. */
+  private @Nullable Keyspace lastMoment;
+
+  RestoreJob(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations) {
+    super(keyspace, job, head, operations);
+  }
+
+  @Override
+  public boolean advance() {
+    Slice slice = job.slice(0);
+    return prepareAll(target -> prepareWhole(target, slice)) == null && !slice.isOverdrawn();
+  }
+
+  @Override
+  Keyspace momentOf(RewindTarget target) {
+    Keyspace moment = lastMoment;
+    if (moment == null
+        || moment.context().revision() != target.revision
+        || moment.context().stampMillis() != target.stampMillis) {
+      moment = keyspace.at(target.revision, target.stampMillis);
+      lastMoment = moment;
+    }
+    return moment;
+  }
+
+  @Override
+  @Nullable Substitute substituteOf(RewindTarget target) {
+    long delayMillis = delayMillis(target);
+    return delayMillis == 0 ? null : old -> old.postponeExpiries(delayMillis);
+  }
+
+  /** If a part of a renewed copy had expired when the job began, all parts get their old TTLs. */
+  @Override
+  long delayMillis(RewindTarget target) {
+    if (!target.isRenewed) {
+      return 0;
+    }
+    KeyEntry old = momentOf(target).find(target.oldKey());
+    boolean hasExpired =
+        LongStream.of(old.expiry(), old.firstElementExpiry())
+            .anyMatch(each -> each != KeyEntry.NO_EXPIRY && each <= head.firstStampMillis());
+    return hasExpired ? Math.max(0, head.firstStampMillis() - target.stampMillis) : 0;
+  }
+
+  @Override
+  boolean isKept(RewindTarget target) {
+    return mode.untilRevision() != NONE
+        && !target.isMissing()
+        && LaterWrites.exist(keyspace, target.key, mode.untilRevision());
+  }
+
+  @Override
+  Supplier<ValueRestorer.@Nullable Result> switchOf(RewindTarget target) {
+    boolean isKept = isKept(target);
+    boolean isAmended = isKept && head.rules().needsProof() && isDamageAmended(target);
+    return () -> {
+      ValueRestorer.Result result = switchWhole(target, isKept);
+      return isAmended && result.outcome() == ValueRestorer.Outcome.UNCHANGED
+          ? new ValueRestorer.Result(ValueRestorer.Outcome.SKIPPED, result.origin())
+          : result;
+    };
+  }
+
+  /**
+   * Whether the key's last write may have built on a change in the interval. Then an equal value
+   * proves nothing.
+   */
+  private boolean isDamageAmended(RewindTarget target) {
+    long until = mode.untilRevision();
+    UndoScope scope =
+        new UndoScope(
+            target.revision,
+            target.stampMillis,
+            until,
+            UndoScope.Policy.KEEP,
+            OnExpired.KEEP,
+            WriteSelector.ALL,
+            false,
+            head.rules(),
+            List.of(),
+            ListedKeys.ALL,
+            Parts.ALL,
+            false);
+    long last = LaterWrites.last(keyspace, target.key, until, keyspace.lastRevision());
+    return LaterWrites.last(keyspace, target.key, target.revision, until) != 0
+        && (last == 0
+            || !new UndoneKey(keyspace, scope, operations, target.key)
+                .recorded
+                .markOf(last)
+                .replacesKey());
+  }
+
+  @Override
+  void savePart(RewindTarget target, int number) {
+    if (target.isChanged()) {
+      job.savePart(number, target.encode());
+    }
+  }
+
+  @Override
+  RewindTarget readPart(int number) {
+    return RewindTarget.decode(job.part(number), null);
+  }
+}

@@ -1,0 +1,208 @@
+package heartwood.engine.history.rewind;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.engine.history.rewind.RewindTarget.Phase;
+import heartwood.engine.keyspace.BelowFloorException;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.job.Job;
+import heartwood.engine.keyspace.limit.Slice;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Undoes an {@link UndoScope}. Each key has a {@link KeyUndo}, which merges it or chooses the
+ * moment to restore. Confined to the thread of its keyspace, valid within one revision.
+ *
+ * <pre>
+ *   end of the head   credit 8 │ {@link UndoScope} │ from cluster version 5: {@link KnownMoves}
+ *   part              has an undo 1 │ if so: length 4 │ key … │ {@link KeyUndo} │ {@link RewindTarget}
+ * </pre>
+ */
+final class UndoJob extends RewindJob {
+  /** A merge that is this many doubled slices behind its writers gives up. */
+  private static final int MAX_DEBT = 32;
+
+  private final UndoScope scope;
+  private final KnownMoves moves = new KnownMoves();
+
+  /**
+   * The slices that did other work, less those that only caught up with writers. Below 0 the
+   * writers are about as fast as the job, so each slice is twice as large as the one before.
+   */
+  private long credit;
+
+  private @Nullable List<UndoRecord> records;
+
+  UndoJob(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations) {
+    super(keyspace, job, head, operations);
+    scope = requireNonNull(mode.scope());
+  }
+
+  /** Goes on with a stored job, whose head was read up to the end of its damage. */
+  UndoJob resume(long storedCredit, ByteBuffer rest) {
+    credit = storedCredit;
+    if (scope.rules().storesFindings()) {
+      moves.decode(rest);
+    }
+    return this;
+  }
+
+  @Override
+  void saveRest(StateWriter out) {
+    out.number(credit).rest(scope.toBuffer());
+    if (scope.rules().storesFindings()) {
+      moves.encode(out);
+    }
+  }
+
+  @Override
+  void onNewTarget(RewindTarget target, int number) {
+    if (target.phase() == Phase.NEW) {
+      target.undo = new KeyUndo(pastOf(target.key), placeOf(number), moves);
+    }
+  }
+
+  @Override
+  public boolean advance() {
+    Slice slice = job.slice((int) Math.max(0, -credit));
+    long generation = moves.generation();
+    RewindTarget unready = prepareAll(target -> prepare(target, slice));
+    if (unready == null) {
+      return generation == moves.generation(); // Otherwise a key that was ready may have to stay.
+    }
+    KeyUndo undo = unready.undo;
+    if (undo == null || !undo.isCatchingUp()) {
+      credit++;
+    } else if (--credit < -MAX_DEBT) {
+      undo.giveUp();
+      credit = 0;
+    }
+    return false;
+  }
+
+  /** A key that loses its history is reported, so that it cannot stop the undo of the others. */
+  private boolean prepare(RewindTarget target, Slice slice) {
+    KeyUndo undo = target.undo;
+    if (undo == null) {
+      return prepareWhole(target, slice);
+    }
+    try {
+      boolean isDecided = undo.advance(slice);
+      if (undo.isMerging() && target.phase() != Phase.NEW) {
+        target.reset(job, Phase.NEW);
+      }
+      return isDecided && (undo.wholeMoment() == null || prepareWhole(target, slice));
+    } catch (BelowFloorException e) {
+      undo.close();
+      target.undo = null;
+      target.reset(job, Phase.valueOf(e.reason().name()));
+      return true;
+    }
+  }
+
+  @Override
+  public List<KeyResult> finish() {
+    List<KeyResult> results = super.finish();
+    boolean isRecorded =
+        scope.rules().checksSequences()
+            || (scope.rules().knowsEarlierUndos()
+                && results.stream().anyMatch(each -> each.result().outcome().isWrite()));
+    if (isRecorded && !mode.isDryRun()) {
+      List<byte[]> keys = results.stream().map(KeyResult::key).toList();
+      List<byte[]> namedKeys = scope.patterns().isEmpty() ? keys : List.of();
+      UndoRecord.write(keyspace, scope, namedKeys, openKeys(), progress(results));
+    }
+    return results;
+  }
+
+  private UndoRecord.@Nullable Progress progress(List<KeyResult> results) {
+    if (!scope.rules().recordsCompletion() || mode.cursor() == NONE) {
+      return null;
+    }
+    boolean hasLoss = results.stream().anyMatch(this::staysDamaged);
+    return UndoRecord.Progress.in(records(), scope, keyspace.databases().selected())
+        .afterPage(hasLoss, mode.cursor() == 0);
+  }
+
+  private List<UndoRecord> records() {
+    records = records == null ? UndoRecord.since(keyspace, scope) : records;
+    return records;
+  }
+
+  private Map<Long, Long> openKeys() {
+    Map<Long, Long> starts = new TreeMap<>();
+    for (int i = 0; i < head.keyCount(); i++) {
+      KeyUndo undo = target(i).undo;
+      if (undo != null && undo.isLeftOpen()) {
+        starts.put(UndoRecord.hashOf(key(i)), undo.start());
+      }
+    }
+    return starts;
+  }
+
+  @Override
+  Keyspace momentOf(RewindTarget target) {
+    return target.undo == null
+        ? keyspace.at(target.revision, target.stampMillis)
+        : requireNonNull(target.undo.wholeMoment());
+  }
+
+  @Override
+  @Nullable Substitute substituteOf(RewindTarget target) {
+    return target.undo == null ? null : target.undo.substitute();
+  }
+
+  @Override
+  boolean isKept(RewindTarget target) {
+    return target.undo != null && target.undo.isKept();
+  }
+
+  /** Leaves out a key that was named before, or that the author has not written. */
+  @Override
+  Supplier<ValueRestorer.@Nullable Result> switchOf(RewindTarget target) {
+    KeyUndo undo = target.undo;
+    if (undo == null) {
+      return () -> target.isMissing() ? switchWhole(target, false) : null;
+    }
+    return () ->
+        undo.wholeMoment() == null
+            ? undo.finish()
+            : undo.ofWhole(switchWhole(target, undo.isKept()));
+  }
+
+  @Override
+  void savePart(RewindTarget target, int number) {
+    KeyUndo undo = target.undo;
+    StateWriter out = new StateWriter().flag(undo != null);
+    if (undo != null) {
+      undo.save(out.bytes(target.key));
+    }
+    Job.Part whole = target.encode();
+    long objectId = undo != null && undo.isMerging() ? undo.draftObjectId() : whole.objectId();
+    job.savePart(number, new Job.Part(objectId, out.rest(whole.bytes()).toBuffer()));
+  }
+
+  @Override
+  RewindTarget readPart(int number) {
+    Job.Part part = job.part(number);
+    ByteBuffer in = part.bytes();
+    KeyUndo undo =
+        StateWriter.flagIn(in)
+            ? new KeyUndo(pastOf(StateWriter.bytesIn(in)), placeOf(number), moves, in)
+            : null;
+    return RewindTarget.decode(part, undo);
+  }
+
+  private UndoneKey pastOf(byte[] key) {
+    return new UndoneKey(keyspace, scope, operations, key, records());
+  }
+
+  private UnitMerge.Place placeOf(int number) {
+    return new UnitMerge.Place(job, number, mode.isDryRun());
+  }
+}

@@ -1,0 +1,173 @@
+package heartwood.engine.history.rewind;
+
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.PackedElements;
+import heartwood.engine.keyspace.collection.MemberType;
+import heartwood.engine.keyspace.collection.PackedLayout;
+import heartwood.engine.keyspace.collection.Unit;
+import heartwood.engine.keyspace.collection.UnitType;
+import heartwood.engine.keyspace.limit.Slice;
+import heartwood.storage.Cursor;
+import heartwood.storage.ReadTxn;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The units of one value, packed or in rows. A unit's id is the raw key of its row after the object
+ * id. Units that have expired by now are absent. Confined to the thread of its keyspace, valid
+ * within one command, and only while the value does not change.
+ */
+final class Units {
+  /** Below and above every id. */
+  static final byte[] FIRST = {};
+
+  static final byte[] END = {(byte) 0xff};
+
+  private static final int OBJECT_BYTES = KeyLayout.ELEMENT_HEAD - 1;
+
+  /** A merge holds a unit's values before, after and now, and writes one. */
+  private static final int COPIES = 4;
+
+  final Keyspace keyspace;
+  final KeyEntry entry;
+
+  private final Keyspace present;
+  private final UnitType type;
+  private final ReadTxn rows;
+  private final NavigableMap<byte[], Unit> packed = new TreeMap<>(Arrays::compareUnsigned);
+
+  /**
+   * @throws NotMergeableException if the value has another type
+   */
+  Units(Keyspace present, UndoneKey.Version version, UnitType type) {
+    this(present, version, type, version.entry().linkedRows(version.keyspace().reads()));
+  }
+
+  /** Also has the units that the value has unlinked, as long as their rows are stored. */
+  static Units withUnlinked(Keyspace present, UndoneKey.Version version, UnitType type) {
+    return new Units(present, version, type, version.keyspace().reads());
+  }
+
+  private Units(Keyspace present, UndoneKey.Version version, UnitType type, ReadTxn rows) {
+    this.rows = rows;
+    this.present = present;
+    this.keyspace = version.keyspace();
+    this.entry = version.entry();
+    this.type = type;
+    if (entry.exists() && entry.type() != type) {
+      throw new NotMergeableException();
+    }
+    for (Unit unit : packedUnits()) {
+      packed.put(idOf(keyspace, type, unit.name()), unit);
+    }
+  }
+
+  /** The units of a packed value in the order in which commands list them; otherwise none. */
+  List<Unit> packedUnits() {
+    List<Unit> units = new ArrayList<>();
+    if (entry.isPacked()) {
+      PackedElements members = entry.packed();
+      for (int at = members.first(); at < members.end(); at = members.next(at)) {
+        units.add(((MemberType) type).unitIn(members, at));
+      }
+    }
+    return units;
+  }
+
+  /** An absent unit counts as 0. Null if it is no integer, or has an expiry of its own. */
+  static @Nullable Long integerIn(UnitType type, @Nullable Unit unit) {
+    if (unit == null) {
+      return 0L;
+    }
+    if (!(type instanceof MemberType members) || unit.expiry() != KeyEntry.NO_EXPIRY) {
+      return null;
+    }
+    Long number = Increments.parse(members.shown(unit.content().get(0).array(), true));
+    return number == null || members.valueOf(number) == null ? null : number;
+  }
+
+  /** The same unit with another number; null if it cannot hold that. */
+  static @Nullable Unit withInteger(UnitType type, @Nullable Unit unit, @Nullable Long number) {
+    byte[] value =
+        number != null && type instanceof MemberType members ? members.valueOf(number) : null;
+    return unit == null || value == null
+        ? null
+        : new Unit(unit.kind(), unit.name(), List.of(ByteBuffer.wrap(value)), KeyEntry.NO_EXPIRY);
+  }
+
+  /** The id of a member of a packed value. */
+  static byte[] idOf(Keyspace keyspace, UnitType type, byte[] member) {
+    return idIn(keyspace.layout().memberKey(0, type.firstUnitKind(), member));
+  }
+
+  static byte[] idIn(byte[] rawKey) {
+    return Arrays.copyOfRange(rawKey, OBJECT_BYTES, rawKey.length);
+  }
+
+  static byte[] max(byte[] id, byte[] other) {
+    return Arrays.compareUnsigned(id, other) < 0 ? other : id;
+  }
+
+  /** The raw key of an id, or of a bound of ids, within the rows of an object's units. */
+  static byte[] rawKey(UnitType type, long objectId, byte[] id) {
+    if (id.length == 0) {
+      return KeyLayout.elementPosition(objectId, type.firstUnitKind());
+    }
+    if (Arrays.equals(id, END)) {
+      return KeyLayout.after(KeyLayout.elementPosition(objectId, type.lastUnitKind()));
+    }
+    byte[] object = KeyLayout.objectPosition(objectId);
+    return ByteBuffer.allocate(OBJECT_BYTES + id.length).put(object).put(id).array();
+  }
+
+  /** The first ids {@code from <= id < end}. They may include those of expired units. */
+  List<byte[]> ids(byte[] from, byte[] end, int max) {
+    if (!entry.hasElementRows()) {
+      return packed.subMap(from, end).keySet().stream().limit(max).toList();
+    }
+    List<byte[]> ids = new ArrayList<>();
+    long object = entry.objectId();
+    try (Cursor cursor = rows.scan(rawKey(type, object, from), rawKey(type, object, end))) {
+      while (ids.size() < max && cursor.next()) {
+        ids.add(idIn(KeyLayout.bytes(cursor.key())));
+      }
+    }
+    return ids;
+  }
+
+  /** A unit, or null if it is absent. The slice pays for its bytes. */
+  @Nullable Unit get(byte[] id, Slice slice) {
+    Unit unit = get(id, 0, slice);
+    return unit == null || present.clock().isDue(unit.expiry()) ? null : unit;
+  }
+
+  /** The same, but only a unit that had expired by a stamp is absent. */
+  @Nullable Unit get(byte[] id, long stampMillis, Slice slice) {
+    if (!entry.hasElementRows()) {
+      return packed.get(id);
+    }
+    byte[] rawKey = rawKey(type, entry.objectId(), id);
+    Row row = rows.get(rawKey);
+    if (row == null) {
+      return null;
+    }
+    present.meter().requireFree((long) COPIES * row.value().remaining());
+    slice.takeRows(0, row.value().remaining());
+    Unit unit = type.unitIn(keyspace, entry, ByteBuffer.wrap(rawKey), row.value());
+    return unit.expiry() != KeyEntry.NO_EXPIRY && unit.expiry() <= stampMillis ? null : unit;
+  }
+
+  /** Whether a command wrote a unit's row, in the revision that unpacked the value. */
+  boolean isWrittenAtUnpacking(byte[] id) {
+    Row row = rows.get(rawKey(type, entry.objectId(), id));
+    return row != null && !PackedLayout.isCarried(row.value());
+  }
+}

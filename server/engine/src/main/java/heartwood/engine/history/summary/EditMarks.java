@@ -1,0 +1,58 @@
+package heartwood.engine.history.summary;
+
+import heartwood.engine.history.diff.DiffType;
+import heartwood.engine.keyspace.Footprints;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.storage.Past;
+import heartwood.storage.Row;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins the {@link Footprints} of several writes, so that a few changes in a large value do not
+ * cost a comparison of all its members. Stateless.
+ */
+final class EditMarks {
+  private static final int MAX_MARKS = 100_000;
+
+  private EditMarks() {}
+
+  /** Where two versions may differ; null if that is unknown, or if comparing all is as quick. */
+  static @Nullable List<byte[]> between(Keyspace present, KeyVersion older, KeyVersion newer) {
+    KeyEntry was = older.entry();
+    KeyEntry is = newer.entry();
+    if (!was.hasElementRows() || !is.hasElementRows() || was.objectId() != is.objectId()) {
+      return null;
+    }
+    long first = Math.min(older.revision, newer.revision);
+    long last = Math.max(older.revision, newer.revision);
+    byte[] rawKey = newer.view().rowKey(present.databases().selected(), is.key);
+    List<byte[]> marks = new ArrayList<>();
+    long youngerBorn = Past.Versions.ALIVE;
+    long left = Math.min(MAX_MARKS, is.size());
+    try (Past.Versions versions = present.past().versions(rawKey, first, last)) {
+      while (versions.next() && left-- > 0) {
+        if (versions.died() <= last && versions.died() != youngerBorn) {
+          return null; // Meanwhile the object may have been edited under another name.
+        } else if (versions.born() <= first) {
+          return marks;
+        }
+        youngerBorn = versions.born();
+        Row row = new Row(youngerBorn, versions.value());
+        KeyEntry entry = present.decode(is.key, rawKey, row, 0);
+        boolean isEdit =
+            entry.objectId() == is.objectId()
+                && !((DiffType) entry.requireType()).isRewrittenIn(entry, youngerBorn);
+        List<byte[]> more = isEdit ? Footprints.read(present, row) : null;
+        if (more == null) {
+          return null;
+        }
+        marks.addAll(more);
+        left -= more.size();
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,126 @@
+package heartwood.engine.history.summary;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The written keys of one database that have one pattern, with their rows. */
+final class KeyGroup {
+  final int database;
+  String glob;
+
+  /** The name of one of its keys. */
+  final String example;
+
+  /** Also counts the keys that have no net change. */
+  long keyCount;
+
+  /** Whether some changes of its keys may be in no row. */
+  boolean isIncomplete;
+
+  final Map<SummaryRow.Id, SummaryRow> rows = new LinkedHashMap<>();
+
+  /** One for each step of a path. The first also folds fields. */
+  private final List<NameFolder> folders = new ArrayList<>();
+
+  KeyGroup(int database, String glob, String example) {
+    this.database = database;
+    this.glob = glob;
+    this.example = NameFolder.cut(example);
+  }
+
+  /** A part with the patterns of its names. */
+  Part fold(Part part) {
+    List<String> globs = new ArrayList<>(part.names().size());
+    for (String name : part.names()) {
+      globs.add(folder(globs.size()).globOf(name));
+    }
+    return new Part(part.kind(), globs);
+  }
+
+  private NameFolder folder(int step) {
+    if (step == folders.size()) {
+      folders.add(new NameFolder());
+    }
+    return folders.get(step);
+  }
+
+  int lessonCount() {
+    int count = 0;
+    for (NameFolder each : folders) {
+      count += each.lessons().size();
+    }
+    return count;
+  }
+
+  /**
+   * Whether another group has the same sort of keys: its names fit, and it has one of these rows.
+   */
+  boolean isPatternOf(KeyGroup other) {
+    return other.database == database
+        && !other.glob.equals(glob)
+        && other.rows.keySet().stream().anyMatch(rows::containsKey)
+        && levelsOf(other.example) == levelsOf(example)
+        && NameFolder.covers(glob, other.glob);
+  }
+
+  private static long levelsOf(String name) {
+    return name.chars().filter(each -> ":/|#".indexOf(each) >= 0).count();
+  }
+
+  /** Takes in a group that has got the same pattern. */
+  void addAll(KeyGroup other) {
+    keyCount += other.keyCount;
+    isIncomplete |= other.isIncomplete;
+    for (int step = 0; step < other.folders.size(); step++) {
+      other.folders.get(step).lessons().forEach(folder(step)::globOf);
+    }
+    other.rows.values().forEach(row -> put(row, row.id, false));
+  }
+
+  /** Joins the rows whose names have turned out to vary. */
+  void refold() {
+    List<SummaryRow> all = List.copyOf(rows.values());
+    rows.clear();
+    for (SummaryRow row : all) {
+      List<String> globs = new ArrayList<>(row.id.globs().names());
+      for (int step = 0; step < globs.size(); step++) {
+        String name = row.example().part().names().get(step);
+        globs.set(step, folder(step).refold(globs.get(step), name));
+      }
+      Part part = new Part(row.id.globs().kind(), globs);
+      put(row, new SummaryRow.Id(row.id.type(), part, row.id.kind()), true);
+    }
+  }
+
+  private void put(SummaryRow row, SummaryRow.Id id, boolean mayShareKeys) {
+    row.moveTo(this, id);
+    SummaryRow same = rows.putIfAbsent(id, row);
+    if (same != null) {
+      same.addAll(row, mayShareKeys);
+    }
+  }
+
+  void save(CursorWriter out) {
+    out.number(database).text(glob).text(example).number(keyCount).flag(isIncomplete);
+    out.each(folders, each -> out.texts(each.lessons()));
+    out.each(rows.values(), row -> row.save(out));
+  }
+
+  static KeyGroup load(CursorReader in, int maxItems) {
+    KeyGroup group = new KeyGroup(in.upTo(Short.MAX_VALUE), in.text(), in.text());
+    group.keyCount = in.number();
+    group.isIncomplete = in.flag();
+    in.repeat(
+        SummaryRow.MAX_STEPS,
+        () -> in.texts(maxItems).forEach(group.folder(group.folders.size())::globOf));
+    in.repeat(
+        maxItems,
+        () -> {
+          SummaryRow row = SummaryRow.load(group, in);
+          group.rows.put(row.id, row);
+        });
+    return group;
+  }
+}

@@ -1,0 +1,59 @@
+package heartwood.engine.history.summary;
+
+import heartwood.engine.history.KeyPatterns;
+import heartwood.engine.keyspace.name.GlobPattern;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Gives names their {@link KeyPatterns}, and remembers the names from which it has learnt them. The
+ * next page learns the same patterns from those. In names and globs, each character is a byte.
+ */
+final class NameFolder {
+  /** Only the beginning of a longer name decides its pattern. */
+  static final int MAX_NAME_BYTES = 256;
+
+  private final KeyPatterns patterns = new KeyPatterns();
+  private final Map<KeyPatterns.Pattern, String> globs = new HashMap<>(4);
+  private final List<String> lessons = new ArrayList<>();
+
+  static String cut(String name) {
+    return name.length() <= MAX_NAME_BYTES ? name : name.substring(0, MAX_NAME_BYTES);
+  }
+
+  String globOf(String name) {
+    KeyPatterns.Pattern pattern = patterns.of(Part.bytes(name));
+    String glob = globs.get(pattern);
+    if (glob == null) {
+      glob = Part.text(pattern.glob());
+      globs.put(pattern, glob);
+      lessons.add(cut(name));
+    }
+    return glob;
+  }
+
+  /** The present pattern of names that once had a glob. It never becomes narrower. */
+  String refold(String glob, String example) {
+    String newer = globOf(example);
+    return newer.equals(glob) || covers(newer, glob) ? newer : glob;
+  }
+
+  /** Whether a glob matches all that another one matches, which has no wildcards but stars. */
+  static boolean covers(String glob, String other) {
+    return matches(glob, other.replaceAll("(?s)\\\\(.)", "$1"));
+  }
+
+  static boolean matches(String glob, String name) {
+    return new GlobPattern(Part.bytes(glob)).matches(Part.bytes(name));
+  }
+
+  static String literal(String name) {
+    return Part.text(KeyPatterns.globOf(Part.bytes(name)));
+  }
+
+  List<String> lessons() {
+    return lessons;
+  }
+}

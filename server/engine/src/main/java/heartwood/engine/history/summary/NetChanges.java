@@ -1,0 +1,301 @@
+package heartwood.engine.history.summary;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
+
+import heartwood.engine.history.QueueType;
+import heartwood.engine.history.rewind.Removal;
+import heartwood.engine.history.rewind.UndoScope;
+import heartwood.engine.history.summary.PartChange.Kind;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.Keyspace;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The net changes that the selected writes of an interval have made. Valid within one command. */
+public final class NetChanges implements ChangeSource {
+  /*
+   * A key's selected writes form runs, with other writes between them. Without a selector there is
+   * one run, so the values at both moments are compared. Several runs are compared one by one, and
+   * the changes of each part are joined.
+   */
+
+  /** A page cannot end within a key, so older writes of a key are left out. */
+  private static final int MAX_WRITES = 500_000;
+
+  /** The memory for the changes of one key that wait for older runs. */
+  private static final int MAX_JOINED_BYTES = 16 << 20;
+
+  private static final int BYTES_A_CHANGE = 200;
+
+  private final Keyspace present;
+  private final UndoScope scope;
+  private final long untilStampMillis;
+  private final boolean hasSelector;
+  private final boolean beginsAtFirstValues;
+  private final UndoScope.Operations operations;
+  private final WriteFacts facts;
+
+  /**
+   * @param beginsAtFirstValues whether a part that was absent at first is compared with the first
+   *     value that it got
+   */
+  public NetChanges(
+      Keyspace present,
+      UndoScope scope,
+      long untilStampMillis,
+      boolean beginsAtFirstValues,
+      UndoScope.Operations operations) {
+    this.present = present;
+    this.scope = scope;
+    this.untilStampMillis = untilStampMillis;
+    hasSelector = !scope.selector().isAll() || scope.isOnlyRewound();
+    this.beginsAtFirstValues = beginsAtFirstValues;
+    this.operations = operations;
+    facts = new WriteFacts(present, operations);
+  }
+
+  @Override
+  public boolean visit(byte[] key, Consumer<PartChange> visitor) {
+    KeyChanges changes = new KeyChanges(key, visitor);
+    changes.find();
+    return changes.isComplete;
+  }
+
+  private boolean isWanted(Part part) {
+    if (!scope.hasParts()) {
+      return true;
+    }
+    List<byte[]> names = part.names().stream().map(Part::bytes).toList();
+    return part.kind().isField()
+        ? scope.parts().hasField(names.get(0), present.budget())
+        : part.kind().isPath() && scope.parts().hasPath(names, present.budget());
+  }
+
+  /** The changes of one key. */
+  private final class KeyChanges {
+    private final byte[] key;
+    private final Consumer<PartChange> visitor;
+    private final Map<Part, PartChange> joined = new LinkedHashMap<>();
+    private long joinedBytes;
+    private boolean isComplete = true;
+
+    /** The newest run, while no other has followed it. */
+    private @Nullable Run only;
+
+    private boolean hasSeveralRuns = beginsAtFirstValues;
+
+    KeyChanges(byte[] key, Consumer<PartChange> visitor) {
+      this.key = key;
+      this.visitor = visitor;
+    }
+
+    void find() {
+      long floor = scope.toRevision();
+      KeyVersions versions = new KeyVersions(present, key, floor, scope.untilRevision());
+      KeyVersion last = versions.next();
+      boolean needsAllWrites = hasSelector || beginsAtFirstValues;
+      boolean wasList = false;
+      Run run = null;
+      KeyVersion newer = last;
+      KeyVersion following = last;
+      for (int count = 0; newer.revision > floor; count++) {
+        wasList |= newer.type() instanceof QueueType;
+        boolean skipsRest = count == (needsAllWrites || wasList ? MAX_WRITES : Run.MAX_VERSIONS);
+        isComplete &= count < MAX_WRITES;
+        if (skipsRest && needsAllWrites) {
+          break;
+        }
+        KeyVersion older = skipsRest ? KeyVersions.at(present, key, floor) : versions.next();
+        if (!isSelected(newer, older)) {
+          run = end(run);
+        } else if (isDeletionOfList(newer, older) && !isSettled(newer, following, last)) {
+          visitDeletedList(older, newer, last.at(untilStampMillis));
+          return;
+        } else {
+          run = run == null ? new Run(present, newer) : run;
+          run.extendTo(needsAllWrites ? seenBy(newer, older) : older);
+          run = beginsAtFirstValues ? end(run) : run;
+        }
+        following = newer;
+        newer = older;
+      }
+      end(run);
+      if (only != null) {
+        compare(only, visitor);
+      }
+      joined.values().stream().filter(this::isNetChange).forEach(visitor);
+    }
+
+    private boolean isSelected(KeyVersion newer, KeyVersion older) {
+      boolean isRemoval = newer.type() == null && older.type() != null;
+      return !hasSelector || facts.isSelected(scope, newer.revision, key, isRemoval);
+    }
+
+    /** A version, or its absence if it had expired when the next one was written. */
+    private KeyVersion seenBy(KeyVersion newer, KeyVersion older) {
+      boolean mayExpire = older.event.goneAt() != KeyEntry.NO_EXPIRY;
+      return mayExpire ? older.at(present.stampOf(newer.revision)) : older;
+    }
+
+    private boolean isDeletionOfList(KeyVersion newer, KeyVersion older) {
+      return newer.type() == null
+          && seenBy(newer, older).type() instanceof QueueType
+          && kindOfRemoval(newer.revision) == Kind.DELETED;
+    }
+
+    /** Whether an undo has deleted the list, or has written it since. Then only the net counts. */
+    private boolean isSettled(KeyVersion... versions) {
+      return !hasSelector
+          && Arrays.stream(versions)
+              .anyMatch(each -> operations.isRewind(facts.commandOf(each.revision, key)));
+    }
+
+    /** A queue changes all the time, so only its last deletion is shown. Its undo takes all. */
+    private void visitDeletedList(KeyVersion list, KeyVersion deletion, KeyVersion last) {
+      if (isWanted(Part.KEY)) {
+        visitor.accept(
+            new PartChange(
+                requireNonNull(list.type()).redisName(),
+                Part.KEY,
+                last.type() == null ? Kind.DELETED : Kind.RECREATED,
+                list.shown(),
+                last.shown(),
+                facts.addressOf(deletion.revision),
+                facts.commandOf(deletion.revision, key),
+                WriteSpan.of(deletion.revision),
+                scope.toRevision()));
+      }
+    }
+
+    private Kind kindOfRemoval(long revision) {
+      if (!operations.isCommand(facts.commandOf(revision, key))) {
+        return Kind.EXPIRED;
+      }
+      return facts.removalBy(revision, key) == Removal.DELETED ? Kind.DELETED : Kind.EMPTIED;
+    }
+
+    /** Takes a complete run, and returns null. */
+    private @Nullable Run end(@Nullable Run run) {
+      if (run != null && only == null && !hasSeveralRuns) {
+        only = run;
+      } else if (run != null) {
+        hasSeveralRuns = true;
+        if (only != null) {
+          join(only);
+          only = null;
+        }
+        join(run);
+      }
+      return null;
+    }
+
+    private void join(Run run) {
+      compare(run, each -> join(each, facts.isIncrement(run.after.revision, key)));
+    }
+
+    private void compare(Run run, Consumer<PartChange> consumer) {
+      boolean isNet = !hasSelector && !beginsAtFirstValues;
+      KeyVersion before = isNet ? run.before.at(scope.toStampMillis()) : run.before;
+      KeyVersion after = isNet ? run.after.at(untilStampMillis) : run.after;
+      ValueDiff.Visitor each =
+          (type, part, was, is) -> {
+            Kind kind = Kind.of(part, was, is);
+            int command = 0;
+            if (kind == Kind.DELETED) {
+              kind = run.after.type() == null ? kindOfRemoval(after.revision) : Kind.EXPIRED;
+              command = kind == Kind.EXPIRED ? 0 : facts.commandOf(after.revision, key);
+            }
+            if (kind == Kind.EXPIRED && run.after.type() == null && run.hasOneWrite()) {
+              return; // Only the sweep has touched it.
+            }
+            long revision = run.lastWriteOf(part);
+            String address = facts.addressOf(revision);
+            WriteSpan writes =
+                NumberRules.isJump(was, is)
+                    ? run.sinceJumpOf(part, revision)
+                    : WriteSpan.of(revision);
+            long start = beginsAtFirstValues ? after.revision - 1 : scope.toRevision();
+            consumer.accept(
+                new PartChange(
+                    type.redisName(), part, kind, was, is, address, command, writes, start));
+          };
+      ValueDiff diff = new ValueDiff(present, NetChanges.this::isWanted, each);
+      if (scope.hasParts() && !beginsAtFirstValues && !hasExpired(run, after)) {
+        diff.compareAllParts(before, after);
+      } else {
+        diff.compare(before, after);
+      }
+      isComplete &= diff.isComplete();
+    }
+
+    private boolean hasExpired(Run run, KeyVersion after) {
+      return after.type() == null
+          && (run.after.type() != null || kindOfRemoval(after.revision) == Kind.EXPIRED);
+    }
+
+    /** Puts an older change of a part before the newer ones. */
+    private void join(PartChange older, boolean isIncrement) {
+      PartChange newer = joined.get(older.part());
+      if (beginsAtFirstValues && older.before() == null && newer != null) {
+        return;
+      } else if (newer == null) {
+        joinedBytes +=
+            BYTES_A_CHANGE + Listing.lengthOf(older.before()) + Listing.lengthOf(older.after());
+        if (joinedBytes <= MAX_JOINED_BYTES) {
+          joined.put(older.part(), older);
+        }
+        isComplete &= joinedBytes <= MAX_JOINED_BYTES;
+        return;
+      }
+      byte[] after = newer.after();
+      if (hasValues(older) && !Arrays.equals(older.after(), newer.before())) {
+        // Another write came between them. An undo goes back to its value, unless both have added.
+        after = isIncrement ? plus(older, newer) : null;
+        if (after == null) {
+          return;
+        }
+      }
+      Kind kind = after == null ? newer.kind() : Kind.of(older.part(), older.before(), after);
+      joined.put(
+          older.part(),
+          new PartChange(
+              newer.type(),
+              older.part(),
+              kind,
+              older.before(),
+              after,
+              newer.address(),
+              newer.command(),
+              NumberRules.isJump(older.before(), older.after())
+                  ? older.writes().with(newer.writes())
+                  : newer.writes(),
+              older.startRevision()));
+    }
+
+    /** Whether the change has the values, and not only their sizes. */
+    private boolean hasValues(PartChange change) {
+      return change.part().kind() != Part.Kind.KEY || change.type().equals("string");
+    }
+
+    private boolean isNetChange(PartChange change) {
+      boolean isAbsent = change.before() == null && change.after() == null;
+      return !isAbsent && !(hasValues(change) && Arrays.equals(change.before(), change.after()));
+    }
+  }
+
+  /** The number after an older change, plus what a newer one has added. Null without numbers. */
+  private static byte @Nullable [] plus(PartChange older, PartChange newer) {
+    BigDecimal start = NumberRules.decimalOf(older.after());
+    BigDecimal before = NumberRules.decimalOf(newer.before());
+    BigDecimal after = NumberRules.decimalOf(newer.after());
+    return start == null || before == null || after == null
+        ? null
+        : start.add(after).subtract(before).toPlainString().getBytes(US_ASCII);
+  }
+}

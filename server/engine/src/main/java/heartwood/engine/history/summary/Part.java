@@ -1,0 +1,86 @@
+package heartwood.engine.history.summary;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A part of a key's value. Immutable.
+ *
+ * @param names one for a field or member, and the steps of a path. Each character is a byte
+ */
+public record Part(Kind kind, List<String> names) {
+  static final Part KEY = new Part(Kind.KEY, List.of());
+  static final Part EXPIRY = new Part(Kind.EXPIRY, List.of());
+
+  /** What a part is. */
+  public enum Kind {
+    KEY,
+    EXPIRY,
+    FIELD,
+    FIELD_EXPIRY,
+    MEMBER,
+    PATH,
+    /** A member of a JSON object in a string. No undo can select it. */
+    STRING_PATH,
+    ENTRY,
+    GROUP;
+
+    /** The kind that a diff or a report of conflicts means by a word. */
+    static Kind of(String word) {
+      return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Whether an undo selects it with FIELD. */
+    boolean isField() {
+      return this == FIELD || this == FIELD_EXPIRY || this == MEMBER;
+    }
+
+    boolean isPath() {
+      return this == PATH || this == STRING_PATH;
+    }
+  }
+
+  static Part of(Kind kind, byte[] name) {
+    return new Part(kind, List.of(text(name)));
+  }
+
+  static String text(byte[] bytes) {
+    return new String(bytes, ISO_8859_1);
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(ISO_8859_1);
+  }
+
+  /** The field, or the path as PATH takes it. Null if the part has no name. */
+  public byte @Nullable [] name() {
+    if (kind.isPath()) {
+      return path(step -> false);
+    }
+    return names.isEmpty() ? null : bytes(names.get(0));
+  }
+
+  /** The path, with a star for each step that varies. */
+  byte[] path(IntPredicate varies) {
+    StringBuilder path = new StringBuilder("$");
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      if (varies.test(i)) {
+        path.append(".*");
+      } else if (name.matches("[A-Za-z_]\\w*")) {
+        path.append('.').append(name);
+      } else {
+        path.append("[\"").append(name.replace("\\", "\\\\").replace("\"", "\\\"")).append("\"]");
+      }
+    }
+    return bytes(path.toString());
+  }
+}

@@ -1,0 +1,202 @@
+package heartwood.engine.history.summary;
+
+import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingLong;
+import static java.util.Objects.requireNonNull;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Adds changes up to rows, by database, key pattern, part and kind. Its memory is bounded. */
+public final class Summary {
+  /*
+   * Patterns are learnt on the way, so the first keys of user:NAME get a group each. From time to
+   * time, all groups and rows get their present patterns, and equal ones are joined.
+   */
+
+  /** The most groups, rows and remembered names together. Further changes are only counted. */
+  private static final int MAX_ITEMS = 30_000;
+
+  private static final int KEYS_A_REFOLD = 1000;
+
+  /** So many of the largest groups may take in others. */
+  private static final int MAX_HOSTS = 200;
+
+  private record GroupId(int database, String glob) {}
+
+  private final NameFolder keyPatterns = new NameFolder();
+  private final Map<GroupId, KeyGroup> groups = new LinkedHashMap<>();
+  private int itemCount;
+  private int itemCountAtRefold;
+  private long visitedKeyCount;
+  private long changedKeyCount;
+  private long incompleteKeyCount;
+
+  // What the current key has shown so far.
+  private boolean hasChange;
+  private boolean hasOmission;
+
+  /** Adds the changes of a key. Each key must come only once. */
+  public void add(int database, byte[] key, ChangeSource source) {
+    if (++visitedKeyCount % KEYS_A_REFOLD == 0 && itemCount != itemCountAtRefold) {
+      refold();
+    }
+    String name = Part.text(key);
+    int lessonCount = keyPatterns.lessons().size();
+    GroupId id = new GroupId(database, keyPatterns.globOf(name));
+    itemCount += keyPatterns.lessons().size() - lessonCount;
+    KeyGroup group = groups.get(id);
+    if (group == null && itemCount >= MAX_ITEMS) {
+      incompleteKeyCount++;
+      return;
+    } else if (group == null) {
+      group = new KeyGroup(database, id.glob, name);
+      groups.put(id, group);
+      itemCount++;
+    }
+    KeyGroup found = group;
+    found.keyCount++;
+    hasChange = false;
+    hasOmission = false;
+    boolean isComplete = source.visit(key, change -> add(found, name, change)) && !hasOmission;
+    found.isIncomplete |= !isComplete;
+    incompleteKeyCount += isComplete ? 0 : 1;
+    changedKeyCount += hasChange ? 1 : 0;
+  }
+
+  /** Only counts a key, for a {@link Listing}. */
+  public void count(byte[] key, ChangeSource source) {
+    visitedKeyCount++;
+    hasChange = false;
+    incompleteKeyCount += source.visit(key, change -> hasChange = true) ? 0 : 1;
+    changedKeyCount += hasChange ? 1 : 0;
+  }
+
+  private void add(KeyGroup group, String key, PartChange change) {
+    hasChange = true;
+    boolean isFull = itemCount >= MAX_ITEMS;
+    int lessonCount = group.lessonCount();
+    // A full summary learns no more patterns, but still finds the rows of plain names.
+    Part globs = isFull ? change.part() : group.fold(change.part());
+    itemCount += group.lessonCount() - lessonCount;
+    SummaryRow.Id id = new SummaryRow.Id(change.type(), globs, change.kind());
+    SummaryRow row = group.rows.get(id);
+    if (row == null && isFull) {
+      hasOmission = true;
+      return;
+    } else if (row == null) {
+      row = new SummaryRow(group, id, key, change);
+      group.rows.put(id, row);
+      itemCount++;
+    }
+    row.add(visitedKeyCount, key, change);
+  }
+
+  private void refold() {
+    List<KeyGroup> all = List.copyOf(groups.values());
+    groups.clear();
+    for (KeyGroup group : all) {
+      group.glob = keyPatterns.refold(group.glob, group.example);
+      KeyGroup same = groups.putIfAbsent(new GroupId(group.database, group.glob), group);
+      if (same != null) {
+        same.addAll(group);
+      }
+    }
+    groups.values().forEach(KeyGroup::refold);
+    itemCount = keyPatterns.lessons().size();
+    groups.values().forEach(group -> itemCount += itemCountOf(group));
+    itemCountAtRefold = itemCount;
+  }
+
+  private static int itemCountOf(KeyGroup group) {
+    return 1 + group.rows.size() + group.lessonCount();
+  }
+
+  /** The rows. Those of one pattern are together, and the larger ones come first. */
+  public List<SummaryRow> rows() {
+    refold();
+    joinOddNames();
+    return groups.values().stream()
+        .map(
+            group ->
+                group.rows.values().stream()
+                    .sorted(
+                        comparingLong((SummaryRow row) -> -row.keyCount())
+                            .thenComparing(row -> row.id.toString()))
+                    .toList())
+        .filter(rows -> !rows.isEmpty())
+        .sorted(
+            comparing((List<SummaryRow> rows) -> -rows.get(0).keyCount())
+                .thenComparing(rows -> rows.get(0).group.database)
+                .thenComparing(rows -> rows.get(0).group.glob))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /**
+   * A few names that look like no id, such as room:lobby beside room:17, must not miss its undo.
+   */
+  private void joinOddNames() {
+    List<KeyGroup> hosts =
+        groups.values().stream()
+            .filter(each -> each.glob.contains("*"))
+            .sorted(comparingLong(each -> -each.keyCount))
+            .limit(MAX_HOSTS)
+            .toList();
+    for (KeyGroup host : hosts) {
+      if (groups.containsKey(new GroupId(host.database, host.glob))) {
+        List<KeyGroup> odd = groups.values().stream().filter(host::isPatternOf).toList();
+        odd.forEach(
+            each ->
+                host.addAll(requireNonNull(groups.remove(new GroupId(each.database, each.glob)))));
+      }
+    }
+  }
+
+  Collection<KeyGroup> groups() {
+    return groups.values();
+  }
+
+  /** The written keys that it has looked at. */
+  public long visitedKeyCount() {
+    return visitedKeyCount;
+  }
+
+  public long changedKeyCount() {
+    return changedKeyCount;
+  }
+
+  /** The keys that may have changes which are in no row. */
+  public long incompleteKeyCount() {
+    return incompleteKeyCount;
+  }
+
+  public void save(CursorWriter out) {
+    refold();
+    out.number(visitedKeyCount).number(changedKeyCount).number(incompleteKeyCount);
+    out.texts(keyPatterns.lessons()).each(groups.values(), group -> group.save(out));
+  }
+
+  public static Summary load(CursorReader in) {
+    // Joining groups may have added a few items.
+    int maxItems = 4 * MAX_ITEMS;
+    Summary summary = new Summary();
+    summary.visitedKeyCount = in.number();
+    summary.changedKeyCount = in.number();
+    summary.incompleteKeyCount = in.number();
+    CursorReader.require(summary.visitedKeyCount >= 0);
+    in.texts(maxItems).forEach(summary.keyPatterns::globOf);
+    summary.itemCount = summary.keyPatterns.lessons().size();
+    in.repeat(
+        maxItems,
+        () -> {
+          KeyGroup group = KeyGroup.load(in, maxItems);
+          summary.groups.put(new GroupId(group.database, group.glob), group);
+          summary.itemCount += itemCountOf(group);
+          CursorReader.require(summary.itemCount <= maxItems);
+        });
+    return summary;
+  }
+}

@@ -1,0 +1,116 @@
+package heartwood.engine.history.writers;
+
+import heartwood.engine.history.ChangeId;
+import heartwood.engine.history.ChangeScan;
+import heartwood.engine.history.KeyHistory;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.MetadataRow;
+import heartwood.engine.keyspace.MomentGuard;
+import heartwood.engine.keyspace.name.GlobPattern;
+import heartwood.storage.Past;
+import heartwood.storage.Row;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * Finds out whether any key of a deletion is still missing. It reads each of them, in steps, and
+ * goes on where it found the last missing one. Confined to the thread of its keyspace.
+ */
+public final class MissingKeyCheck {
+  /** Limits the versions that are read of one key. */
+  private static final int MAX_VERSIONS = 16;
+
+  /** What has become of a removed key. */
+  enum Outcome {
+    MISSING,
+    REWOUND,
+    /** A client has written it again, it would have expired, or history no longer has it. */
+    OBSOLETE
+  }
+
+  /** The result of a step. */
+  public enum Progress {
+    KEY_IS_MISSING,
+    UNFINISHED,
+    NONE_IS_MISSING
+  }
+
+  private final Deletion deletion;
+  private final IntPredicate isRewind;
+
+  /** No key is missing up to this change. */
+  private ChangeId checked;
+
+  /**
+   * @param isRewind tests the id of a command
+   */
+  public MissingKeyCheck(Deletion deletion, IntPredicate isRewind) {
+    this.deletion = deletion;
+    this.isRewind = isRewind;
+    checked = ChangeId.endOf(deletion.firstRevision() - 1);
+  }
+
+  public Progress step(Keyspace present, int maxChanges) {
+    long horizon = present.past().horizon();
+    if (deletion.lastRevision() <= horizon) {
+      return Progress.NONE_IS_MISSING;
+    }
+    List<Integer> commands = deletion.commands();
+    List<GlobPattern> globs =
+        deletion.patterns().stream().map(each -> new GlobPattern(each.glob())).toList();
+    checked = checked.revision() <= horizon ? ChangeId.endOf(horizon) : checked;
+    try (ChangeScan change = new ChangeScan(present, checked, deletion.lastRevision())) {
+      for (int i = 0; change.next(); i++) {
+        if (i == maxChanges) {
+          return Progress.UNFINISHED;
+        } else if (change.database() == deletion.database
+            && commands.contains(change.operation())
+            && deletion.connections.includes(change.sender().connection())
+            && change.isRemoval()
+            && globs.stream().anyMatch(each -> each.matches(change.key()))
+            && outcomeOf(change, present, isRewind) == Outcome.MISSING) {
+          return Progress.KEY_IS_MISSING;
+        }
+        checked = change.id();
+      }
+    }
+    return Progress.NONE_IS_MISSING;
+  }
+
+  /**
+   * @param removal stands on a change that has removed its key
+   */
+  static Outcome outcomeOf(ChangeScan removal, Keyspace present, IntPredicate isRewind) {
+    long revision = removal.id().revision();
+    byte[] rawKey = removal.rawKey();
+    Past past = present.past();
+    try (Past.Versions versions = past.versions(rawKey, revision, present.lastRevision())) {
+      boolean isWritten = false;
+      for (int i = 0; i < MAX_VERSIONS && versions.next(); i++) {
+        if (i == 0
+            && versions.died() != Past.Versions.ALIVE
+            && isRewind.test(KeyHistory.firstOperationOf(present, versions.died()))) {
+          break; // Its undo was taken back.
+        } else if (isRewind.test(KeyHistory.firstOperationOf(present, versions.born()))) {
+          return Outcome.REWOUND;
+        }
+        isWritten = true;
+      }
+      if (isWritten) {
+        return Outcome.OBSOLETE;
+      }
+    }
+    Row old = past.at(revision - 1).get(rawKey);
+    long goneAt = old == null ? KeyEntry.NO_EXPIRY : MetadataRow.goneAtOf(old.value());
+    boolean isLost =
+        old == null
+            || present.clock().isDue(goneAt)
+            || new MomentGuard(present, revision - 1)
+                .hides(past.at(revision - 1), rawKey, removal.key());
+    // After a flush, the key may be back in another namespace.
+    return isLost || present.find(removal.database(), removal.key()).exists()
+        ? Outcome.OBSOLETE
+        : Outcome.MISSING;
+  }
+}

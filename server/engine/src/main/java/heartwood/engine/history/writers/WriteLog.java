@@ -1,0 +1,365 @@
+package heartwood.engine.history.writers;
+
+import heartwood.engine.history.ChangeId;
+import heartwood.engine.history.ChangeScan;
+import heartwood.engine.history.diff.Change;
+import heartwood.engine.history.diff.DiffPage;
+import heartwood.engine.history.diff.KeyChange;
+import heartwood.engine.history.rewind.Removal;
+import heartwood.engine.history.rewind.WriteSelector;
+import heartwood.engine.keyspace.FlushedDatabase;
+import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.MetadataRow;
+import heartwood.engine.keyspace.Namespaces;
+import heartwood.engine.keyspace.author.Author;
+import heartwood.engine.keyspace.limit.ReadBudget;
+import heartwood.engine.keyspace.name.GlobPattern;
+import heartwood.engine.version.Feature;
+import heartwood.storage.Cursor;
+import heartwood.storage.Row;
+import heartwood.storage.Sender;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients' writes in the list of changes, as far as one user may see them. Confined to the
+ * thread of its keyspace, valid within one command.
+ */
+public final class WriteLog {
+  private static final byte[] NO_KEY = {};
+  private static final long CHANGES_A_STEP = 64;
+  private static final int REWOUND_BITS = 1 << 22;
+  private static final int MAX_FIELDS = 32;
+  private static final int MAX_FIELD_BYTES = 256;
+
+  /** Says what the commands in the history are. */
+  public interface Operations {
+    /** Whether no client has asked for it, as with expiry. */
+    boolean isHousekeeping(int operation);
+
+    boolean isRewind(int operation);
+
+    /** Whether an undo can select writes by this command. */
+    boolean isSelectable(int operation);
+
+    /** Whether it acts on keys as a whole, as DEL does and LPOP does not. */
+    boolean isOfWholeKeys(int operation);
+
+    /** Whether each of its changes removes a key. */
+    boolean alwaysRemoves(int operation);
+
+    /** Whether it commonly removes keys, apart from moving them. */
+    boolean mayRemove(int operation);
+
+    /** Whether an undo can subtract it. */
+    boolean isIncrement(int operation);
+  }
+
+  /** What the user may see. */
+  public record Access(Predicate<byte[]> mayRead, boolean seesAddresses, boolean seesKeyCounts) {}
+
+  final Operations operations;
+
+  /** The keys that the user asks about. */
+  final GlobPattern match;
+
+  /** Whether an undo may have the options of {@link Feature#UNDO_PARTS}. */
+  final boolean hasNewOptions;
+
+  private final Keyspace present;
+  private final Access access;
+  private final PurgedNames purged;
+  private final boolean excludesKeys;
+
+  /** A Bloom filter of the keys that undos have written. It saves lookups. */
+  private final BitSet rewound = new BitSet();
+
+  /**
+   * @param knowsNewOptions whether the client understands all options of an undo
+   */
+  public WriteLog(
+      Keyspace present,
+      Operations operations,
+      Access access,
+      GlobPattern match,
+      boolean knowsNewOptions) {
+    hasNewOptions = knowsNewOptions && present.has(Feature.UNDO_PARTS);
+    this.present = present;
+    this.operations = operations;
+    this.access = access;
+    this.match = match;
+    purged = new PurgedNames(present);
+    excludesKeys = !present.history().exclusions().isEmpty();
+  }
+
+  long horizon() {
+    return present.past().horizon();
+  }
+
+  long lastRevision() {
+    return present.lastRevision();
+  }
+
+  /** Whether history knows all commands that a transaction ran on a key. */
+  boolean recordsCommands() {
+    return present.has(Feature.UNDO_PARTS);
+  }
+
+  long keyCountAt(long revision, int database) {
+    return before(revision + 1, database).keyCount();
+  }
+
+  /** Whether a flush or a swap may have removed a list. */
+  boolean hadListBefore(long revision, int database) {
+    byte[] from =
+        KeyLayout.namespacePosition(KeyLayout.DIRECTORY, before(revision, database).namespace());
+    try (Cursor rows = present.past().at(revision - 1).scan(from, KeyLayout.after(from))) {
+      for (int i = 0; rows.next(); i++) {
+        if (i == WriterRow.MAX_LOOKUPS || isList(KeyLayout.bytes(rows.key()), rows.value())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean isList(byte[] rawKey, ByteBuffer row) {
+    present.budget().onSteps(ReadBudget.STEPS_A_ROW);
+    byte[] name = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row);
+    return present
+        .decode(name, rawKey, new Row(0, row), 0)
+        .requireType()
+        .redisName()
+        .equals("list");
+  }
+
+  long stampOf(long revision) {
+    return present.stampOf(revision);
+  }
+
+  long revisionAt(long millis) {
+    return present.past().revisionAt(millis);
+  }
+
+  /** Whether a database had no key just before a revision. */
+  boolean wasEmptyBefore(long revision, int database) {
+    return access.seesKeyCounts && before(revision, database).keyCount() == 0;
+  }
+
+  /** The keys with a history that a flush or a swap has removed, and that the user asks about. */
+  FlushedDatabase.Count removedKeys(long revision, int database) {
+    FlushedDatabase flushed = before(revision, database);
+    return flushed.loss() == FlushedDatabase.Loss.ROUTINE
+        ? new FlushedDatabase.Count(0, false)
+        : flushed.count(
+            key ->
+                match.matches(key, present.budget())
+                    && access.mayRead.test(key)
+                    && hasHistory(revision, database, key));
+  }
+
+  private boolean hasHistory(long revision, int database, byte[] key) {
+    return !excludesKeys
+        || present.history().exclusions().floorAfter(revision - 1, database, key, present) == null;
+  }
+
+  private FlushedDatabase before(long revision, int database) {
+    Namespaces.Span span =
+        Namespaces.spans(present.past(), database, revision - 1, revision - 1).get(0);
+    return new FlushedDatabase(present, revision, database, span.namespace());
+  }
+
+  /** Notes the undos of the revisions {@code after < r <= until}. */
+  void readRewinds(long after, long until) {
+    try (Scan write = scan(after, until)) {
+      while (write.next()) {
+        if (write.isRewind()) {
+          rewound.set((int) write.keyHash() & (REWOUND_BITS - 1));
+        }
+      }
+    }
+  }
+
+  /** The writes of the revisions {@code after < r <= until}, oldest first. */
+  Scan scan(long after, long until) {
+    return new Scan(after, until);
+  }
+
+  /** Stands on one write at a time. A new scan starts before the first. */
+  final class Scan implements WriteSelector.Write, AutoCloseable {
+    private final ChangeScan changes;
+    private long changeCount;
+    private long revision;
+    private int database;
+    private int command;
+    private boolean isFlush;
+    private byte[] key = NO_KEY;
+
+    private Scan(long after, long until) {
+      changes = new ChangeScan(present, ChangeId.endOf(after), until);
+    }
+
+    boolean next() {
+      return next(0);
+    }
+
+    /** Moves to a later write, after passing some changes with little work. */
+    boolean next(int skippedCount) {
+      for (int passed = 0; changes.next(); passed++) {
+        if (++changeCount % CHANGES_A_STEP == 0) {
+          present.budget().onSteps(CHANGES_A_STEP * ReadBudget.STEPS_A_ROW);
+        }
+        if (passed >= skippedCount && tryTake()) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    private boolean tryTake() {
+      command = changes.operation();
+      isFlush = changes.isReset();
+      database = changes.database();
+      if (database == Namespaces.NO_DATABASE || operations.isHousekeeping(command)) {
+        return false;
+      }
+      revision = changes.id().revision();
+      key = isFlush ? NO_KEY : changes.key();
+      if (!purged.mayContain(key)) {
+        changes.skipPurgeCheck();
+      }
+      return isFlush || changes.isKeyAccepted(access.mayRead);
+    }
+
+    @Override
+    public List<Integer> commands() {
+      return changes.commands();
+    }
+
+    @Override
+    public Removal removal() {
+      return operations.alwaysRemoves(command) ? Removal.DELETED : Removal.in(changes);
+    }
+
+    /** Whether it has removed one key. */
+    boolean isRemoval() {
+      return !isFlush && removal() != Removal.NONE;
+    }
+
+    /** Whether it has removed a list with all its elements. */
+    boolean isDeletionOfList() {
+      if (isFlush) {
+        return hadListBefore(revision, database);
+      }
+      Row old = isRemoval() ? present.past().at(revision - 1).get(changes.rawKey()) : null;
+      return old != null && isList(changes.rawKey(), old.value());
+    }
+
+    /** Whether it has removed a key that one of the noted undos has restored. */
+    boolean isUndoneRemoval() {
+      return !rewound.isEmpty()
+          && operations.mayRemove(command)
+          && rewound.get((int) keyHash() & (REWOUND_BITS - 1))
+          && isRemoval()
+          && outcome() == MissingKeyCheck.Outcome.REWOUND;
+    }
+
+    /** What has become of the key that it has removed. */
+    MissingKeyCheck.Outcome outcome() {
+      return MissingKeyCheck.outcomeOf(changes, present, operations::isRewind);
+    }
+
+    /** The fields that it has changed in a hash, sorted. Empty if it has changed anything else. */
+    List<String> changedFields() {
+      DiffPage page = new DiffPage(MAX_FIELDS, MAX_FIELD_BYTES);
+      boolean isWhole =
+          !isFlush && new KeyChange(present, revision, key, changes.rawKey()).diff(page);
+      List<String> names = new ArrayList<>();
+      for (Change each : page.take()) {
+        byte[] name = each.name();
+        if (!isWhole
+            || !each.kind().equals("field")
+            || name == null
+            || name.length >= MAX_FIELD_BYTES) {
+          return List.of();
+        }
+        names.add(new String(name, StandardCharsets.ISO_8859_1));
+      }
+      names.sort(null);
+      return names;
+    }
+
+    /** The changes that were read so far, also those that were skipped. */
+    long changeCount() {
+      return changeCount;
+    }
+
+    long revision() {
+      return revision;
+    }
+
+    int database() {
+      return database;
+    }
+
+    @Override
+    public int command() {
+      return command;
+    }
+
+    @Override
+    public boolean isRewind() {
+      return operations.isRewind(command);
+    }
+
+    /** Whether it has replaced all keys of its database. Its key is then empty. */
+    boolean isFlush() {
+      return isFlush;
+    }
+
+    byte[] key() {
+      return key;
+    }
+
+    long keyHash() {
+      return KeyCounter.hash(key);
+    }
+
+    /** Whether the user has asked about it. */
+    boolean isAskedFor() {
+      return matches(match);
+    }
+
+    /** A flush matches every pattern. */
+    boolean matches(GlobPattern pattern) {
+      return isFlush() || pattern.matches(key, present.budget());
+    }
+
+    /** Whether an undo may be able to take it back. */
+    boolean isUndoable() {
+      return !isRewind() && (isFlush() || hasHistory(revision, database(), key));
+    }
+
+    @Override
+    public @Nullable Author author() {
+      return changes.author();
+    }
+
+    @Override
+    public Sender sender() {
+      Sender sender = changes.sender();
+      return access.seesAddresses ? sender : sender.withoutAddress();
+    }
+
+    @Override
+    public void close() {
+      changes.close();
+    }
+  }
+}

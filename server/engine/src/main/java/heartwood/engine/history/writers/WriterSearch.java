@@ -1,0 +1,346 @@
+package heartwood.engine.history.writers;
+
+import heartwood.engine.history.KeyPatterns;
+import heartwood.engine.history.writers.WriterRow.Kind;
+import heartwood.engine.keyspace.FlushedDatabase.Count;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Finds the rows of one interval. Confined to the thread of its keyspace, and used once. */
+public final class WriterSearch {
+  /** The most rows with an undo. */
+  public static final int MAX_ROWS = 32;
+
+  /** The window is read backwards in steps of about so many changes. */
+  private static final long STEP_CHANGES = 1 << 16;
+
+  private static final long UNSAMPLED_CHANGES = 100_000;
+  private static final int MAX_SKIPPED = 15;
+
+  /** A window without a baseline is halved if it was busy so long, with so many writes. */
+  private static final long MIN_HALVED_MILLIS = 5000;
+
+  private static final long MIN_HALVED_WRITES = 200;
+
+  /** So many flushes of a database in the baseline make another one routine. */
+  private static final int ROUTINE_FLUSHES = 3;
+
+  /**
+   * @param rows those with an undo, ordered by their keys, and then the others
+   * @param moreCount the further rows with an undo, which were left out
+   * @param middle if the window has no baseline, the writes after this revision were compared with
+   *     those before; otherwise 0
+   */
+  public record Result(Window window, List<WriterRow> rows, int moreCount, long middle) {}
+
+  private record FlushId(long revision, int database) {}
+
+  private final WriteLog log;
+  private final long maxChanges;
+  private final KeyPatterns patterns = new KeyPatterns();
+  private final Map<FlushId, Count> flushedKeys = new HashMap<>();
+  private final DeletionRows deletionRows;
+  private long changeCount;
+  private boolean hasRewind;
+
+  /** About the writes that the user asks about. */
+  private long askedCount;
+
+  /**
+   * @param maxChanges limits the interval. The baseline gets half as many
+   */
+  public WriterSearch(WriteLog log, long maxChanges) {
+    this.log = log;
+    this.maxChanges = maxChanges;
+    deletionRows = new DeletionRows(log);
+  }
+
+  /**
+   * @param from not below the horizon
+   * @param rowCount the most rows with an undo, up to {@link #MAX_ROWS}
+   */
+  public Result find(long from, long fromMillis, long until, long untilMillis, int rowCount) {
+    Window window = learn(from, fromMillis, until, untilMillis);
+    long after = Math.min(window.baseline(), DeletionRows.contextBefore(window.from(), log));
+    List<RowSelector> deletions = deletionRows.find(after, until, window);
+    if (hasRewind) {
+      log.readRewinds(window.baseline(), until);
+    }
+    long writeCount = askedCount - deletions.stream().mapToLong(each -> each.guessedKeyCount).sum();
+    Survey survey =
+        new Survey(log, window, patterns, Math.max(writeCount, askedCount / 16), deletions);
+    long middle = middleOf(survey);
+    List<Proposal> proposals = propose(survey);
+    if (middle > 0) {
+      Window later = window.withBaselineUpTo(middle, log.stampOf(middle));
+      proposals =
+          withEarlier(
+              propose(new Survey(log, later, patterns, survey.all.count, deletions)),
+              proposals,
+              survey,
+              middle);
+    }
+    proposals.removeIf(
+        each -> each.selector().kind == Kind.GROUP && deletionRows.isWidenedBy(each.selector()));
+    List<RowSelector> selectors = new ArrayList<>(deletions);
+    survey.flushes.stream()
+        .filter(each -> survey.earlierFlushCounts[each.database()] < ROUTINE_FLUSHES)
+        .forEach(each -> proposeFlush(each, selectors));
+    proposals.forEach(each -> selectors.add(each.selector()));
+    selectors.sort(Comparator.comparingLong(each -> -each.guessedKeyCount));
+    List<RowSelector> counted = selectors.subList(0, Math.min(MAX_ROWS, selectors.size()));
+    proposals.stream()
+        .filter(each -> counted.contains(each.selector()))
+        .forEach(each -> each.narrowing().run());
+    survey.flushes.forEach(this::keysOf);
+    Result result = list(window, survey.groups, counted, rowCount);
+    return new Result(
+        window, result.rows, result.moreCount + selectors.size() - counted.size(), middle);
+  }
+
+  /**
+   * Finds only the flushes and the mass deletions that reach into an interval. It needs no
+   * baseline, and follows a deletion beyond both ends.
+   */
+  public Result findDeletions(long from, long fromMillis, long until, int rowCount) {
+    List<RowSelector> selectors = new ArrayList<>();
+    try (WriteLog.Scan write = log.scan(from, until)) {
+      while (write.next() && write.changeCount() <= maxChanges) {
+        if (write.isFlush() && write.isUndoable() && selectors.size() < MAX_ROWS) {
+          proposeFlush(
+              new Survey.Flush(write.revision(), write.database(), write.sender()), selectors);
+        } else if (!write.isFlush()) {
+          patterns.of(write.key());
+          deletionRows.probe(write, 1);
+        }
+      }
+      changeCount = write.changeCount();
+    }
+    if (changeCount > maxChanges) {
+      return new Result(
+          new Window(until, fromMillis, until, fromMillis, until, 0, 0, false, true),
+          List.of(),
+          0,
+          0);
+    }
+    Window window =
+        new Window(from, fromMillis, from, fromMillis, until, 0, changeCount, false, false);
+    selectors.addAll(
+        deletionRows.find(
+            DeletionRows.contextBefore(from, log), DeletionRows.contextAfter(until, log), window));
+    patterns.fix();
+    Result result = list(window, new Groups(log, patterns), selectors, rowCount);
+    List<WriterRow> rows =
+        result.rows.stream()
+            .filter(each -> each.selector() != null || each.kind() == Kind.UNDONE)
+            .toList();
+    return new Result(window, rows, result.moreCount, 0);
+  }
+
+  private Result list(Window window, Groups groups, List<RowSelector> selectors, int rowCount) {
+    List<WriterRow> rows = selectors.stream().map(WriterRow::new).toList();
+    SteadyRows steady = new SteadyRows(log.operations);
+    count(window, groups, selectors, rows, steady);
+    List<WriterRow> standing = new ArrayList<>();
+    for (WriterRow row : rows) {
+      if (row.isUndone()) {
+        steady.undoneOf(row.database()).addAll(row);
+      } else if (row.kind() != Kind.CONNECTION || row.keyCount() >= BusyConnections.MIN_KEYS) {
+        standing.add(row);
+      } else if (row.writeCount() > 0) {
+        steady.restOf(row.database()).addAll(row);
+      }
+    }
+    standing.removeIf(row -> row.writeCount() == 0);
+    standing.sort(
+        Comparator.comparingLong(WriterRow::keyCount)
+            .thenComparingLong(WriterRow::firstRevision)
+            .reversed());
+    List<WriterRow> shown =
+        new ArrayList<>(standing.subList(0, Math.min(rowCount, standing.size())));
+    int moreCount = standing.size() - shown.size();
+    shown.addAll(steady.finish());
+    return new Result(window, shown, moreCount, 0);
+  }
+
+  /** The first pass. It learns the patterns, and finds how far back the limit reaches. */
+  private Window learn(long asked, long askedMillis, long until, long untilMillis) {
+    long from = learnBackwards(asked, until, maxChanges);
+    long fromMillis = from == asked ? askedMillis : log.stampOf(from);
+    long intervalCount = changeCount;
+    long lengthMillis = untilMillis - fromMillis;
+    long wanted = Math.min(from, log.revisionAt(fromMillis - lengthMillis - 1));
+    long baseline = learnBackwards(Math.max(wanted, log.horizon()), from, (maxChanges - 1) / 2 + 1);
+    patterns.fix();
+
+    long baselineCount = changeCount - intervalCount;
+    long baselineMillis = baseline == wanted ? fromMillis - lengthMillis : log.stampOf(baseline);
+    // A baseline without changes counts if the cluster was idle, and not if it did not exist.
+    boolean hasBaseline =
+        4 * (fromMillis - baselineMillis) >= lengthMillis
+            && (baselineCount > 0 || hasWritesUpTo(baseline));
+    return new Window(
+        baseline,
+        baselineMillis,
+        from,
+        fromMillis,
+        until,
+        baselineCount,
+        intervalCount,
+        hasBaseline,
+        from != asked);
+  }
+
+  /** Returns the revision down to which it has read all changes. */
+  private long learnBackwards(long lowest, long highest, long limit) {
+    long stepChanges = Math.min(STEP_CHANGES, limit / 16);
+    long changesLeft = limit;
+    long reached = highest;
+    long step = 1;
+    while (reached > lowest) {
+      long after = Math.max(lowest, reached - step);
+      try (WriteLog.Scan write = log.scan(after, reached)) {
+        for (int skipped = 0; write.next(skipped); skipped = drawSkipped(write)) {
+          if (write.changeCount() > changesLeft && changesLeft < limit) {
+            return reached;
+          } else if (!write.isFlush() && write.isAskedFor()) {
+            askedCount += 1 + skipped;
+            patterns.of(write.key());
+            deletionRows.probe(write, 1 + skipped);
+            hasRewind |= write.isRewind();
+          }
+        }
+        changesLeft -= write.changeCount();
+        changeCount += write.changeCount();
+        step = write.changeCount() <= stepChanges ? 2 * step : Math.max(1, step / 2);
+      }
+      reached = after;
+      if (changesLeft <= 0) {
+        break;
+      }
+    }
+    return reached;
+  }
+
+  /** A long window is learned from a sample. Its gaps vary, because traffic may be periodic. */
+  private int drawSkipped(WriteLog.Scan write) {
+    long readCount = changeCount + write.changeCount();
+    return readCount < UNSAMPLED_CHANGES ? 0 : (int) KeyCounter.mix(readCount) & MAX_SKIPPED;
+  }
+
+  private boolean hasWritesUpTo(long revision) {
+    if (revision <= log.horizon()) {
+      return false;
+    }
+    try (WriteLog.Scan write = log.scan(log.horizon(), revision)) {
+      return write.next();
+    }
+  }
+
+  /** The revision that halves a window without a baseline; 0 if there is no need or too little. */
+  private static long middleOf(Survey survey) {
+    boolean isEnough =
+        survey.all.count >= MIN_HALVED_WRITES && survey.slices.busyMillis() >= MIN_HALVED_MILLIS;
+    long middle = isEnough && !survey.window.hasBaseline() ? survey.slices.middleRevision() : 0;
+    return middle > survey.window.from() && middle < survey.all.lastRevision ? middle : 0;
+  }
+
+  /**
+   * Adds what began in the first half, and does not look like the application's own work. That goes
+   * on until the end, and its connections last long.
+   */
+  private static List<Proposal> withEarlier(
+      List<Proposal> later, List<Proposal> all, Survey survey, long middle) {
+    List<Proposal> proposals = new ArrayList<>(later);
+    for (Proposal each : all) {
+      RowSelector selector = each.selector();
+      boolean isBrief = survey.slices.partOf(each.run()) <= 0.25;
+      boolean standsOut =
+          switch (selector.kind) {
+            case CONNECTION ->
+                isBrief
+                    && later.stream()
+                        .noneMatch(other -> other.run().firstRevision == each.run().firstRevision);
+            case GROUP -> isBrief || survey.slices.partAfter(each.run()) >= 0.1;
+            default -> true;
+          };
+      if (standsOut && each.run().firstRevision <= middle) {
+        proposals.add(each);
+      }
+    }
+    return proposals;
+  }
+
+  private static List<Proposal> propose(Survey survey) {
+    List<Proposal> writers = new ArrayList<>(NewWriters.find(survey));
+    writers.addAll(BusyConnections.find(survey, List.copyOf(writers)));
+    List<Proposal> proposals = new ArrayList<>(NewGroups.find(survey, writers));
+    proposals.addAll(writers);
+    return proposals;
+  }
+
+  private void proposeFlush(Survey.Flush flush, List<RowSelector> selectors) {
+    long keyCount = keysOf(flush).keys();
+    if (keyCount > 0) {
+      RowSelector selector =
+          new RowSelector(Kind.FLUSH, flush.database(), keyCount, log, flush.revision());
+      selector.highestRevision = flush.revision();
+      selector.addConnections(List.of(flush.sender()));
+      selectors.add(selector);
+    }
+  }
+
+  private Count keysOf(Survey.Flush flush) {
+    return flushedKeys.computeIfAbsent(
+        new FlushId(flush.revision(), flush.database()),
+        each -> log.removedKeys(each.revision, each.database));
+  }
+
+  /** The last pass. It gives each write to all rows that select it, or else to a steady one. */
+  private void count(
+      Window window,
+      Groups groups,
+      List<RowSelector> selectors,
+      List<WriterRow> rows,
+      SteadyRows steady) {
+    long after = window.from();
+    long to = window.until();
+    for (RowSelector each : selectors) {
+      after = Math.min(after, each.lowestRevision - 1);
+      to = each.kind == Kind.DELETION ? Math.max(to, each.highestRevision) : to;
+    }
+    try (WriteLog.Scan write = log.scan(after, to)) {
+      while (write.next()) {
+        if (write.isAskedFor()
+            && !tryCount(write, groups, selectors, rows)
+            && write.revision() > window.from()) {
+          Group group = groups.of(write);
+          (write.isUndoneRemoval() ? steady.undoneOf(group.database) : steady.of(group))
+              .add(write, group);
+        }
+      }
+    }
+  }
+
+  private boolean tryCount(
+      WriteLog.Scan write, Groups groups, List<RowSelector> selectors, List<WriterRow> rows) {
+    boolean isTaken = false;
+    for (int i = 0; i < selectors.size(); i++) {
+      if (selectors.get(i).takes(write)
+          && write.isUndoable()
+          && (selectors.get(i).kind == Kind.DELETION || !write.isUndoneRemoval())) {
+        isTaken = true;
+        rows.get(i).add(write, groups.of(write));
+        rows.get(i).inspect(write, log);
+        if (write.isFlush()) {
+          FlushId flush = new FlushId(write.revision(), write.database());
+          rows.get(i).addFlushedKeys(flushedKeys.getOrDefault(flush, new Count(0, false)));
+        }
+      }
+    }
+    return isTaken;
+  }
+}

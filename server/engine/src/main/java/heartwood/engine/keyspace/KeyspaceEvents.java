@@ -1,0 +1,135 @@
+package heartwood.engine.keyspace;
+
+import heartwood.engine.keyspace.event.KeyspaceEvent;
+import heartwood.engine.keyspace.event.NotificationClass;
+import heartwood.storage.ReadTxn;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the events that the commands of a revision emit for subscribers. The listener receives
+ * them when the revision is committed, and never if it is discarded. Confined to the thread of its
+ * keyspace.
+ *
+ * <p>Commands call {@link #ofKey} with Redis' name of the event, after they have changed the key.
+ * PUBLISH inside a transaction or a script calls {@link #publish}. Nothing is collected while there
+ * is no listener, for example while a node applies old entries after its start.
+ */
+public final class KeyspaceEvents {
+  /**
+   * The memory for the keyspace notifications of one revision. Nodes may collect different ones, so
+   * these cannot count against the command's budget.
+   */
+  private static final long MAX_KEY_EVENT_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  private static final int EVENT_BYTES = 64;
+
+  private final Keyspace keyspace;
+  private long keyEventBytes;
+  private Set<NotificationClass> wanted = EnumSet.noneOf(NotificationClass.class);
+  private KeyspaceEvent.@Nullable Listener listener;
+  private List<KeyspaceEvent> events = new ArrayList<>();
+  private @Nullable NotificationFlags shared;
+  private @Nullable NotificationFlags sharedBefore;
+
+  KeyspaceEvents(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  /** Sets the listener for the events of committed revisions, or null for none. */
+  public void listener(KeyspaceEvent.@Nullable Listener newListener) {
+    listener = newListener;
+  }
+
+  /** Chooses the classes of key events that are collected. Published messages always are. */
+  public void want(Set<NotificationClass> kinds) {
+    wanted = kinds;
+  }
+
+  /** The value of {@code notify-keyspace-events} that all nodes share; null: none was ever set. */
+  public @Nullable NotificationFlags shared() {
+    return shared;
+  }
+
+  void load(ReadTxn txn) {
+    shared = NotificationFlags.read(txn);
+    sharedBefore = shared;
+  }
+
+  void share(NotificationFlags flags) {
+    shared = flags;
+  }
+
+  /** Records an event for a key. */
+  public void ofKey(NotificationClass kind, String name, KeyEntry entry) {
+    if (isWanted(kind)) {
+      ofKey(kind, name, keyspace.databases().numberOf(entry.counts), entry.key);
+    }
+  }
+
+  /**
+   * Records that a command has given a key a whole new value.
+   *
+   * @param former the type of its last value; null if it had none
+   */
+  public void ofReplaced(KeyEntry entry, @Nullable KeyType former) {
+    if (former != null && entry.exists()) {
+      ofKey(NotificationClass.OVERWRITTEN, "overwritten", entry);
+      if (former != entry.type()) {
+        ofKey(NotificationClass.TYPE_CHANGED, "type_changed", entry);
+      }
+    }
+  }
+
+  private boolean isWanted(NotificationClass kind) {
+    keyspace.beforeChange(); // Another node may want the event, even if this one does not.
+    return listener != null && wanted.contains(kind);
+  }
+
+  /** Records an event for a key of the selected database. */
+  public void ofKey(NotificationClass kind, String name, byte[] key) {
+    ofKey(kind, name, keyspace.databases().selected(), key);
+  }
+
+  /** Records an event for a key of the given database. */
+  public void ofKey(NotificationClass kind, String name, int database, byte[] key) {
+    if (isWanted(kind) && keyEventBytes <= MAX_KEY_EVENT_BYTES) {
+      keyEventBytes += EVENT_BYTES + key.length;
+      events.add(new KeyspaceEvent.OfKey(kind, name, database, key));
+      if (keyEventBytes > MAX_KEY_EVENT_BYTES) {
+        events.add(new KeyspaceEvent.Overflow());
+      }
+    }
+  }
+
+  /** Publishes a message when the revision is committed. The arrays must not change afterwards. */
+  public void publish(boolean isSharded, byte[] channel, byte[] message) {
+    keyspace.meter().hold((long) EVENT_BYTES + channel.length + message.length);
+    if (listener != null) {
+      events.add(new KeyspaceEvent.Published(isSharded, channel, message));
+    }
+  }
+
+  void keep() {
+    sharedBefore = shared;
+    keyEventBytes = 0;
+    KeyspaceEvent.Listener present = listener;
+    if (events.isEmpty()) {
+      return;
+    }
+    List<KeyspaceEvent> committed = events;
+    events = new ArrayList<>();
+    if (present != null) {
+      present.onCommitted(committed);
+    }
+  }
+
+  void discard() {
+    shared = sharedBefore;
+    keyEventBytes = 0;
+    events.clear();
+  }
+}

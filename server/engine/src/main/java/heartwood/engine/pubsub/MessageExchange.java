@@ -1,0 +1,218 @@
+package heartwood.engine.pubsub;
+
+import heartwood.engine.keyspace.limit.KeptMemory;
+import heartwood.engine.keyspace.limit.LongReadException;
+import heartwood.engine.pubsub.PubSubRequest.Place;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Brings messages to the subscribers of all nodes, and counts them. Confined to the apply thread,
+ * except for the methods that say "any thread".
+ *
+ * <p>A node answers each message at once, and adds to its answer whether it is behind. Publishers
+ * then wait, and the leader polls until no node is behind. A delayed answer would slow them too.
+ * But the leader could not tell that from a frozen peer, which it must not wait for.
+ */
+public final class MessageExchange {
+  private static final int MANY_NAMES = 1000;
+
+  /** The other nodes of the cluster. */
+  public interface OtherNodes {
+    /**
+     * Sends a request to all other nodes, after any earlier requests. Never blocks.
+     *
+     * @param onAnswers gets the sum of the answers, on the apply thread. A node that cannot be
+     *     reached, or does not answer soon, is left out
+     */
+    void broadcast(PubSubRequest request, Consumer<SubscriberCounts> onAnswers);
+
+    /** Whether this node is the only member. */
+    default boolean areNone() {
+      return false;
+    }
+  }
+
+  private static final OtherNodes NONE =
+      (request, onAnswers) -> onAnswers.accept(new SubscriberCounts());
+
+  private final SubscriberRegistry registry;
+  private final MessageInbox inbox;
+  private final UncertainMessages uncertain;
+  private final MessagePace pace;
+  private final LongSupplier leaderTerm;
+  private OtherNodes others = NONE;
+  private long term;
+  private long lastNumber;
+  private boolean isPolling;
+
+  /**
+   * @param leaderTerm the term in which this node leads, or 0 if it does not
+   * @param kept counts all that this node's clients keep
+   * @param repliesZero whether {@code publish-uncertain} is {@code zero}
+   */
+  public MessageExchange(
+      LongSupplier leaderTerm,
+      KeptMemory kept,
+      BooleanSupplier repliesZero,
+      LongSupplier clockNanos) {
+    this.uncertain = new UncertainMessages(repliesZero);
+    this.registry = SubscriberRegistry.within(kept);
+    this.inbox = new MessageInbox(registry, clockNanos);
+    this.pace = new MessagePace(clockNanos, () -> leaderTerm.getAsLong() > 0);
+    this.leaderTerm = leaderTerm;
+  }
+
+  /** Connects this node with the others. Must be called before the first request. */
+  public void attachTo(OtherNodes newOthers) {
+    others = newOthers;
+  }
+
+  /** The subscribers of this node. Any thread. */
+  public SubscriberRegistry registry() {
+    return registry;
+  }
+
+  /** Any thread. */
+  public UncertainMessages uncertain() {
+    return uncertain;
+  }
+
+  /** Any thread. */
+  public MessagePace pace() {
+    return pace;
+  }
+
+  /** How many published messages this node has dropped, or has never got. Any thread. */
+  public long missedCount() {
+    return inbox.missedCount();
+  }
+
+  /** Whether this node leads, and so may give messages their order. */
+  public boolean mayPublish() {
+    return leaderTerm.getAsLong() > 0;
+  }
+
+  /**
+   * Sends a request to all nodes, this one included. A message gets its number and is delivered.
+   *
+   * @param revision the last one that this node has applied
+   * @param onAnswers gets the sum of all answers, on the apply thread
+   */
+  public void broadcast(
+      PubSubRequest request, long revision, Consumer<SubscriberCounts> onAnswers) {
+    PubSubRequest placed = request.isMessage() ? request.at(nextPlace(revision)) : request;
+    SubscriberCounts sum = answer(placed);
+    inbox.advanceTo(revision);
+    others.broadcast(
+        placed,
+        answers -> {
+          sum.addAll(answers);
+          if (placed.isMessage()) {
+            pace.onCounted(sum.receiverCount());
+            pace.setOthersBehind(answers.isBehind());
+          }
+          onAnswers.accept(sum);
+        });
+  }
+
+  /** Whether only a {@link #poll} can end the wait of publishers. Any thread. */
+  public boolean needsPoll() {
+    return pace.areOthersBehind();
+  }
+
+  /** Asks the other nodes whether they are still behind, unless that request is in flight. */
+  public void poll() {
+    if (!isPolling) {
+      isPolling = true;
+      others.broadcast(
+          PubSubRequest.POLL,
+          answers -> {
+            isPolling = false;
+            pace.setOthersBehind(answers.isBehind());
+          });
+    }
+  }
+
+  /** Whether there is no other node to ask. */
+  public boolean isAlone() {
+    return others.areNone();
+  }
+
+  /** Like {@link #broadcast}, for a node that {@link #isAlone}. */
+  public SubscriberCounts runAlone(PubSubRequest request, long revision) {
+    SubscriberCounts counts =
+        answer(request.isMessage() ? request.at(nextPlace(revision)) : request);
+    inbox.advanceTo(revision);
+    if (request.isMessage()) {
+      pace.onCounted(counts.receiverCount());
+    }
+    return counts;
+  }
+
+  /** Whether answering a request takes long, so that it should not run on the apply thread. */
+  public boolean isLarge(PubSubRequest request) {
+    int nameCount =
+        switch (request.kind()) {
+          case PUBLISH, SPUBLISH, SCRIPTS -> 0;
+          case NUMSUB, SHARDNUMSUB -> request.words().size();
+          case CHANNELS -> registry.nameCount(ChannelKind.CHANNEL);
+          case SHARDCHANNELS -> registry.nameCount(ChannelKind.SHARD);
+          case PATTERNS -> registry.nameCount(ChannelKind.PATTERN);
+        };
+    return nameCount > MANY_NAMES;
+  }
+
+  /** Sends a request that is no message, and only to the other nodes. */
+  public void sendToOthers(PubSubRequest request, Consumer<SubscriberCounts> onAnswers) {
+    others.broadcast(request, onAnswers);
+  }
+
+  private Place nextPlace(long revision) {
+    long present = leaderTerm.getAsLong();
+    if (present > 0 && present != term) {
+      term = present;
+      lastNumber = 0;
+    }
+    return new Place(term, ++lastNumber, revision);
+  }
+
+  /**
+   * Answers the leader's request. A message is queued for {@link #deliver}, and its subscribers
+   * count only if that succeeds. Any thread.
+   */
+  public SubscriberCounts answer(PubSubRequest request) {
+    SubscriberCounts counts;
+    try {
+      counts = request.answer(registry);
+    } catch (LongReadException e) {
+      return SubscriberCounts.givenUp();
+    }
+    Place place = request.place();
+    if (place != null) {
+      counts =
+          switch (inbox.offer(place, request.message())) {
+            case QUEUED -> counts;
+            case OUT_OF_ORDER -> counts.asMissed();
+            case FULL -> new SubscriberCounts();
+          };
+    }
+    // In other answers, the mark could be taken for a channel.
+    boolean mayMark = place != null || request.equals(PubSubRequest.POLL);
+    if (mayMark && (pace.isBehind() || inbox.isBehind())) {
+      counts.markBehind();
+    }
+    return counts;
+  }
+
+  /** Delivers the queued messages whose revisions this node has reached. */
+  public void deliver() {
+    inbox.deliver();
+  }
+
+  /** This node has applied a revision, and all before it. */
+  public void advanceTo(long revision) {
+    inbox.advanceTo(revision);
+  }
+}

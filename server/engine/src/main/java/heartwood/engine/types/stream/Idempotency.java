@@ -1,0 +1,63 @@
+package heartwood.engine.types.stream;
+
+import com.dynatrace.hash4j.hashing.HashValue128;
+import com.dynatrace.hash4j.hashing.Hashing;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandException;
+import java.nio.ByteBuffer;
+
+/**
+ * The option IDMP or IDMPAUTO of XADD. Immutable.
+ *
+ * @param producerAt the argument that names the producer
+ * @param isAutomatic whether the idempotent id follows from the entry; if not, it is the argument
+ *     after the producer
+ */
+record Idempotency(int producerAt, boolean isAutomatic) {
+  static boolean isAt(Arguments args, int option) {
+    int left = args.count() - option - 1;
+    return (args.is(option, "idmpauto") && left >= 1) || (args.is(option, "idmp") && left >= 2);
+  }
+
+  static Idempotency parse(Arguments args, int option) {
+    boolean isAutomatic = args.is(option, "idmpauto");
+    String requires =
+        "ERR syntax error, " + (isAutomatic ? "IDMPAUTO" : "IDMP") + " requires a non-empty ";
+    if (args.length(option + 1) == 0) {
+      throw new CommandException(requires + "producer ID");
+    }
+    if (!isAutomatic && args.length(option + 2) == 0) {
+      throw new CommandException(requires + "idempotent ID");
+    }
+    return new Idempotency(option + 1, isAutomatic);
+  }
+
+  int lastArgument() {
+    return isAutomatic ? producerAt : producerAt + 1;
+  }
+
+  byte[] producer(Arguments args) {
+    return args.bytes(producerAt);
+  }
+
+  /** An automatic id is the sum of the hashes of all fields, so their order does not matter. */
+  byte[] id(Arguments args, int firstField) {
+    if (!isAutomatic) {
+      return args.bytes(producerAt + 1);
+    }
+    long high = 0;
+    long low = 0;
+    for (int i = firstField; i < args.count(); i += 2) {
+      HashValue128 hash =
+          Hashing.xxh3_128()
+              .hashStream()
+              .putInt(args.length(i))
+              .putBytes(args.array(), args.offset(i), args.length(i))
+              .putBytes(args.array(), args.offset(i + 1), args.length(i + 1))
+              .get();
+      high += hash.getMostSignificantBits();
+      low += hash.getLeastSignificantBits();
+    }
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).array();
+  }
+}

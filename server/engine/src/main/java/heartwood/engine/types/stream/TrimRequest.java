@@ -1,0 +1,164 @@
+package heartwood.engine.types.stream;
+
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Errors;
+import heartwood.engine.command.Numbers;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.version.Feature;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of XADD and XTRIM: {@code MAXLEN | MINID [= | ~] threshold [LIMIT count]}, {@code
+ * KEEPREF | DELREF | ACKED}, and for XADD also NOMKSTREAM, IDMP and IDMPAUTO. Immutable.
+ *
+ * @param isTrimming whether there is a threshold
+ * @param maxLength the maximum number of entries to keep
+ * @param minId the lowest id to keep
+ * @param limit how many entries to remove at most; 0: no limit; negative: the usual one
+ * @param end the argument after the options
+ */
+record TrimRequest(
+    boolean isTrimming,
+    long maxLength,
+    StreamId minId,
+    boolean isApproximate,
+    long limit,
+    StreamReferences.Policy policy,
+    boolean mayCreate,
+    @Nullable Idempotency idempotency,
+    int end) {
+
+  /** Without LIMIT, Redis removes at most this many blocks at a time. */
+  private static final long USUAL_LIMIT_BLOCKS = 100;
+
+  private static final long NOT_GIVEN = -1;
+
+  static TrimRequest parse(Arguments args, boolean isAdding, Keyspace keyspace) {
+    StreamReferences.Policy policy = null;
+    Idempotency idempotency = null;
+    long maxLength = Long.MAX_VALUE;
+    StreamId minId = StreamId.ZERO;
+    boolean isTrimming = false;
+    boolean isApproximate = false;
+    boolean mayCreate = true;
+    long limit = NOT_GIVEN;
+    int i = 2;
+    for (; i < args.count(); i++) {
+      boolean hasNext = i + 1 < args.count();
+      if (hasNext && (args.is(i, "maxlen") || args.is(i, "minid"))) {
+        if (isTrimming) {
+          throw new CommandException(
+              "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
+        }
+        boolean isLength = args.is(i, "maxlen");
+        i++;
+        if (i + 1 < args.count() && (args.is(i, "~") || args.is(i, "="))) {
+          isApproximate = args.is(i, "~");
+          i++;
+        }
+        if (isLength) {
+          maxLength = requirePositive(args, i, "MAXLEN");
+        } else {
+          minId = StreamIds.require(args, i);
+        }
+        isTrimming = true;
+      } else if (hasNext && args.is(i, "limit")) {
+        limit = requirePositive(args, ++i, "LIMIT");
+      } else if (isAdding && args.is(i, "nomkstream")) {
+        mayCreate = false;
+      } else if (keyspace.has(Feature.REDIS_8_OPTIONS)
+          && policy == null
+          && policyAt(args, i) != null) {
+        policy = policyAt(args, i);
+      } else if (keyspace.has(Feature.REDIS_8_OPTIONS) && isAdding && Idempotency.isAt(args, i)) {
+        if (idempotency != null) {
+          throw new CommandException("ERR syntax error, IDMP/IDMPAUTO specified multiple times");
+        }
+        idempotency = Idempotency.parse(args, i);
+        i = idempotency.lastArgument();
+      } else if (isAdding) {
+        if (keyspace.has(Feature.REDIS_8_OPTIONS)) {
+          requireId(args, i, idempotency != null);
+        }
+        break;
+      } else {
+        throw Errors.syntax();
+      }
+    }
+    requireConsistent(isAdding, isTrimming, isApproximate, limit);
+    return new TrimRequest(
+        isTrimming,
+        maxLength,
+        minId,
+        isApproximate,
+        limit,
+        policy == null ? StreamReferences.Policy.KEEPREF : policy,
+        mayCreate,
+        idempotency,
+        i);
+  }
+
+  /** The policy that an argument names, or null. */
+  static StreamReferences.@Nullable Policy policyAt(Arguments args, int argument) {
+    if (args.is(argument, "keepref")) {
+      return StreamReferences.Policy.KEEPREF;
+    }
+    if (args.is(argument, "delref")) {
+      return StreamReferences.Policy.DELREF;
+    }
+    return args.is(argument, "acked") ? StreamReferences.Policy.ACKED : null;
+  }
+
+  /** Redis checks the id of XADD before it checks that the options fit together. */
+  private static void requireId(Arguments args, int argument, boolean mustBeAutomatic) {
+    if (args.is(argument, "*")) {
+      return;
+    }
+    if (StreamIds.timeOnly(args, argument) == null) {
+      StreamIds.require(args, argument);
+    }
+    if (mustBeAutomatic) {
+      throw new CommandException(
+          "ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs");
+    }
+  }
+
+  private static long requirePositive(Arguments args, int argument, String option) {
+    long value = Numbers.requireLong(args, argument);
+    if (value < 0) {
+      throw new CommandException("ERR The " + option + " argument must be >= 0.");
+    }
+    return value;
+  }
+
+  private static void requireConsistent(
+      boolean isAdding, boolean isTrimming, boolean isApproximate, long limit) {
+    if (limit > 0 && !isTrimming) {
+      throw new CommandException(
+          "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy");
+    }
+    if (!isAdding && !isTrimming) {
+      throw new CommandException("ERR syntax error, XTRIM must be called with a trimming strategy");
+    }
+    if (limit != NOT_GIVEN && !isApproximate) {
+      throw new CommandException(
+          "ERR syntax error, LIMIT cannot be used without the special ~ option");
+    }
+  }
+
+  /** Removes old entries and returns how many. */
+  long apply(StreamValue stream, Keyspace keyspace) {
+    if (!isTrimming) {
+      return 0;
+    }
+    long most = limit == NOT_GIVEN ? USUAL_LIMIT_BLOCKS * stream.blockSize() : limit;
+    if (policy != StreamReferences.Policy.KEEPREF) { // As in Redis, ~ then only brings the limit.
+      return new StreamReferences(keyspace, stream)
+          .trim(maxLength, minId, isApproximate ? most : 0, policy);
+    }
+    return isApproximate
+        ? stream.trimBlocks(maxLength, minId, most)
+        : stream.trim(maxLength, minId);
+  }
+}

@@ -1,0 +1,58 @@
+package heartwood.engine.types.string;
+
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandException;
+import java.util.Arrays;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** A condition of SET and DELEX on the current string. Its operand is the next argument. */
+enum StringCondition {
+  IFEQ,
+  IFNE,
+  /** The {@link StringDigest} is equal. */
+  IFDEQ,
+  IFDNE;
+
+  /** The condition that an argument names, or null. */
+  static @Nullable StringCondition named(Arguments args, int argument) {
+    for (StringCondition each : values()) {
+      if (args.is(argument, each.name().toLowerCase(Locale.ROOT))) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** A missing key is equal to nothing. */
+  boolean isMet(StringValue string, Arguments args, int operand) {
+    boolean isEqual =
+        string.exists()
+            && ((this == IFEQ || this == IFNE)
+                ? hasBytes(string, args, operand)
+                : hasDigest(string, args, operand));
+    return isEqual == (this == IFEQ || this == IFDEQ);
+  }
+
+  private static boolean hasBytes(StringValue string, Arguments args, int operand) {
+    if (string.length() != args.length(operand)) {
+      return false;
+    }
+    for (int from = 0; from < string.length(); from += StringValue.PAGE_BYTES) {
+      byte[] page = string.page(from);
+      int offset = args.offset(operand) + from;
+      if (!Arrays.equals(page, 0, page.length, args.array(), offset, offset + page.length)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean hasDigest(StringValue string, Arguments args, int operand) {
+    if (args.length(operand) != StringDigest.DIGITS) {
+      throw new CommandException(
+          "ERR must be exactly " + StringDigest.DIGITS + " hexadecimal characters");
+    }
+    return args.is(operand, StringDigest.of(string));
+  }
+}

@@ -1,0 +1,5 @@
+/** Unicode tables that are the same on every JDK. Thread-safe. */
+@NullMarked
+package heartwood.engine.unicode;
+
+import org.jspecify.annotations.NullMarked;

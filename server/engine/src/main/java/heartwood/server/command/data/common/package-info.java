@@ -1,5 +1,0 @@
-/** Helpers that several families of commands share. They know no family. */
-@NullMarked
-package heartwood.server.command.data.common;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The internal commands that identify the sender of a write, for client-side caching. {@link
- * heartwood.server.tracking} has the clients and their keys.
- */
-@NullMarked
-package heartwood.server.command.tracking;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * What a revision tells others: notifications, changed keys, destructive writes and inner commands.
- * None of it is stored, and it knows no rows. The thread of the keyspace collects it. Begin with
- * {@code KeyspaceEvent}.
- */
-@NullMarked
-package heartwood.server.keyspace.event;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Limits on the work of one read or revision, and the exceptions that end it. They know no rows.
- * Begin with {@code ReadBudget}. Confined to the thread of the keyspace.
- */
-@NullMarked
-package heartwood.server.keyspace.limit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The rows of scripts and function libraries. They know no Lua. Begin with {@code ScriptBodies}.
- * Confined to the thread of the keyspace.
- */
-@NullMarked
-package heartwood.server.keyspace.script;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The FT commands: their arguments, rights and replies. Begin with {@code SearchCommands}. Confined
- * to the thread of the keyspace.
- */
-@NullMarked
-package heartwood.server.search.command;
-
-import org.jspecify.annotations.NullMarked;

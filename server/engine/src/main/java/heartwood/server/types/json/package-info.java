@@ -1,8 +1,0 @@
-/**
- * JSON documents. Begin with {@code JsonType}. The package {@code value} stores them. Confined to
- * the thread of the keyspace.
- */
-@NullMarked
-package heartwood.server.types.json;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Lists. Begin with {@code ListValue} and {@code ListCommands}. Confined to the thread of the
- * keyspace.
- */
-@NullMarked
-package heartwood.server.types.list;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Sets. Begin with {@code SetValue} and {@code SetCommands}. Confined to the thread of the
- * keyspace.
- */
-@NullMarked
-package heartwood.server.types.set;
-
-import org.jspecify.annotations.NullMarked;

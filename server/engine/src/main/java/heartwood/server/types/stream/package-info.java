@@ -1,8 +1,0 @@
-/**
- * Streams and their consumer groups. Begin with {@code StreamValue}, {@code StreamLayout} and
- * {@code StreamCommands}. Confined to the thread of the keyspace.
- */
-@NullMarked
-package heartwood.server.types.stream;
-
-import org.jspecify.annotations.NullMarked;

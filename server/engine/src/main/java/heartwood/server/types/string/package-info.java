@@ -1,8 +1,0 @@
-/**
- * Strings, counters and bitmaps. Begin with {@code StringValue} and {@code StringCommands}.
- * Confined to the thread of the keyspace.
- */
-@NullMarked
-package heartwood.server.types.string;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package heartwood.server.types.zset;
-
-/**
- * A member of a sorted set. The caller must not change the array.
- *
- * @param score not NaN
- */
-public record ScoredMember(byte[] member, double score) {}

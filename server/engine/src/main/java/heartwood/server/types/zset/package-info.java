@@ -1,8 +1,0 @@
-/**
- * Sorted sets. Begin with {@code SortedSetValue} and {@code SortedSetCommands}. Confined to the
- * thread of the keyspace.
- */
-@NullMarked
-package heartwood.server.types.zset;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Unicode tables that are the same on every JDK. Thread-safe. */
-@NullMarked
-package heartwood.server.unicode;
-
-import org.jspecify.annotations.NullMarked;

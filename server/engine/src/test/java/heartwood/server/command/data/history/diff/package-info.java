@@ -1,5 +1,0 @@
-/** Tests of TIMELINE SHOW and of the diffs in the change feed. */
-@NullMarked
-package heartwood.server.command.data.history.diff;
-
-import org.jspecify.annotations.NullMarked;

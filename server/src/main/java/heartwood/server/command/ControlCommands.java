@@ -1,0 +1,138 @@
+package heartwood.server.command;
+
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.ClientPause;
+import heartwood.engine.command.CommandException;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Connection;
+import heartwood.engine.command.Errors;
+import heartwood.engine.command.HeldException;
+import heartwood.engine.command.Numbers;
+import heartwood.resp.ReplySink;
+import heartwood.server.report.ClusterMember;
+import heartwood.server.report.Topology;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** The commands that stop or pause work: SHUTDOWN, FAILOVER and CLIENT PAUSE. */
+final class ControlCommands {
+  private final NodeServices node;
+  private final ClientPause pause;
+
+  ControlCommands(NodeServices node) {
+    this.node = node;
+    this.pause = node.controls().pause();
+  }
+
+  void register(CommandTable table) {
+    table.connection("shutdown", this::shutdown);
+    MembershipRequest.register(table, "failover", this::failover);
+    table.connection("client|pause", this::pause);
+    table.connection("client|unpause", this::unpause);
+  }
+
+  /**
+   * SHUTDOWN [NOSAVE | SAVE] [NOW] [FORCE] [ABORT]: stops the node as SIGTERM does. There is no
+   * reply: the client waits until its connection closes. SAVE and NOSAVE matter only to a drop-in,
+   * because every write is on disk already.
+   */
+  private void shutdown(Arguments args, Connection connection, ReplySink reply) {
+    Set<String> options = new HashSet<>();
+    for (int i = 1; i < args.count(); i++) {
+      options.add(args.text(i).toLowerCase(Locale.ROOT));
+    }
+    if (options.equals(Set.of("abort"))) {
+      throw new CommandException("ERR No shutdown in progress.");
+    }
+    if (!Set.of("nosave", "save", "now", "force").containsAll(options)
+        || options.containsAll(Set.of("nosave", "save"))) {
+      throw Errors.syntax();
+    }
+    node.controls().shutdown().accept(connection.address(), options);
+    throw new HeldException();
+  }
+
+  /**
+   * FAILOVER [TO host port [FORCE]] [ABORT] [TIMEOUT milliseconds]: begins a leadership transfer.
+   * Raft's own timeout ends one that does not succeed, and it never loses a write, so TIMEOUT and
+   * FORCE are only checked.
+   */
+  private MembershipRequest failover(Arguments args) {
+    if (args.count() == 2 && args.is(1, "abort")) {
+      return new MembershipRequest.Failover(null, true);
+    }
+    boolean hasTimeout = false;
+    boolean isForced = false;
+    String host = null;
+    long port = 0;
+    for (int i = 1; i < args.count(); i++) {
+      if (args.is(i, "timeout") && i + 1 < args.count() && !hasTimeout) {
+        if (Numbers.requireLong(args, ++i) <= 0) {
+          throw new CommandException("ERR FAILOVER timeout must be greater than 0");
+        }
+        hasTimeout = true;
+      } else if (args.is(i, "to") && i + 2 < args.count() && host == null) {
+        host = args.text(++i);
+        port = Numbers.requireLong(args, ++i);
+      } else if (args.is(i, "force") && !isForced) {
+        isForced = true;
+      } else {
+        throw Errors.syntax();
+      }
+    }
+    Topology topology = node.cluster().topology();
+    List<ClusterMember> followers = ServerCommands.followers(topology);
+    if (followers.stream().noneMatch(each -> each.vote() == ClusterMember.Vote.VOTER)) {
+      throw new CommandException("ERR FAILOVER requires connected replicas.");
+    }
+    if (isForced && (!hasTimeout || host == null)) {
+      throw new CommandException(
+          "ERR FAILOVER with force option requires both a timeout and target HOST and IP.");
+    }
+    if (host == null) {
+      return new MembershipRequest.Failover(null, false);
+    }
+    ClusterMember target = otherMemberAt(topology, host, port);
+    if (!followers.contains(target)) {
+      throw new CommandException("ERR FAILOVER target replica is not online.");
+    }
+    return new MembershipRequest.Failover(target.number(), false);
+  }
+
+  private static ClusterMember otherMemberAt(Topology topology, String host, long port) {
+    for (ClusterMember each : topology.members()) {
+      boolean hasHost =
+          host.equalsIgnoreCase(each.host()) || host.equalsIgnoreCase(each.hostname());
+      boolean hasPort = port != 0 && (port == each.redirectPort() || port == each.proxyPort());
+      if (hasHost && hasPort && !topology.isSelf(each)) {
+        return each;
+      }
+    }
+    throw new CommandException("ERR FAILOVER target HOST and PORT is not a replica.");
+  }
+
+  /** CLIENT PAUSE timeout [WRITE | ALL]: makes the commands that reach this node wait. */
+  private void pause(Arguments args, Connection connection, ReplySink reply) {
+    if (args.count() > 4) {
+      throw Errors.wrongSubcommand(args);
+    }
+    boolean isAll = args.count() == 3 || args.is(3, "all");
+    if (!isAll && !args.is(3, "write")) {
+      throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
+    }
+    long millis = Numbers.requireTimeout(args, 2);
+    if (millis > Long.MAX_VALUE - node.clock().millis()) {
+      throw new CommandException("ERR timeout is out of range");
+    }
+    pause.begin(isAll ? ClientPause.Mode.ALL : ClientPause.Mode.WRITE, millis);
+    reply.ok();
+  }
+
+  /** CLIENT UNPAUSE. */
+  private void unpause(Arguments args, Connection connection, ReplySink reply) {
+    pause.end();
+    reply.ok();
+  }
+}

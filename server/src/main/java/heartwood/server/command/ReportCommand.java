@@ -1,0 +1,51 @@
+package heartwood.server.command;
+
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
+import heartwood.server.threads.Daemons;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** RAFT REPORT part: a part of a bug report, also from a node without an admin port. Stateless. */
+public final class ReportCommand {
+  private ReportCommand() {}
+
+  /**
+   * @param parts the parts besides the threads, by their names in lower case. They may block
+   */
+  public static void register(CommandTable table, Map<String, Supplier<String>> parts) {
+    Executor worker = Daemons.worker("report", 0);
+    table.connection(
+        "raft|report",
+        (args, connection, reply) -> {
+          Supplier<String> part =
+              args.is(2, "threads")
+                  ? ReportCommand::threads
+                  : parts.get(args.text(2).toLowerCase(Locale.ROOT));
+          if (part == null) {
+            throw Errors.syntax();
+          }
+          String text =
+              connection.heldWork().await(() -> CompletableFuture.supplyAsync(part, worker));
+          reply.bulk(text);
+        });
+  }
+
+  /** {@link ThreadInfo#toString} would end each stack after eight frames. */
+  private static String threads() {
+    StringBuilder text = new StringBuilder();
+    for (ThreadInfo thread :
+        ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 200)) {
+      text.append(thread.toString().lines().findFirst().orElse("")).append('\n');
+      for (StackTraceElement frame : thread.getStackTrace()) {
+        text.append("\tat ").append(frame).append('\n');
+      }
+    }
+    return text.toString();
+  }
+}

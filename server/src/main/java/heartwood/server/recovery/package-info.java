@@ -1,9 +1,0 @@
-/**
- * Checks and recovers the directory of a stopped node, and builds one from a backup, on the
- * caller's thread. Begin with {@code Recovery}, {@code Restore}, {@code SelfRepair} or {@code
- * DataCheck}.
- */
-@NullMarked
-package heartwood.server.recovery;
-
-import org.jspecify.annotations.NullMarked;
