@@ -3,9 +3,8 @@ package heartwood.server.report;
 import heartwood.server.report.NodeReport.Percentiles;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long something takes. It has percentiles for the last second, and counts since the
@@ -18,9 +17,16 @@ public final class DurationMeter {
   private static final long FIRST_BOUND_MICROS = 50;
   private static final int BOUNDS = 19;
 
-  private final Recorder recorder = new Recorder(MAX_MICROS, DIGITS);
+  /**
+   * All durations since the start. HdrHistogram's Recorder would make a sample sleep until a
+   * preempted writer has finished, and an event loop takes the samples.
+   */
+  private final Histogram all = new AtomicHistogram(MAX_MICROS, DIGITS);
+
+  /** What {@link #all} held at the last sample. */
+  private final Histogram sampled = new Histogram(MAX_MICROS, DIGITS);
+
   private final long[] upTo = new long[BOUNDS];
-  private @Nullable Histogram second;
   private volatile boolean hasRecorded;
   private long count;
   private double sumSeconds;
@@ -47,7 +53,7 @@ public final class DurationMeter {
   /** Records the same duration {@code times} times. */
   public void record(long nanos, int times) {
     long micros = Math.max(0, Math.min(MAX_MICROS, TimeUnit.NANOSECONDS.toMicros(nanos)));
-    recorder.recordValueWithCount(micros, times);
+    all.recordValueWithCount(micros, times);
     if (!hasRecorded) {
       hasRecorded = true;
     }
@@ -63,8 +69,10 @@ public final class DurationMeter {
       return;
     }
     hasRecorded = false;
-    Histogram taken = recorder.getIntervalHistogram(second);
-    second = taken;
+    Histogram taken = new Histogram(MAX_MICROS, DIGITS);
+    taken.add(all);
+    taken.subtract(sampled);
+    sampled.add(taken);
     long recorded = taken.getTotalCount();
     if (recorded == 0) {
       lastSecond = Percentiles.NONE;

@@ -1,0 +1,44 @@
+package heartwood.server.report;
+
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.report.NodeReport.Percentiles;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class DurationMeterTest {
+  private final DurationMeter meter = new DurationMeter();
+
+  @Test
+  void percentilesForgetEarlierSeconds() {
+    meter.record(MICROSECONDS.toNanos(200), 10);
+    meter.sample();
+
+    meter.record(MICROSECONDS.toNanos(40), 3);
+    meter.sample();
+
+    assertThat(meter.lastSecond()).isEqualTo(new Percentiles(0.04, 0.04, 0.04));
+    assertThat(meter.totals().upTo()).startsWith(3, 3, 13, 13);
+  }
+
+  @Test
+  void samplesBesideAWriterCountEachDurationOnce() {
+    int count = 500_000;
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int i = 0; i < count; i++) {
+                meter.record(MICROSECONDS.toNanos(i));
+              }
+            });
+    while (!writer.isDone()) {
+      meter.sample();
+    }
+
+    meter.record(0);
+    meter.sample();
+
+    assertThat(meter.totals().count()).isEqualTo(count + 1);
+  }
+}
