@@ -14,6 +14,7 @@ import heartwood.server.dispatch.consensus.LogTimeAdvancer;
 import heartwood.server.replication.LogClock;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.read.ReadClock;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.threads.Relay;
@@ -68,16 +69,14 @@ public final class EngineState {
             store,
             table,
             replies,
-            logClock::millis,
+            new ReadClock(logClock::millis, clock::monotonicNanos, this::onTimeWanted),
             observer,
             counters,
-            this::onTimeWanted,
             new Readers(
                 threads.readers(),
                 threads.searchers(),
                 threads.batchReaders(),
                 threads.apply(),
-                clock::monotonicNanos,
                 settings.longReadMaxMillis(),
                 settings.parallelReads(),
                 onStateFailure));

@@ -130,6 +130,11 @@ public final class CurrentState implements ReadableState {
     return isInitialized;
   }
 
+  /** Whether commands are skipped until the leader resumes: see {@code EntrySteps}. */
+  public boolean isCut() {
+    return keyspace.steps().isCut();
+  }
+
   public long appliedIndex() {
     return store.applied().index();
   }

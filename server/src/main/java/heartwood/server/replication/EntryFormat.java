@@ -1,14 +1,24 @@
 package heartwood.server.replication;
 
+import heartwood.engine.history.DiskLimit;
 import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.engine.version.Feature;
 import heartwood.raft.message.MalformedException;
+import heartwood.server.replication.EntryAction.CountSubscribers;
+import heartwood.server.replication.EntryAction.Evict;
+import heartwood.server.replication.EntryAction.NewIncarnation;
+import heartwood.server.replication.EntryAction.SetBudget;
+import heartwood.server.replication.EntryAction.SetDiskLimit;
+import heartwood.server.replication.EntryAction.SetHistoryFactor;
+import heartwood.server.replication.EntryAction.SkipRevisions;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * The payload of a log entry: a batch of client commands under one stamp. Big endian. Stateless.
+ * The bytes of a log entry's payload: a batch of client commands with one timestamp, or one {@link
+ * EntryAction}. {@link DecodedEntry} is the decoded form. Big endian. Stateless.
  *
  * <pre>
  *    0  format     1   2, or 3 if the entry has a kind. Format 1 is 2 with version 0
@@ -58,7 +68,7 @@ public final class EntryFormat {
   /** The entry ends a cut: see {@code EntrySteps}. Since cluster version 5. */
   public static final int RESUME = 16;
 
-  private static final int STEP_BUDGET_SHIFT = 5;
+  static final int STEP_BUDGET_SHIFT = 5;
 
   /** The format of stored entries from before the first raise of the version. */
   private static final byte FIRST_FORMAT = 1;
@@ -79,6 +89,8 @@ public final class EntryFormat {
 
   private EntryFormat() {}
 
+  // ---- Encoding ----
+
   /** Writes the header of a payload that already has its commands. */
   public static void seal(
       byte[] payload, int flags, int version, long stampMillis, long seed, int commandCount) {
@@ -90,6 +102,98 @@ public final class EntryFormat {
     Bytes.putInt(payload, COUNT_OFFSET, commandCount);
     Bytes.putInt(payload, CHECKSUM_OFFSET, checksum(payload));
   }
+
+  private static byte[] sealed(byte[] body, int flags, int version, long stampMillis, long seed) {
+    byte[] payload = new byte[HEADER_BYTES + body.length];
+    System.arraycopy(body, 0, payload, HEADER_BYTES, body.length);
+    seal(payload, flags, version, stampMillis, seed, 0);
+    return payload;
+  }
+
+  private static byte[] ofKind(byte kind, byte[] body, int version, long stampMillis, long seed) {
+    byte[] kindAndBody = ByteBuffer.allocate(1 + body.length).put(kind).put(body).array();
+    byte[] payload = sealed(kindAndBody, 0, version, stampMillis, seed);
+    payload[0] = KIND_FORMAT;
+    Bytes.putInt(payload, CHECKSUM_OFFSET, checksum(payload));
+    return payload;
+  }
+
+  /** The flags that give an entry a step budget. Since cluster version 5. */
+  public static int flagsOf(StepBudget budget) {
+    return budget.scale() << STEP_BUDGET_SHIFT;
+  }
+
+  /** The unsealed payload of an entry that sets the budget. */
+  static byte[] withBudget(long budgetBytes) {
+    byte[] payload = new byte[HEADER_BYTES + Long.BYTES];
+    Bytes.putLong(payload, HEADER_BYTES, budgetBytes);
+    return payload;
+  }
+
+  /** The payload of an entry that raises the version and sets the budget, but not the time. */
+  public static byte[] raise(int version, long budgetBytes, long seed) {
+    byte[] payload = withBudget(budgetBytes);
+    seal(payload, BUDGET, version, 0, seed, 0);
+    return payload;
+  }
+
+  /**
+   * The payload of an entry that gives the cluster a new incarnation, drawn from the seed. It has
+   * no commands and does not move the log's time.
+   *
+   * @param clockMillis this machine's clock, because log time may be old or wrong
+   */
+  public static byte[] newIncarnation(long clockMillis, long random) {
+    long clockMicros = clockMillis * 1000 + Math.floorMod(random, 1000);
+    return sealed(new byte[0], NEW_INCARNATION, Feature.ORDERED_RESTORES.since(), 0, clockMicros);
+  }
+
+  /** The payload of an entry that skips revisions, but keeps the cluster's incarnation. */
+  public static byte[] revisionGap(long clockMillis) {
+    return ofKind(REVISION_GAP, new byte[0], REVISION_GAP_VERSION, 0, clockMillis * 1000);
+  }
+
+  /** The payload of an entry that carries encoded reports of subscribers. */
+  public static byte[] subscribers(byte[] reports, int version, long stampMillis, long seed) {
+    return sealed(reports, 0, version, stampMillis, seed);
+  }
+
+  /** The payload of an entry that evicts cache keys. */
+  public static byte[] eviction(byte[] victims, int version, long stampMillis, long seed) {
+    return ofKind(EVICTION, victims, version, stampMillis, seed);
+  }
+
+  /** The payload of a sweep that first sets how much history fits on the disks. */
+  public static byte[] diskLimit(DiskLimit limit, int version, long stampMillis, long seed) {
+    byte[] body = ByteBuffer.allocate(Long.BYTES).putLong(limit.value()).array();
+    return sealed(body, SWEEP, version, stampMillis, seed);
+  }
+
+  /** The payload of a sweep that first sets the factor for the size of history. */
+  public static byte[] historyFactor(int percent, int version, long stampMillis, long seed) {
+    byte[] body = ByteBuffer.allocate(Integer.BYTES).putInt(percent).array();
+    return sealed(body, SWEEP, version, stampMillis, seed);
+  }
+
+  /**
+   * Copies an entry, with {@code count} copies of one command in place of its own commands. The
+   * copy neither sweeps nor evicts.
+   */
+  public static byte[] replaceCommands(byte[] payload, byte[] command, int count) {
+    if (isOfKind(payload, EVICTION)) {
+      return eviction(new byte[0], version(payload), stampMillis(payload), seed(payload));
+    }
+    int offset = commandsOffset(payload);
+    byte[] copy = Arrays.copyOf(payload, offset + count * command.length);
+    for (int i = 0; i < count; i++) {
+      System.arraycopy(command, 0, copy, offset + i * command.length, command.length);
+    }
+    int flags = flags(payload) & ~(SWEEP | NAMES);
+    seal(copy, flags, version(payload), stampMillis(payload), seed(payload), count);
+    return copy;
+  }
+
+  // ---- Decoding ----
 
   /** Throws if the payload is damaged, or only a later release can apply it. */
   public static void requireIntact(byte[] payload) {
@@ -109,164 +213,69 @@ public final class EntryFormat {
     }
   }
 
-  /** The cluster version by which the entry is applied. */
-  public static int version(byte[] payload) {
-    return payload[0] == FIRST_FORMAT ? 0 : Bytes.getShort(payload, VERSION_OFFSET);
+  public static EntryHeader header(byte[] payload) {
+    return new EntryHeader(flags(payload), version(payload), stampMillis(payload), seed(payload));
   }
 
-  public static boolean isSweep(byte[] payload) {
-    return (payload[1] & SWEEP) != 0;
-  }
-
-  /**
-   * The payload of an entry that gives the cluster a new incarnation, drawn from the seed. It has
-   * no commands and does not move the log's time.
-   *
-   * @param clockMillis of this machine, because log time may be old or wrong
-   */
-  public static byte[] newIncarnation(long clockMillis, long random) {
-    byte[] payload = new byte[HEADER_BYTES];
-    long clockMicros = clockMillis * 1000 + Math.floorMod(random, 1000);
-    seal(payload, NEW_INCARNATION, Feature.ORDERED_RESTORES.since(), 0, clockMicros, 0);
-    return payload;
-  }
-
-  /** The payload of an entry that skips revisions as a new incarnation does, but keeps the old. */
-  public static byte[] revisionGap(long clockMillis) {
-    return ofKind(REVISION_GAP, new byte[0], REVISION_GAP_VERSION, 0, clockMillis * 1000);
-  }
-
-  /** The payload of an entry that raises the version and sets the budget, but not the time. */
-  public static byte[] raise(int version, long budgetBytes, long seed) {
-    byte[] payload = withBudget(budgetBytes);
-    seal(payload, BUDGET, version, 0, seed, 0);
-    return payload;
-  }
-
-  /** The payload of an entry that evicts cache keys. */
-  public static byte[] eviction(byte[] victims, int version, long stampMillis, long seed) {
-    return ofKind(EVICTION, victims, version, stampMillis, seed);
-  }
-
-  public static boolean evicts(byte[] payload) {
-    return payload[0] == KIND_FORMAT && payload[HEADER_BYTES] == EVICTION;
-  }
-
-  private static byte[] ofKind(byte kind, byte[] body, int version, long stampMillis, long seed) {
-    byte[] payload = new byte[HEADER_BYTES + 1 + body.length];
-    payload[HEADER_BYTES] = kind;
-    System.arraycopy(body, 0, payload, HEADER_BYTES + 1, body.length);
-    seal(payload, 0, version, stampMillis, seed, 0);
-    payload[0] = KIND_FORMAT;
-    Bytes.putInt(payload, CHECKSUM_OFFSET, checksum(payload));
-    return payload;
-  }
-
-  public static boolean skipsRevisions(byte[] payload) {
-    return payload[0] == KIND_FORMAT && payload[HEADER_BYTES] == REVISION_GAP;
-  }
-
-  /**
-   * A copy of an entry that does not sweep or evict, and has one command several times instead of
-   * its own.
-   */
-  public static byte[] replaceCommands(byte[] payload, byte[] command, int count) {
-    if (evicts(payload)) {
-      return eviction(new byte[0], version(payload), stampMillis(payload), seed(payload));
+  /** Only this method knows how the flags, the kind and the length identify each action. */
+  public static EntryAction action(byte[] payload) {
+    int flags = flags(payload);
+    int bodyBytes = payload.length - HEADER_BYTES;
+    if (setsBudget(payload)) {
+      long bytes = Bytes.getLong(payload, HEADER_BYTES) << Byte.SIZE >>> Byte.SIZE;
+      return new SetBudget(bytes, DataTraits.ofBits(payload[HEADER_BYTES]));
+    } else if ((flags & NEW_INCARNATION) != 0) {
+      return new NewIncarnation();
+    } else if (isOfKind(payload, REVISION_GAP)) {
+      return new SkipRevisions();
+    } else if (isOfKind(payload, EVICTION)) {
+      return new Evict(ByteBuffer.wrap(payload).position(HEADER_BYTES + 1));
+    } else if (payload[0] == KIND_FORMAT || bodyBytes <= 0 || commandCount(payload) != 0) {
+      return EntryAction.NONE;
     }
-    int offset = commandsOffset(payload);
-    byte[] copy = Arrays.copyOf(payload, offset + count * command.length);
-    for (int i = 0; i < count; i++) {
-      System.arraycopy(command, 0, copy, offset + i * command.length, command.length);
+    int version = version(payload);
+    if (flags == 0 && Feature.SCRIPTS_SEE_SUBSCRIBERS.isIn(version)) {
+      return new CountSubscribers(ByteBuffer.wrap(payload).position(HEADER_BYTES));
+    } else if (flags == SWEEP && bodyBytes == Long.BYTES && Feature.DISK_LIMIT.isIn(version)) {
+      return new SetDiskLimit(new DiskLimit(Bytes.getLong(payload, HEADER_BYTES)));
+    } else if (flags == SWEEP
+        && bodyBytes == Integer.BYTES
+        && Feature.MEASURED_HISTORY.isIn(version)) {
+      return new SetHistoryFactor(Bytes.getInt(payload, HEADER_BYTES));
     }
-    seal(
-        copy,
-        payload[1] & ~(SWEEP | NAMES),
-        version(payload),
-        stampMillis(payload),
-        seed(payload),
-        count);
-    return copy;
+    return EntryAction.NONE;
   }
 
-  public static boolean renewsIncarnation(byte[] payload) {
-    return (payload[1] & NEW_INCARNATION) != 0;
+  /** The offset after the bytes of an entry's action. Some actions fill the whole payload. */
+  static int actionEnd(byte[] payload, EntryAction action) {
+    boolean fillsPayload =
+        action instanceof CountSubscribers
+            || action instanceof Evict
+            || action instanceof SetDiskLimit
+            || action instanceof SetHistoryFactor;
+    return fillsPayload ? payload.length : commandsOffset(payload);
   }
 
-  public static boolean resumes(byte[] payload) {
-    return (payload[1] & RESUME) != 0;
+  private static boolean isOfKind(byte[] payload, byte kind) {
+    return payload[0] == KIND_FORMAT && payload[HEADER_BYTES] == kind;
   }
 
-  /** The flags that give an entry a step budget. Since cluster version 5. */
-  public static int flagsOf(StepBudget budget) {
-    return budget.scale() << STEP_BUDGET_SHIFT;
-  }
-
-  /** The steps after which the entry cuts the log. */
-  public static long budgetSteps(byte[] payload) {
-    int scale = Byte.toUnsignedInt(payload[1]) >> STEP_BUDGET_SHIFT;
-    return scale == 0 ? Long.MAX_VALUE : StepBudget.stepsOf(scale);
-  }
-
-  /** The step budget of a sweep without commands is for the backfill of an index. */
-  public static boolean backfills(byte[] payload) {
-    return isSweep(payload) && commandCount(payload) == 0 && budgetSteps(payload) != Long.MAX_VALUE;
+  /** Whether the action is {@link SetBudget}. Reads only the flags, so the rest may be damaged. */
+  public static boolean setsBudget(byte[] payload) {
+    return (flags(payload) & BUDGET) != 0;
   }
 
   static boolean hasNames(byte[] payload) {
-    return (payload[1] & NAMES) != 0;
+    return (flags(payload) & NAMES) != 0;
   }
 
-  public static boolean setsBudget(byte[] payload) {
-    return (payload[1] & BUDGET) != 0;
+  private static int flags(byte[] payload) {
+    return Byte.toUnsignedInt(payload[1]);
   }
 
-  /** The unsealed payload of an entry that sets the budget. */
-  static byte[] withBudget(long budgetBytes) {
-    byte[] payload = new byte[HEADER_BYTES + Long.BYTES];
-    Bytes.putLong(payload, HEADER_BYTES, budgetBytes);
-    return payload;
-  }
-
-  /** Whether reports of subscribers follow the header. */
-  public static boolean hasSubscribers(byte[] payload) {
-    return commandCount(payload) == 0
-        && payload[0] != KIND_FORMAT
-        && payload[1] == 0
-        && payload.length > commandsOffset(payload)
-        && Feature.SCRIPTS_SEE_SUBSCRIBERS.isIn(version(payload));
-  }
-
-  /** Whether a sweep first sets the factor for the size of history. */
-  public static boolean setsHistoryFactor(byte[] payload) {
-    return commandCount(payload) == 0
-        && payload[1] == SWEEP
-        && payload.length == HEADER_BYTES + Integer.BYTES
-        && Feature.MEASURED_HISTORY.isIn(version(payload));
-  }
-
-  /** Whether a sweep first sets how much history fits on the disks. */
-  public static boolean setsDiskLimit(byte[] payload) {
-    return commandCount(payload) == 0
-        && payload[1] == SWEEP
-        && payload.length == HEADER_BYTES + Long.BYTES
-        && Feature.DISK_LIMIT.isIn(version(payload));
-  }
-
-  public static long diskLimit(byte[] payload) {
-    return Bytes.getLong(payload, HEADER_BYTES);
-  }
-
-  public static int historyPercent(byte[] payload) {
-    return Bytes.getInt(payload, HEADER_BYTES);
-  }
-
-  public static long budgetBytes(byte[] payload) {
-    return Bytes.getLong(payload, HEADER_BYTES) << Byte.SIZE >>> Byte.SIZE;
-  }
-
-  public static DataTraits traits(byte[] payload) {
-    return setsBudget(payload) ? DataTraits.ofBits(payload[HEADER_BYTES]) : DataTraits.NONE;
+  /** The cluster version by which the entry is applied. */
+  public static int version(byte[] payload) {
+    return payload[0] == FIRST_FORMAT ? 0 : Bytes.getShort(payload, VERSION_OFFSET);
   }
 
   public static long stampMillis(byte[] payload) {
@@ -277,13 +286,13 @@ public final class EntryFormat {
     return Bytes.getLong(payload, SEED_OFFSET);
   }
 
-  /** Where the first command begins. */
-  public static int commandsOffset(byte[] payload) {
-    return HEADER_BYTES + (setsBudget(payload) ? Long.BYTES : payload[0] == KIND_FORMAT ? 1 : 0);
-  }
-
   public static int commandCount(byte[] payload) {
     return Bytes.getInt(payload, COUNT_OFFSET);
+  }
+
+  /** The offset of the first command. */
+  static int commandsOffset(byte[] payload) {
+    return HEADER_BYTES + (setsBudget(payload) ? Long.BYTES : payload[0] == KIND_FORMAT ? 1 : 0);
   }
 
   private static int checksum(byte[] payload) {

@@ -1,7 +1,6 @@
 package heartwood.server.replication;
 
 import heartwood.engine.command.BlockedRetry;
-import heartwood.engine.history.DiskLimit;
 import heartwood.raft.node.Proposal;
 import heartwood.storage.Sender;
 import java.io.ByteArrayOutputStream;
@@ -79,24 +78,19 @@ public final class EntryProposal implements Proposal {
       long stampMillis,
       long seed,
       Consumer<EntryProposal> onFate) {
-    this(batches, List.of(), flags, version, true, stampMillis, seed, onFate);
+    this(batches, List.of(), new EntryHeader(flags, version, stampMillis, seed), true, onFate);
   }
 
   /**
    * @param tries the retries, ordered by their position in the entry
-   * @param flags the flags of {@link EntryFormat}
-   * @param version the cluster version by which the entry is applied
    * @param logsAddresses whether the entry may contain the addresses of clients
    * @param onFate called on the raft loop after each change of the fate
    */
   public EntryProposal(
       List<CommandBatch> batches,
       List<Tries> tries,
-      int flags,
-      int version,
+      EntryHeader header,
       boolean logsAddresses,
-      long stampMillis,
-      long seed,
       Consumer<EntryProposal> onFate) {
     this.batches = new ArrayList<>(batches);
     this.tries = tries;
@@ -117,29 +111,8 @@ public final class EntryProposal implements Proposal {
             ? payloadOf(batches, Math.toIntExact(bytes + names.length))
             : payloadOf(batches, tries, names.length);
     System.arraycopy(names, 0, payload, payload.length - names.length, names.length);
-    int allFlags = names.length == 0 ? flags : flags | EntryFormat.NAMES;
-    EntryFormat.seal(payload, allFlags, version, stampMillis, seed, count);
-  }
-
-  /** Creates a proposal without commands that carries encoded reports of subscribers. */
-  public EntryProposal(
-      byte[] reports, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {
-    this(reports, 0, version, stampMillis, seed, onFate);
-  }
-
-  private EntryProposal(
-      byte[] body,
-      int flags,
-      int version,
-      long stampMillis,
-      long seed,
-      Consumer<EntryProposal> onFate) {
-    this.batches = new ArrayList<>();
-    this.tries = List.of();
-    this.onFate = onFate;
-    payload = new byte[EntryFormat.HEADER_BYTES + body.length];
-    System.arraycopy(body, 0, payload, EntryFormat.HEADER_BYTES, body.length);
-    EntryFormat.seal(payload, flags, version, stampMillis, seed, 0);
+    int flags = header.flags() | (names.length == 0 ? 0 : EntryFormat.NAMES);
+    EntryFormat.seal(payload, flags, header.version(), header.stampMillis(), header.seed(), count);
   }
 
   /** Creates a proposal without commands from its sealed payload. */
@@ -148,22 +121,6 @@ public final class EntryProposal implements Proposal {
     this.tries = List.of();
     this.onFate = onFate;
     this.payload = payload;
-  }
-
-  /** Creates a sweep that first sets the factor for the size of history. */
-  public static EntryProposal ofHistoryFactor(
-      int percent, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {
-    byte[] body = new byte[Integer.BYTES];
-    Bytes.putInt(body, 0, percent);
-    return new EntryProposal(body, EntryFormat.SWEEP, version, stampMillis, seed, onFate);
-  }
-
-  /** Creates a sweep that first sets how much history fits on the disks. */
-  public static EntryProposal ofDiskLimit(
-      DiskLimit limit, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {
-    byte[] body = new byte[Long.BYTES];
-    Bytes.putLong(body, 0, limit.value());
-    return new EntryProposal(body, EntryFormat.SWEEP, version, stampMillis, seed, onFate);
   }
 
   /** The names and senders, in the order of the entry's commands. Empty if there are none. */
@@ -279,6 +236,10 @@ public final class EntryProposal implements Proposal {
     return batches;
   }
 
+  public boolean isSweep() {
+    return EntryFormat.header(payload).isSweep();
+  }
+
   /** Whether the entry has operations or retries of clients. */
   public boolean hasClients() {
     return !batches.isEmpty() || !tries.isEmpty();
@@ -346,7 +307,7 @@ public final class EntryProposal implements Proposal {
       room -= batch.count();
     }
     return !batches.isEmpty()
-        && !EntryFormat.isSweep(payload)
+        && !isSweep()
         && payload.length <= MAX_QUICK_BYTES
         && tries.isEmpty()
         && followUps.isEmpty();

@@ -83,11 +83,8 @@ class BlockedRetryTest {
             List.of(
                 new Tries(1, List.of(first), List.of(0)),
                 new Tries(2, List.of(first, second, third), List.of(0, 0, 0))),
-            0,
-            ClusterVersion.LATEST,
+            new EntryHeader(0, ClusterVersion.LATEST, 1000, 42),
             true,
-            1000,
-            42,
             outcome -> {});
 
     leader.lead(entry);
@@ -114,11 +111,8 @@ class BlockedRetryTest {
         new EntryProposal(
             List.of(leader.batch("c LPUSH q a")),
             List.of(both),
-            0,
-            ClusterVersion.LATEST,
+            new EntryHeader(0, ClusterVersion.LATEST, 1000, 42),
             true,
-            1000,
-            42,
             outcome -> {}));
     assertThat(origin.outcomeOf(second)).isEqualTo(Outcome.OPEN);
     follower.beginTerm(2);

@@ -159,7 +159,9 @@ class DiskLimitTest {
     overwrite(5);
     write("TIMELINE SET history-max-bytes 10gb");
 
-    lead(EntryProposal.ofDiskLimit(new DiskLimit(1), version, ++nowMillis, 42, fate -> {}));
+    lead(
+        new EntryProposal(
+            EntryFormat.diskLimit(new DiskLimit(1), version, ++nowMillis, 42), fate -> {}));
 
     assertThat(replica.store.horizon()).isZero();
   }
@@ -574,7 +576,7 @@ class DiskLimitTest {
       List<DiskLimit> limits = limiter.wanted(otherVoters, isConfigured);
       if (!limits.isEmpty() && Feature.DISK_LIMIT.isIn(version)) {
         for (DiskLimit limit : limits) {
-          lead(EntryProposal.ofDiskLimit(limit, version, nowMillis, 42, fate -> {}));
+          lead(new EntryProposal(EntryFormat.diskLimit(limit, version, nowMillis, 42), fate -> {}));
         }
       } else if (replica.state.sweeper().wantsSweep()) {
         lead(new EntryProposal(List.of(), EntryFormat.SWEEP, version, nowMillis, 42, fate -> {}));

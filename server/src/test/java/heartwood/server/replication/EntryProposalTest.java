@@ -66,7 +66,12 @@ class EntryProposalTest {
       CommandBatch batch = batchOf(client, "SET", "k", "v".repeat(length));
 
       byte[] payload =
-          new EntryProposal(List.of(batch), List.of(), 0, LATEST, logsAddresses, 1, 2, ended -> {})
+          new EntryProposal(
+                  List.of(batch),
+                  List.of(),
+                  new EntryHeader(0, LATEST, 1, 2),
+                  logsAddresses,
+                  ended -> {})
               .payload();
 
       EntryNames names = new EntryNames();

@@ -348,7 +348,9 @@ class HistorySizeTest {
       replica.clockMillis = ++nowMillis;
       HistoryFactor factor = replica.state.sweeper().wantedFactor(hasSpace);
       if (factor != null) {
-        lead(EntryProposal.ofHistoryFactor(factor.percent(), version, nowMillis, 42, fate -> {}));
+        lead(
+            new EntryProposal(
+                EntryFormat.historyFactor(factor.percent(), version, nowMillis, 42), fate -> {}));
       } else if (replica.state.sweeper().wantsSweep()) {
         lead(new EntryProposal(List.of(), EntryFormat.SWEEP, version, nowMillis, 42, fate -> {}));
       } else {

@@ -17,6 +17,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.net.connection.SteppedLoop;
 import heartwood.server.net.reply.Outboxes;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.read.ReadClock;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
@@ -90,10 +91,9 @@ final class Replica {
             store,
             table,
             replies,
-            () -> clockMillis,
+            new ReadClock(() -> clockMillis, () -> 0, atLeastMillis -> timeRequests++),
             observer,
             counters,
-            atLeastMillis -> timeRequests++,
             new Readers(
                 longRead -> {
                   longRead.run();
@@ -102,7 +102,6 @@ final class Replica {
                 new Readers.Pool(Runnable::run, 1),
                 readers::add,
                 Runnable::run,
-                () -> 0,
                 () -> Long.MAX_VALUE,
                 () -> policy,
                 failures::add));

@@ -16,7 +16,8 @@ class RestoredSubscribersTest {
     SubscriberReport report =
         new SubscriberReport(
             2, true, 0, List.of(new SubscriberReport.Count(1, 1, new byte[] {'c'})));
-    replica.follow(new EntryProposal(report.encode(), version, 1000, 1, entry -> {}));
+    replica.follow(
+        new EntryProposal(EntryFormat.subscribers(report.encode(), version, 1000, 1), entry -> {}));
     assertThat(SubscriberTable.nodes(replica.store.read())).containsExactly(2);
 
     replica.apply(EntryFormat.newIncarnation(2000, 1), null);

@@ -4,7 +4,7 @@ import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.engine.command.Arguments;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.EntryCommands;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.simulation.SimNode;
@@ -42,8 +42,6 @@ final class KeyspaceHistory {
 
   /** The values that no further entry may write, each with the reason. */
   private final Map<String, String> forbidden = new HashMap<>();
-
-  private final Arguments arguments = new Arguments();
 
   /** The last entry that any node has begun to apply. */
   private long lastBegun;
@@ -111,13 +109,12 @@ final class KeyspaceHistory {
   private void readValues(LogEntry entry, int from, int to) {
     byte[] payload = entry.payload();
     shared.onStamp(EntryFormat.stampMillis(payload));
-    int offset = EntryFormat.commandsOffset(payload);
-    for (int command = 0; command < to; command++) {
-
-      offset = arguments.decode(payload, CommandHeader.argumentsOffset(payload, offset));
+    EntryCommands commands = new EntryCommands(payload);
+    for (int command = 0; command < to && commands.next(); command++) {
       if (command < from) {
         continue;
       }
+      Arguments arguments = commands.arguments();
       shared.onExecuted(arguments, entry.index());
       Set<String> values = new TreeSet<>();
       for (int i = 2; i < arguments.count(); i++) {

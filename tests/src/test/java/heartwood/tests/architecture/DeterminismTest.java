@@ -63,6 +63,7 @@ class DeterminismTest {
           "heartwood.server.replication.BatchReplies",
           "heartwood.server.replication.CommandBatch",
           "heartwood.server.replication.EntryProposal",
+          "heartwood.server.replication.apply.CommandLoop",
           "heartwood.server.replication.apply.FeedReaders",
           "heartwood.server.replication.read.DryRuns",
           "heartwood.server.replication.read.LongRead",

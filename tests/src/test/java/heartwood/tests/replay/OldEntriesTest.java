@@ -8,7 +8,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.InternalCommand;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.server.disk.recovery.ReplayCommands;
-import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.EntryCommands;
 import heartwood.server.replication.EntryFormat;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;
@@ -108,11 +108,9 @@ class OldEntriesTest {
         if (counts && EntryFormat.version(payload) == version) {
           Arguments sent = Arguments.of(step.command().split(" ", -1));
           Optional.ofNullable(TABLE.lookup(sent)).ifPresent(commands::add);
-          int offset = EntryFormat.HEADER_BYTES;
-          for (int i = 0; i < EntryFormat.commandCount(payload); i++) {
-            commands.add(TABLE.requireId(CommandHeader.commandId(payload, offset)));
-            offset =
-                new Arguments().decode(payload, CommandHeader.argumentsOffset(payload, offset));
+          EntryCommands logged = new EntryCommands(payload);
+          while (logged.next()) {
+            commands.add(TABLE.requireId(logged.id()));
           }
           if (step.command().contains(" XRESTORE ")) { // It exists only inside IMPORT APPLY.
             commands.add(TABLE.get(InternalCommand.RESTORE_STREAM_PART));

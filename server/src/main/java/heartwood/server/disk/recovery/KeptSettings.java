@@ -1,6 +1,5 @@
 package heartwood.server.disk.recovery;
 
-import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Moment;
@@ -20,7 +19,8 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.disk.directory.NodeData;
 import heartwood.server.disk.directory.NodeFile;
 import heartwood.server.disk.directory.UnusableDirectoryException;
-import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.EntryAction.SetBudget;
+import heartwood.server.replication.EntryCommands;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
@@ -178,29 +178,24 @@ public final class KeptSettings {
 
   /** The node may have died before a checkpoint had its first entry. */
   private void keepTraits(LogEntry entry) {
-    if (entry.kind() == EntryKind.COMMANDS) {
-      DataTraits traits = EntryFormat.traits(entry.payload());
-      if (!traits.equals(DataTraits.NONE)) {
-        rows.putIfAbsent(SettingRow.TRAITS.rawKey(), traits.encode());
-      }
+    if (entry.kind() == EntryKind.COMMANDS
+        && EntryFormat.action(entry.payload()) instanceof SetBudget budget
+        && !budget.traits().equals(DataTraits.NONE)) {
+      rows.putIfAbsent(SettingRow.TRAITS.rawKey(), budget.traits().encode());
     }
   }
 
   /** Applies the changes that the last checkpoint lacks, each as an entry of its own. */
   private void replaySettings(LogEntry entry, CommandTable table, RestoredState state) {
     if (entry.index() > source.stateIndex() && entry.kind() == EntryKind.COMMANDS) {
-      byte[] payload = entry.payload();
-      int offset = EntryFormat.commandsOffset(payload);
-      for (int i = 0; i < EntryFormat.commandCount(payload); i++) {
-        CommandSpec spec = table.byId(CommandHeader.commandId(payload, offset));
-        int end = CommandHeader.decodeArguments(payload, offset, new Arguments());
+      EntryCommands commands = new EntryCommands(entry.payload());
+      while (commands.next()) {
+        CommandSpec spec = table.byId(commands.id());
         if (spec != null && COMMANDS.contains(spec.name())) {
-          byte[] alone =
-              EntryFormat.replaceCommands(payload, Arrays.copyOfRange(payload, offset, end), 1);
+          byte[] alone = EntryFormat.replaceCommands(entry.payload(), commands.bytes(), 1);
           state.append(
               Math.max(entry.term() + 1, state.applied().term()), EntryKind.COMMANDS, alone);
         }
-        offset = end;
       }
     }
   }

@@ -32,7 +32,7 @@ final class MovedCuts {
     if (entry.index() < firstSkippedIndex || entry.kind() != EntryKind.COMMANDS) {
       return;
     }
-    boolean resumes = EntryFormat.resumes(entry.payload());
+    boolean resumes = EntryFormat.header(entry.payload()).resumes();
     if (resumes && cutting == null && entry.index() > firstSkippedIndex) {
       lines.add(
           "Entry "

@@ -12,6 +12,7 @@ import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.MalformedException;
 import heartwood.server.disk.directory.UnusableDirectoryException;
 import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.EntryCommands;
 import heartwood.server.replication.EntryFormat;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,16 +82,15 @@ final class SkippedEntries {
 
   private List<String> describeCommands(byte[] payload) {
     List<String> commands = new ArrayList<>();
-    Arguments arguments = new Arguments();
     try {
-      int offset = EntryFormat.commandsOffset(payload);
-      while (commands.size() < EntryFormat.commandCount(payload)) {
-        int end = CommandHeader.decodeArguments(payload, offset, arguments);
-        int id = CommandHeader.commandId(payload, offset);
-        CommandSpec spec = table.byId(id);
-        int database = CommandHeader.database(payload, offset);
-        commands.add(spec == null ? "unknown command " + id : describe(spec, arguments, database));
-        offset = end;
+      EntryCommands command = new EntryCommands(payload);
+      while (command.next()) {
+        Arguments arguments = command.arguments();
+        CommandSpec spec = table.byId(command.id());
+        commands.add(
+            spec == null
+                ? "unknown command " + command.id()
+                : describe(spec, arguments, command.database()));
       }
     } catch (RuntimeException e) { // This may be the fault that has stopped the nodes.
       commands.add("the rest cannot be read");

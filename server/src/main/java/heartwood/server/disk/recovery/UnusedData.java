@@ -1,6 +1,5 @@
 package heartwood.server.disk.recovery;
 
-import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
 import heartwood.raft.log.LogException;
@@ -11,7 +10,7 @@ import heartwood.raft.message.MalformedException;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.disk.directory.NodeData;
 import heartwood.server.disk.directory.UnusableDirectoryException;
-import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.EntryCommands;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
@@ -61,13 +60,12 @@ public final class UnusedData {
 
   private static boolean hasWrites(byte[] payload, CommandTable table) {
     EntryFormat.requireIntact(payload);
-    int offset = EntryFormat.commandsOffset(payload);
-    for (int i = 0; i < EntryFormat.commandCount(payload); i++) {
-      CommandSpec spec = table.byId(CommandHeader.commandId(payload, offset));
+    EntryCommands commands = new EntryCommands(payload);
+    while (commands.next()) {
+      CommandSpec spec = table.byId(commands.id());
       if (spec == null || !OF_CONFIGURATION.contains(spec.name())) {
         return true;
       }
-      offset = CommandHeader.decodeArguments(payload, offset, new Arguments());
     }
     return false;
   }

@@ -11,6 +11,7 @@ import heartwood.server.dispatch.turns.WriteQueue;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Cut;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.EntryHeader;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.EntryProposal.Outcome;
 import heartwood.server.replication.EntryProposal.Tries;
@@ -254,7 +255,8 @@ public final class WritePath {
           }
           onFate(entry);
         };
-    propose(new EntryProposal(reports, version(), clockMillis(), seeds.nextLong(), onOutcome));
+    byte[] payload = EntryFormat.subscribers(reports, version(), clockMillis(), seeds.nextLong());
+    propose(new EntryProposal(payload, onOutcome));
     return true;
   }
 
@@ -276,14 +278,17 @@ public final class WritePath {
   /** Proposes a sweep that first sets the factor for the size of history. */
   public void proposeHistoryFactor(int percent) {
     propose(
-        EntryProposal.ofHistoryFactor(
-            percent, version(), clockMillis(), seeds.nextLong(), this::onFate));
+        new EntryProposal(
+            EntryFormat.historyFactor(percent, version(), clockMillis(), seeds.nextLong()),
+            this::onFate));
   }
 
   /** Proposes a sweep that first sets how much history fits on the disks. */
   public void proposeDiskLimit(DiskLimit limit) {
     propose(
-        EntryProposal.ofDiskLimit(limit, version(), clockMillis(), seeds.nextLong(), this::onFate));
+        new EntryProposal(
+            EntryFormat.diskLimit(limit, version(), clockMillis(), seeds.nextLong()),
+            this::onFate));
   }
 
   /** Proposes a sweep that also does a slice of an index's backfill. */
@@ -453,9 +458,8 @@ public final class WritePath {
     long micros = scriptTimes.reserve(maxScriptCount(batches));
     long stampMillis = micros / ScriptTimes.MICROS_A_MILLI;
     long seed = ScriptClock.seedAt(seeds.nextLong(), micros);
-    propose(
-        new EntryProposal(
-            batches, tries, flags, version(), addresses.isOn(), stampMillis, seed, this::onFate));
+    EntryHeader header = new EntryHeader(flags, version(), stampMillis, seed);
+    propose(new EntryProposal(batches, tries, header, addresses.isOn(), this::onFate));
   }
 
   private static int maxScriptCount(List<CommandBatch> batches) {
@@ -472,7 +476,7 @@ public final class WritePath {
   }
 
   private EntryProposal propose(EntryProposal proposal) {
-    if (EntryFormat.isSweep(proposal.payload())) {
+    if (proposal.isSweep()) {
       lastSweep = proposal;
       isSweepWaiting = false;
     }

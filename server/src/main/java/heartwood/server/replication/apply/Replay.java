@@ -12,6 +12,7 @@ import heartwood.server.replication.Client;
 import heartwood.server.replication.DeferredReply;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.ReplyCapture;
+import heartwood.server.replication.read.ReadClock;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.report.CommandObserver;
 import heartwood.storage.version.VersionedStore;
@@ -32,16 +33,14 @@ public final class Replay {
             store,
             table,
             new NoClients(),
-            () -> store.applied().stamp(),
+            new ReadClock(() -> store.applied().stamp(), () -> 0, millis -> {}),
             observer,
             new KeyspaceCounters(),
-            millis -> {},
             new Readers(
                 inline,
                 new Readers.Pool(inline, 1),
                 inline,
                 inline,
-                () -> 0,
                 () -> 0,
                 () -> Readers.Policy.NEVER,
                 failure -> {}));
@@ -57,7 +56,7 @@ public final class Replay {
 
   /** Writes each reply to the sink of its command's protocol. By default replies are discarded. */
   public void captureReplies(ReplySink resp2, ReplySink resp3) {
-    state.captureReplies(resp2, resp3);
+    state.commandApplier().captureReplies(resp2, resp3);
   }
 
   /** Sees each logged command, after what it has read. */
@@ -67,7 +66,7 @@ public final class Replay {
 
   /** Holds until the next {@link #reload}. */
   public void observe(Observer observer) {
-    state.observe(observer);
+    state.commandApplier().observe(observer);
   }
 
   /** The entry for which {@link #apply} has thrown, unless the disk was the cause. */

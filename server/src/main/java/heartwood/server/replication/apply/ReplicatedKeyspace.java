@@ -1,79 +1,46 @@
 package heartwood.server.replication.apply;
 
 import heartwood.engine.cache.Cache;
-import heartwood.engine.command.Arguments;
-import heartwood.engine.command.BlockedRetry;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
-import heartwood.engine.command.KeyspaceCommand;
-import heartwood.engine.command.SilentSink;
-import heartwood.engine.command.acl.UserWrites;
 import heartwood.engine.command.acl.Users;
-import heartwood.engine.command.once.OnceExecutor;
 import heartwood.engine.command.script.ScriptFlags;
-import heartwood.engine.history.DiskLimit;
-import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.KeyIndexes;
 import heartwood.engine.keyspace.Keyspace;
-import heartwood.engine.keyspace.OnceToken;
 import heartwood.engine.keyspace.RecentScripts;
-import heartwood.engine.keyspace.RevisionGaps;
-import heartwood.engine.keyspace.Rights;
-import heartwood.engine.keyspace.author.Author;
-import heartwood.engine.keyspace.limit.StoppedWriteException;
 import heartwood.engine.keyspace.script.ScriptBodies;
 import heartwood.engine.keyspace.settings.DataTraits;
-import heartwood.engine.keyspace.settings.SettingRow;
 import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.engine.keyspace.statistics.KeyspaceCounters;
 import heartwood.engine.pubsub.MessageExchange;
-import heartwood.engine.pubsub.SubscriberReport;
 import heartwood.engine.pubsub.SubscriberTable;
 import heartwood.engine.search.vector.VectorCopy;
-import heartwood.engine.version.Feature;
-import heartwood.raft.core.SplitMix64;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
-import heartwood.raft.message.MalformedException;
 import heartwood.raft.node.DigestRing;
 import heartwood.raft.node.Proposal;
 import heartwood.raft.node.StateMachine;
 import heartwood.raft.node.ThreadCheck;
-import heartwood.resp.ReplySink;
-import heartwood.resp.RespVersion;
 import heartwood.server.replication.BatchReplies;
-import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.CurrentState;
-import heartwood.server.replication.Cut;
-import heartwood.server.replication.EntryFormat;
-import heartwood.server.replication.EntryNames;
+import heartwood.server.replication.DecodedEntry;
+import heartwood.server.replication.EntryHeader;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.Replies;
-import heartwood.server.replication.ScheduledRetry;
-import heartwood.server.replication.SlicedWrite;
-import heartwood.server.replication.StepBudget;
+import heartwood.server.replication.read.ReadClock;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.Incidents;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
-import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state machine: runs the commands of each entry on the keyspace, and the reads between them.
@@ -82,19 +49,15 @@ import org.slf4j.LoggerFactory;
  * <p>Every logged command gets one revision, even if it changes nothing. So revisions are the same
  * on every node. Time is the stamp of the last entry, never the clock.
  *
- * <p>While the log is cut (see {@code EntrySteps}), commands are skipped and leave no trace. The
- * retries that follow a write still run with it. A command that passes its cap counts as skipped
- * too, and so do its retries.
+ * <p>{@link #apply} decodes an entry, and passes it through three stages: {@link EntryActions},
+ * {@link CommandLoop}, which gives each command to {@link CommandApplier}, and the {@link Sweeper}.
  */
 public final class ReplicatedKeyspace implements StateMachine {
-  private static final Logger logger = LoggerFactory.getLogger(ReplicatedKeyspace.class);
 
   private static final long ROOM_CHECK_NANOS = 1_000_000;
-  private static final int SECRET_BYTES = 16;
   private static final LongSupplier CPU_CLOCK =
       ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime;
 
-  private final CommandTable table;
   private final Executor applyThread;
   private final BatchReplies replies;
   private final Incidents incidents;
@@ -109,74 +72,35 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final BlockedExecution blocking;
   private final FeedReaders feeds;
   private final CommitListeners listeners;
-  private final Arguments arguments = new Arguments();
-  private ReplySink silent = new SilentSink();
-  private ReplySink silentResp3 = new SilentSink(RespVersion.RESP3);
   private final DigestRing digests = new DigestRing();
   private final AppliedView applied = new AppliedView();
-
-  private final OnceExecutor once = new OnceExecutor();
-  private final BlockedRetry retry;
   private final ForwardOutcomes forwardOutcomes;
+  private final EntryActions actions;
+  private final CommandApplier commandApplier;
+  private final CommandLoop commandLoop;
 
-  /** How many writes of clients the present entry has applied. */
-  private int writeCount;
-
-  /** How many logged commands the present entry has executed, with the retries. */
-  private int executedCount;
-
-  /** How many operations of its batches the present entry has answered. */
-  private int operationCount;
-
-  /** Whether a command of the present entry has passed its cap. */
-  private boolean isOverCap;
-
-  /** What all logged commands have cost since this node started. */
-  private long totalSteps;
-
-  /** Whether a limit or a bug has discarded the revision of the last logged command. */
-  private boolean isUndone;
-
-  /** The names of the present entry's clients. */
-  private final EntryNames names = new EntryNames();
-
-  /** The blocked clients that the present entry has answered. */
-  private final Set<ScheduledRetry> served = new HashSet<>();
-
+  /** The payload of the last applied configuration entry. */
   private byte[] configuration;
 
-  /** The logged command that is running, or null. */
-  private @Nullable CommandSpec running;
-
+  private int executedCount;
   private volatile @Nullable FailedEntry failedEntry;
-  private Replay.@Nullable Observer replayObserver;
 
-  /** No command gets a later revision: see {@link #applyUpTo}. */
-  private long lastRevision = Long.MAX_VALUE;
-
-  /**
-   * @param timeIsWanted requests an entry with this stamp or a later one; called on the apply
-   *     thread
-   */
   public ReplicatedKeyspace(
       VersionedStore store,
       CommandTable table,
       Replies replies,
-      LongSupplier clockMillis,
+      ReadClock clock,
       CommandObserver observer,
       KeyspaceCounters counters,
-      LongConsumer timeIsWanted,
       Readers readers) {
-    this.table = table;
+    LongSupplier clockMillis = clock.millis();
     this.applyThread = readers.apply();
-    this.retry = new BlockedRetry(table);
     this.incidents = observer.incidents();
     this.replies = new BatchReplies(replies, observer, table);
     this.counters = counters;
     this.recentScripts = new RecentScripts(counters.evictedScripts);
     this.state = new CurrentState(store, new Users(table), recentScripts, counters.internalErrors);
-    this.reads =
-        new Reads(state, table, this.replies, counters, clockMillis, timeIsWanted, readers);
+    this.reads = new Reads(state, table, this.replies, counters, clock, readers);
     this.forwardOutcomes = new ForwardOutcomes(state, reads);
     this.sweeper = new Sweeper(state, clockMillis);
     this.spaceLimiter = new SpaceLimiter(state, sweeper, cache);
@@ -184,6 +108,11 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.blocking = new BlockedExecution(state, reads, this.replies, clockMillis);
     this.feeds = new FeedReaders(state, this.replies, table, clockMillis);
     this.listeners = new CommitListeners(state, observer.slowLog(), table);
+    this.actions = new EntryActions(state, applied, sweeper, listeners, counters);
+    this.commandApplier =
+        new CommandApplier(
+            state, table, this.replies.calls(), forwardOutcomes, listeners, reads, counters);
+    this.commandLoop = new CommandLoop(state, commandApplier, reads, this.replies);
     this.configuration = new byte[0];
     load(store);
   }
@@ -334,73 +263,6 @@ public final class ReplicatedKeyspace implements StateMachine {
     return failedEntry;
   }
 
-  @Override
-  public void apply(LogEntry entry, @Nullable Proposal proposal) {
-    ThreadCheck.requireOn(applyThread);
-    try {
-      applyEntry(entry, proposal instanceof EntryProposal own ? own : null);
-    } catch (RuntimeException | Error e) {
-      if (!(e instanceof StorageException || e instanceof RejectedExecutionException)) {
-        failedEntry = FailedEntry.of(entry.index(), running, e);
-      }
-      throw e;
-    }
-  }
-
-  private void applyEntry(LogEntry entry, @Nullable EntryProposal own) {
-    executedCount = 0;
-    isOverCap = false;
-    awaitRoom();
-    LongSupplier replayClock = replayClock();
-    long began = replayClock.getAsLong();
-    if (entry.kind() == EntryKind.COMMANDS) {
-
-      EntryFormat.requireIntact(entry.payload());
-      if (own == null) {
-        reads.beforeUnknownWrites();
-      }
-      reads.withReadAhead(entry.payload(), own, () -> applyCommands(entry, own));
-    } else if (entry.kind() == EntryKind.CONFIGURATION) {
-      configuration = entry.payload();
-    }
-    VersionedStore store = state.store();
-    store.addReplayNanos(replayClock.getAsLong() - began); // It moves only this node's checkpoints.
-    store.applied(
-        new Applied(
-            entry.index(),
-            entry.term(),
-            state.revision(),
-            state.stampMillis(),
-            store.digest(),
-            configuration));
-    digests.put(entry.index(), store.digest());
-    reads.onChanged();
-    statistics.countKeys(); // Before the replies, so that INFO shows a client its own writes.
-    applied.set(state.revision(), state.stampMillis());
-    listeners.onApplied(); // Before anything else looks at the state: see QueueChecks.
-    reads.onApplied();
-    feeds.onApplied();
-    forwardOutcomes.onApplied(entry.term());
-    replies.flush();
-    if (own != null) {
-      handBack(own);
-    }
-  }
-
-  private void handBack(EntryProposal proposal) {
-    Cut cut =
-        isCut() && proposal.hasClients()
-            ? Cut.after(operationCount, proposal, served, isOverCap)
-            : null;
-    for (ScheduledRetry each : proposal.blocked()) {
-      if (cut == null || served.contains(each)) {
-        each.tried(served.contains(each));
-      }
-    }
-    proposal.followUps().forEach(Runnable::run);
-    proposal.applied(cut);
-  }
-
   /** Whether an import is running. */
   public boolean isImporting() {
     return state.keyspace().importMode().isOn();
@@ -408,7 +270,7 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /** Whether commands are skipped until the leader resumes. */
   public boolean isCut() {
-    return state.keyspace().steps().isCut();
+    return state.isCut();
   }
 
   /** How many of the last entry's commands were executed. They are its first ones. */
@@ -416,31 +278,13 @@ public final class ReplicatedKeyspace implements StateMachine {
     return executedCount;
   }
 
-  /**
-   * Measures what an entry would take in a replay. That shares the processors with no client, and
-   * waits for few pages if the state can be preloaded. Counting these waits would make checkpoints
-   * small, which writes more pages for each row.
-   */
-  private LongSupplier replayClock() {
-    return state.store().preloader().isPossible() ? CPU_CLOCK : System::nanoTime;
+  /** See {@link ScriptFlags#find}. */
+  public ScriptFlags scriptFlags(CommandSpec command, byte[] subject) {
+    return ScriptFlags.find(command, subject, state.reading());
   }
 
-  void observe(Replay.Observer observer) {
-    replayObserver = observer;
-    state.keyspace().observe(observer);
-  }
-
-  /** See {@link Replay#captureReplies}. */
-  void captureReplies(ReplySink resp2, ReplySink resp3) {
-    silent = resp2;
-    silentResp3 = resp3;
-  }
-
-  /** Applies an entry of a backup without the commands and expiries that follow a revision. */
-  public void applyUpTo(LogEntry entry, long revision) {
-    lastRevision = revision;
-    apply(entry, null);
-    lastRevision = Long.MAX_VALUE;
+  CommandApplier commandApplier() {
+    return commandApplier;
   }
 
   @Override
@@ -459,6 +303,102 @@ public final class ReplicatedKeyspace implements StateMachine {
         || (proposal instanceof EntryProposal entry
             && !entry.mayWrite(indexes::mayCover)
             && !sweeper.hasExpired());
+  }
+
+  // ---- Applying an entry ----
+
+  @Override
+  public void apply(LogEntry entry, @Nullable Proposal proposal) {
+    applyEntry(entry, proposal instanceof EntryProposal own ? own : null, Long.MAX_VALUE);
+  }
+
+  /** Applies an entry of a backup without the commands and expiries that follow a revision. */
+  public void applyUpTo(LogEntry entry, long lastRevision) {
+    applyEntry(entry, null, lastRevision);
+  }
+
+  /**
+   * @param own null unless this node has proposed the entry and holds its clients
+   */
+  private void applyEntry(LogEntry entry, @Nullable EntryProposal own, long lastRevision) {
+    ThreadCheck.requireOn(applyThread);
+    try {
+      executedCount = 0;
+      awaitRoom();
+      LongSupplier replayClock = replayClock();
+      long began = replayClock.getAsLong();
+      if (entry.kind() == EntryKind.COMMANDS) {
+        DecodedEntry decoded = new DecodedEntry(entry.payload());
+        if (own == null) {
+          reads.beforeUnknownWrites();
+        }
+        reads.withReadAhead(
+            entry.payload(), own, () -> applyDecoded(entry, decoded, own, lastRevision));
+      } else if (entry.kind() == EntryKind.CONFIGURATION) {
+        configuration = entry.payload();
+      }
+      // This time decides only when this node takes its checkpoints.
+      state.store().addReplayNanos(replayClock.getAsLong() - began);
+      publish(entry, own);
+    } catch (RuntimeException | Error e) {
+      if (!(e instanceof StorageException || e instanceof RejectedExecutionException)) {
+        failedEntry = FailedEntry.of(entry.index(), commandApplier.running(), e);
+      }
+      throw e;
+    }
+  }
+
+  private void applyDecoded(
+      LogEntry entry, DecodedEntry decoded, @Nullable EntryProposal own, long lastRevision) {
+    Keyspace keyspace = state.keyspace();
+    long storedBefore = keyspace.writer().storedItemCount();
+    long expiredBefore = keyspace.writer().expiredKeyCount();
+    long expiredFieldsBefore = keyspace.writer().expiredFieldCount();
+    EntryHeader header = decoded.header();
+
+    actions.apply(header, decoded.action(), lastRevision);
+    commandLoop.run(entry, decoded, own, lastRevision);
+    executedCount = commandApplier.executedCount();
+
+    boolean isStopped = state.revision() >= lastRevision;
+    if (decoded.backfills() && !isStopped) {
+      sweeper.backfill(header.budgetSteps(), header.seed());
+    }
+    long storedItems = keyspace.writer().storedItemCount() - storedBefore;
+    sweeper.endEntry(header.isSweep() && !isStopped, storedItems, header.seed(), lastRevision);
+
+    applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
+    cache.endEntry(state.revision());
+    applied.largeEntries().add(entry.index(), keyspace.meter().takePeakBytes());
+    statistics.countWrites(executedCount, storedItems);
+    counters.onExpired(
+        keyspace.writer().expiredKeyCount() - expiredBefore,
+        keyspace.writer().expiredFieldCount() - expiredFieldsBefore);
+  }
+
+  /** Marks the entry as applied, notifies whatever waits for it, and sends its replies. */
+  private void publish(LogEntry entry, @Nullable EntryProposal own) {
+    VersionedStore store = state.store();
+    store.applied(
+        new Applied(
+            entry.index(),
+            entry.term(),
+            state.revision(),
+            state.stampMillis(),
+            store.digest(),
+            configuration));
+    digests.put(entry.index(), store.digest());
+    reads.onChanged();
+    statistics.countKeys(); // Before the replies, so that INFO shows a client its own writes.
+    applied.set(state.revision(), state.stampMillis());
+    listeners.onApplied(); // Before anything else looks at the state: see QueueChecks.
+    reads.onApplied();
+    feeds.onApplied();
+    forwardOutcomes.onApplied(entry.term());
+    replies.flush();
+    if (own != null) {
+      commandLoop.complete(own);
+    }
   }
 
   /** Blocks while the overlays are full, or too far ahead of the running checkpoint. */
@@ -488,300 +428,12 @@ public final class ReplicatedKeyspace implements StateMachine {
     return store.isFull() || store.writeDelayNanos() > waitedNanos;
   }
 
-  private void applyCommands(LogEntry entry, @Nullable EntryProposal proposal) {
-    byte[] payload = entry.payload();
-    state.moveTo(EntryFormat.stampMillis(payload));
-    long seed = EntryFormat.seed(payload);
-    raiseVersion(EntryFormat.version(payload));
-    if (!state.isInitialized()) {
-      initialize(seed, EntryFormat.traits(payload));
-    } else if (EntryFormat.renewsIncarnation(payload)) {
-      skipRevisions(payload, seed);
-    }
-    if (EntryFormat.skipsRevisions(payload)) {
-      skipRevisions(payload, seed);
-    }
-    Keyspace keyspace = state.keyspace();
-    long storedBefore = keyspace.writer().storedItemCount();
-    long expiredBefore = keyspace.writer().expiredKeyCount();
-    long expiredFieldsBefore = keyspace.writer().expiredFieldCount();
-    int offset = EntryFormat.commandsOffset(payload);
-    if (EntryFormat.setsBudget(payload)) {
-      setBudget(EntryFormat.budgetBytes(payload));
-    } else if (EntryFormat.hasSubscribers(payload)) {
-      countSubscribers(ByteBuffer.wrap(payload).position(offset));
-      offset = payload.length;
-    } else if (EntryFormat.evicts(payload)) {
-      if (state.revision() < lastRevision) {
-        counters.evictedKeys.add(sweeper.evict(ByteBuffer.wrap(payload).position(offset), seed));
-      }
-      offset = payload.length;
-    } else if (EntryFormat.setsDiskLimit(payload)) {
-      sweeper.setDiskLimit(new DiskLimit(EntryFormat.diskLimit(payload)));
-      offset = payload.length;
-    } else if (EntryFormat.setsHistoryFactor(payload)) {
-      sweeper.setFactor(new HistoryFactor(EntryFormat.historyPercent(payload)));
-      offset = payload.length;
-    }
-    int commandsEnd = names.beginEntry(payload);
-    retry.beginEntry();
-    once.beginEntry();
-    keyspace
-        .steps()
-        .beginEntry(entry.term(), EntryFormat.budgetSteps(payload), EntryFormat.resumes(payload));
-    if (proposal == null) {
-      int count = EntryFormat.commandCount(payload);
-      for (int i = 0; i < count && state.revision() < lastRevision; i++) {
-        if (isCut() && (i == 0 || isOverCap || !isRetry(payload, offset))) {
-          break;
-        }
-        offset = write(payload, offset, seed, silent);
-      }
-    } else {
-      writeCount = 0;
-      operationCount = 0;
-      served.clear();
-      if (!isCut()) {
-        offset = tryBlocked(proposal, payload, offset, seed);
-      }
-      for (CommandBatch batch : proposal.batches()) {
-        offset = applyBatch(proposal, batch, payload, offset, seed);
-      }
-    }
-    arguments.clear();
-    boolean isStopped = state.revision() >= lastRevision;
-    if (offset != commandsEnd && !isStopped && !isCut()) {
-      throw new MalformedException(
-          "entry " + entry + ": commands end at " + offset + " (expected: " + commandsEnd + ")");
-    }
-    if (EntryFormat.backfills(payload) && !isStopped) {
-      sweeper.backfill(EntryFormat.budgetSteps(payload), seed);
-    }
-    long storedItems = keyspace.writer().storedItemCount() - storedBefore;
-    sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, storedItems, seed, lastRevision);
-    applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
-    cache.endEntry(state.revision());
-    applied.largeEntries().add(entry.index(), keyspace.meter().takePeakBytes());
-    statistics.countWrites(executedCount, storedItems);
-    counters.onExpired(
-        keyspace.writer().expiredKeyCount() - expiredBefore,
-        keyspace.writer().expiredFieldCount() - expiredFieldsBefore);
-  }
-
-  private boolean isRetry(byte[] payload, int offset) {
-    CommandHeader.decodeArguments(payload, offset, arguments);
-    return BlockedRetry.is(table.requireId(CommandHeader.commandId(payload, offset)))
-        && !BlockedRetry.isFence(arguments);
-  }
-
-  private void setBudget(long bytes) {
-    WriteTxn txn = state.store().write(state.nextRevision());
-    state.keyspace().meter().writeBudget(txn, bytes);
-    txn.commit();
-    txn.close();
-    applied.setBudgetBytes(bytes);
-    logger.info("command budget set budgetMb={}", bytes >> 20);
-  }
-
-  private void countSubscribers(ByteBuffer reports) {
-    WriteTxn txn = state.store().write(state.nextRevision());
-    while (reports.hasRemaining()) {
-      SubscriberTable.apply(txn, SubscriberReport.decode(reports));
-    }
-    txn.commit();
-    txn.close();
-    applied.setSubscriberNodes(SubscriberTable.nodes(state.store().read()));
-  }
-
-  private void raiseVersion(int version) {
-    if (version > state.store().rules()) {
-      state.store().takeRules(version);
-      applied.setClusterVersion(version);
-      listeners.onVersionRaised();
-      logger.info("cluster version raised clusterVersion={}", version);
-    }
-  }
-
   /**
-   * Creates the state. The seed of the cluster's first entry determines the secret with which keys
-   * are hashed.
+   * Measures what an entry would take in a replay. That shares the processors with no client, and
+   * waits for few pages if the state can be preloaded. Counting these waits would make checkpoints
+   * small, which writes more pages for each row.
    */
-  private void initialize(long seed, DataTraits traits) {
-    SplitMix64 random = new SplitMix64(seed);
-    byte[] secret =
-        ByteBuffer.allocate(SECRET_BYTES)
-            .putLong(random.nextLong())
-            .putLong(random.nextLong())
-            .array();
-    WriteTxn txn = state.store().write(state.nextRevision());
-    Keyspace.initialize(txn, secret, Keyspace.DEFAULT_DATABASES);
-    if (!traits.equals(DataTraits.NONE)) {
-      txn.put(SettingRow.TRAITS.rawKey(), traits.encode());
-    }
-    txn.commit();
-    txn.close();
-    state.loadKeyspace();
-
-    applied.setTraits(traits);
-    applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
-  }
-
-  /**
-   * After a recovery or a copy, the cluster must not reuse the numbers of revisions that were lost.
-   */
-  private void skipRevisions(byte[] payload, long seed) {
-    RevisionGaps.Gap gap =
-        Feature.ORDERED_RESTORES.isIn(EntryFormat.version(payload))
-            ? RevisionGaps.until(state.revision(), seed)
-            : RevisionGaps.draw(state.revision(), seed);
-    WriteTxn txn = state.store().write(state.nextRevisionAfter(gap));
-    state.keyspace().writeGap(txn, gap, EntryFormat.renewsIncarnation(payload), seed);
-    SubscriberTable.nodes(txn)
-        .forEach(node -> SubscriberTable.apply(txn, SubscriberReport.none(node)));
-    applied.setSubscriberNodes(List.of());
-    txn.commit();
-    txn.close();
-    state.loadKeyspace();
-    applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
-  }
-
-  private int applyBatch(
-      EntryProposal proposal, CommandBatch batch, byte[] payload, int start, long seed) {
-    int offset = start;
-    for (int i = 0; i < batch.count() && !isCut(); i++) {
-      operationCount++;
-      if (!batch.isWrite(i)) {
-        reads.executeOne(batch, i);
-      } else {
-        reads.beforeWriteOf(batch.client(i));
-        long begin = System.nanoTime();
-        ReplySink reply = replies.begin(batch, i);
-        long stepsBefore = totalSteps;
-        if (batch.isTried(i)) {
-          replies.calls().onFinalRun();
-        }
-        offset = write(payload, offset, seed, reply);
-        batch.onExecuted(i, totalSteps - stepsBefore);
-        if (isOverCap) {
-          replies.cancel();
-          operationCount--;
-          break;
-        }
-        if (isUndone) {
-          batch.onUndone(i);
-        } else {
-          batch.onTookEffect(i);
-        }
-        SlicedWrite sliced = batch.sliced();
-        if (sliced == null) {
-          replies.end(batch, i, arguments, begin);
-        } else {
-          sliced.onApplied(state, replies, begin);
-        }
-        writeCount++;
-        offset = tryBlocked(proposal, payload, offset, seed);
-      }
-    }
-    return offset;
-  }
-
-  /** Runs the commands of blocked clients that follow the last write in the entry. */
-  private int tryBlocked(EntryProposal proposal, byte[] payload, int start, long seed) {
-    int offset = start;
-    for (ScheduledRetry blocked : proposal.triesAfter(writeCount)) {
-      long begin = System.nanoTime();
-      ReplySink reply = replies.begin(blocked.batch(), 0);
-      offset = write(payload, offset, seed, reply);
-      if (retry.isDone()) {
-        replies.endWaiting(blocked.batch(), begin);
-        served.add(blocked);
-      } else {
-        replies.cancel();
-      }
-    }
-    return offset;
-  }
-
-  private int write(byte[] payload, int offset, long seed, ReplySink reply) {
-    int id = CommandHeader.commandId(payload, offset);
-    int end = CommandHeader.decodeArguments(payload, offset, arguments);
-    CommandSpec spec = table.byId(id);
-    if (spec == null) {
-      throw new MalformedException("command id " + id + " is unknown to this version");
-    }
-    running = spec;
-    int cap = CommandHeader.cap(payload, offset);
-    replies.calls().beginLogged(spec);
-    if (cap == StepBudget.UNCAPPED) {
-      replies.calls().onFinalRun();
-    }
-    boolean isRetry = BlockedRetry.is(spec);
-    ReplySink kept = null;
-    if (isRetry && BlockedRetry.isFence(arguments)) {
-      forwardOutcomes.onFence(BlockedRetry.ticket(arguments));
-    } else if (reply == silent) {
-      long ticket =
-          isRetry ? BlockedRetry.ticket(arguments) : CommandHeader.origin(payload, offset);
-      kept = forwardOutcomes.beginWrite(ticket);
-    }
-    int user = CommandHeader.user(payload, offset);
-    Rights rights = users().rightsOf(user, replies.calls().caller(), state.store().rules());
-    Author author = new Author(users().numbered(user).name(), names.next());
-    long revision = state.nextRevision();
-    replies.calls().onRevision(revision);
-    KeyspaceCommand command = isRetry ? retry::run : spec.keyspaceCommand();
-    OnceToken token = CommandHeader.token(payload, offset);
-    boolean isResp3 = CommandHeader.protocol(payload, offset) == RespVersion.RESP3;
-    ReplySink sink = reply == silent && isResp3 ? silentResp3 : reply;
-    boolean wasCut = isCut();
-    state.keyspace().steps().cap(StepBudget.capSteps(EntryFormat.budgetSteps(payload), cap));
-    try {
-      boolean isCommitted =
-          state
-              .executor()
-              .write(
-                  token == null ? command : once.guard(spec, command, user, token),
-                  arguments,
-                  CommandHeader.database(payload, offset),
-                  state.store().write(revision, spec.id()),
-                  new CommandContext(state.stampMillis(), seed, revision)
-                      .as(rights)
-                      .by(author, names.sender()),
-                  kept == null ? sink : kept);
-      executedCount++;
-      boolean isRolledBack = state.executor().isRolledBack();
-      isUndone = !isCommitted && !isRolledBack;
-      if (isRolledBack) {
-        counters.rollbacks.increment();
-      }
-    } catch (StoppedWriteException e) {
-      isOverCap = true;
-      state.dropRevision();
-      state.keyspace().steps().cut();
-    }
-    if (replayObserver != null) {
-      replayObserver.onCommandEnd(spec, arguments, CommandHeader.database(payload, offset));
-    }
-    totalSteps += state.keyspace().chargeSteps();
-    if (isCut() && !wasCut) {
-      counters.cuts.increment();
-    }
-    if (kept != null) {
-      forwardOutcomes.endWrite(spec, isRetry ? retry.isDone() : !isOverCap);
-    }
-    if (UserWrites.is(spec)) {
-      state.loadUsers();
-    }
-    listeners.followFlags();
-    listeners.reportDestructiveWrites(user);
-    reads.onChanged();
-    replies.calls().endLogged();
-    running = null;
-    return end;
-  }
-
-  /** See {@link ScriptFlags#find}. */
-  public ScriptFlags scriptFlags(CommandSpec command, byte[] subject) {
-    return ScriptFlags.find(command, subject, state.reading());
+  private LongSupplier replayClock() {
+    return state.store().preloader().isPossible() ? CPU_CLOCK : System::nanoTime;
   }
 }

@@ -7,8 +7,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.spec.KeyPositions;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.CommandHeader;
-import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.EntryCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -46,15 +45,12 @@ final class MetadataRowKeys {
 
   /** Adds the commands of an intact entry. */
   void addWrites(byte[] payload, CommandTable table) {
-    Arguments arguments = new Arguments();
-    int offset = EntryFormat.commandsOffset(payload);
-    for (int left = EntryFormat.commandCount(payload); left > 0; left--) {
-      int end = CommandHeader.decodeArguments(payload, offset, arguments);
-      CommandSpec spec = table.byId(CommandHeader.commandId(payload, offset));
+    EntryCommands commands = new EntryCommands(payload);
+    while (commands.next()) {
+      CommandSpec spec = table.byId(commands.id());
       if (spec != null) {
-        add(spec, arguments, CommandHeader.database(payload, offset));
+        add(spec, commands.arguments(), commands.database());
       }
-      offset = end;
     }
   }
 

@@ -16,8 +16,6 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -62,9 +60,7 @@ final class ReadScheduler {
   private final ReadAnswers answers;
   private final LongReads longReads;
   private final Replies replies;
-  private final LongSupplier clockMillis;
-  private final LongSupplier monotonicNanos;
-  private final LongConsumer timeIsWanted;
+  private final ReadClock clock;
 
   /** Invariant: no queue is empty. */
   private final Map<Client, ClientQueue> queues = new LinkedHashMap<>();
@@ -79,16 +75,12 @@ final class ReadScheduler {
       ReadAnswers answers,
       LongReads longReads,
       Replies replies,
-      LongSupplier clockMillis,
-      LongSupplier monotonicNanos,
-      LongConsumer timeIsWanted) {
+      ReadClock clock) {
     this.state = state;
     this.answers = answers;
     this.longReads = longReads;
     this.replies = replies;
-    this.clockMillis = clockMillis;
-    this.monotonicNanos = monotonicNanos;
-    this.timeIsWanted = timeIsWanted;
+    this.clock = clock;
     replies.onRoom(() -> wake(AWAITS_MEMORY));
     longReads.onAnswered(() -> wake(AWAITS_LONG_READ));
   }
@@ -138,7 +130,7 @@ final class ReadScheduler {
   /** See {@link Reads#awaitTime}. */
   void awaitTime(long millis, Runnable retry, Runnable failure) {
     blocked.addLast(new Blocked(retry, failure));
-    wantTime(Math.max(millis, clockMillis.getAsLong()));
+    wantTime(Math.max(millis, clock.millis().getAsLong()));
   }
 
   // ---- The decision ----
@@ -206,7 +198,7 @@ final class ReadScheduler {
       long momentMillis = stampAfterMoment(first);
       boolean needsAnyEntry =
           first.batch.mode == Mode.FOLLOWER && momentMillis <= state.stampMillis();
-      long nowMillis = Math.max(first.batch.sinceMillis, clockMillis.getAsLong());
+      long nowMillis = Math.max(first.batch.sinceMillis, clock.millis().getAsLong());
       wantTime(needsAnyEntry ? state.stampMillis() + 1 : Math.max(momentMillis, nowMillis));
     }
   }
@@ -214,7 +206,7 @@ final class ReadScheduler {
   private void wantTime(long atLeastMillis) {
     if (atLeastMillis < wantedMillis) {
       wantedMillis = atLeastMillis;
-      timeIsWanted.accept(atLeastMillis);
+      clock.timeIsWanted().accept(atLeastMillis);
     }
   }
 
@@ -237,7 +229,7 @@ final class ReadScheduler {
     if (state.stampMillis() < wantedMillis) {
       return;
     }
-    long nanos = monotonicNanos.getAsLong();
+    long nanos = clock.monotonicNanos().getAsLong();
     for (ClientQueue queue : queuesWith(each -> each.reason == AWAITS_TIME)) {
       for (PendingRead read : queue.reads) {
         read.isTimeSettled |= read.batch.tryEndWaitAt(state.stampMillis(), nanos);

@@ -11,7 +11,6 @@ import java.util.function.Supplier;
  * @param forLongReads needs {@link #LONG_READ_SLOTS} threads, one for a trial, and one more
  * @param forSearches runs the long reads that are searches, so that they delay no other read
  * @param forBatches must run no long reads, because all later batches would wait for those
- * @param monotonicNanos measures how long a read has waited for log time
  * @param longReadMaxMillis the longest time that a long read may take, including its wait
  * @param onFailure called on a reader after a failure that must stop the node; no reply follows
  */
@@ -20,7 +19,6 @@ public record Readers(
     Pool forSearches,
     Executor forBatches,
     Executor apply,
-    LongSupplier monotonicNanos,
     LongSupplier longReadMaxMillis,
     Supplier<Policy> policy,
     Consumer<Throwable> onFailure) {

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -68,27 +67,18 @@ public final class Reads {
       CommandTable table,
       BatchReplies replies,
       KeyspaceCounters counters,
-      LongSupplier clockMillis,
-      LongConsumer timeIsWanted,
+      ReadClock clock,
       Readers readers) {
     this.state = state;
     this.replies = replies;
     this.readers = readers;
-    this.clockMillis = clockMillis;
+    this.clockMillis = clock.millis();
     longReads = new LongReads(readers, replies.unobserved(), counters);
     long seed = clockMillis.getAsLong(); // Deterministic in the simulation.
     cursors = new Cursors(clockMillis);
     runner = new ReadRunner(state, cursors, new ReadTimes(clockMillis), seed);
     answers = new ReadAnswers(state, runner, replies, counters, longReads);
-    scheduler =
-        new ReadScheduler(
-            state,
-            answers,
-            longReads,
-            replies.unobserved(),
-            clockMillis,
-            readers.monotonicNanos(),
-            timeIsWanted);
+    scheduler = new ReadScheduler(state, answers, longReads, replies.unobserved(), clock);
     coldPages = new ColdPages(state, table);
     dryRuns = new DryRuns(state, replies, counters, coldPages, clockMillis);
     parallelReads =

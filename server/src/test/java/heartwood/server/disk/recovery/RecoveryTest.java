@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
@@ -21,6 +22,8 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.disk.directory.NodeData;
 import heartwood.server.disk.directory.StateFiles;
 import heartwood.server.disk.directory.UnusableDirectoryException;
+import heartwood.server.replication.EntryAction.NewIncarnation;
+import heartwood.server.replication.EntryAction.SetBudget;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
@@ -174,9 +177,10 @@ class RecoveryTest {
     recovery.carryOut("new");
 
     try (LmdbLogStore log = openLog("log")) {
-      assertThat(EntryFormat.renewsIncarnation(payloadOf(log, 11))).isTrue();
+      assertThat(EntryFormat.action(payloadOf(log, 11))).isEqualTo(new NewIncarnation());
       assertThat(EntryFormat.version(payloadOf(log, 12))).isEqualTo(ClusterVersion.FLOOR);
-      assertThat(EntryFormat.budgetBytes(payloadOf(log, 12))).isEqualTo(3L << 20);
+      assertThat(EntryFormat.action(payloadOf(log, 12)))
+          .isEqualTo(new SetBudget(3L << 20, DataTraits.NONE));
     }
   }
 

@@ -10,6 +10,7 @@ import heartwood.engine.tracking.TrackingOptions.Mode;
 import heartwood.raft.message.LogEntry;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
+import heartwood.server.replication.DecodedEntry;
 import heartwood.server.replication.EntryFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +35,8 @@ class SweepCostTest {
 
     assertThat(entriesOfTrickle()).isEqualTo(WRITES);
 
-    assertThat(EntryFormat.isSweep(lastPayload())).isTrue();
-    assertThat(EntryFormat.backfills(lastPayload())).isFalse();
+    assertThat(EntryFormat.header(lastPayload()).isSweep()).isTrue();
+    assertThat(new DecodedEntry(lastPayload()).backfills()).isFalse();
     assertThat(rig.state.sweeper().wantsSweep()).isTrue();
     pass(1000);
     assertThat(rig.state.sweeper().wantsSweep()).as("without further writes").isFalse();

@@ -13,9 +13,11 @@ public final class CapturedReplies {
   private final ByteBuf replies = Unpooled.buffer();
 
   public CapturedReplies(ReplicatedKeyspace state) {
-    state.captureReplies(
-        new ByteBufReplySink(replies, RespVersion.RESP2),
-        new ByteBufReplySink(replies, RespVersion.RESP3));
+    state
+        .commandApplier()
+        .captureReplies(
+            new ByteBufReplySink(replies, RespVersion.RESP2),
+            new ByteBufReplySink(replies, RespVersion.RESP3));
   }
 
   /** The replies since the last call, one line each. */

@@ -10,7 +10,7 @@ import java.util.List;
 final class NodeMutants {
   private static final String ENGINE = "server/engine/src/main/java/heartwood/engine/";
   private static final String SERVER = "server/src/main/java/heartwood/server/";
-  private static final String STATE = SERVER + "replication/apply/ReplicatedKeyspace.java";
+  private static final String APPLY = SERVER + "replication/apply/";
   private static final String PRESENT = SERVER + "replication/CurrentState.java";
   private static final String READ = SERVER + "replication/read/";
   private static final String BLOCKING = SERVER + "dispatch/blocking/";
@@ -44,9 +44,9 @@ final class NodeMutants {
             ""),
         node(
             "expires by the local clock",
-            STATE,
-            "state.stampMillis(), seed, revision)\n                      .as(rights)",
-            "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision).as(rights)"),
+            APPLY + "CommandApplier.java",
+            "state.stampMillis(), seed, revision)",
+            "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision)"),
         node(
             "reads do not wait for time",
             READ + "ReadAnswers.java",
@@ -59,9 +59,9 @@ final class NodeMutants {
             "stampMillis = millis;"),
         node(
             "draws chance of its own",
-            STATE,
-            "long seed = EntryFormat.seed(payload);",
-            "long seed = System.nanoTime();"),
+            SERVER + "replication/EntryFormat.java",
+            "EntryHeader(flags(payload), version(payload), stampMillis(payload), seed(payload))",
+            "EntryHeader(flags(payload), version(payload), stampMillis(payload), System.nanoTime())"),
         // Answers.
         node(
             "a read is overtaken by a later write",
@@ -108,10 +108,11 @@ final class NodeMutants {
         node("forgets the time at a start", PRESENT, "    stampMillis = stored.stamp();\n", ""),
         node(
             "leaves a command of an entry out",
-            STATE,
+            APPLY + "CommandLoop.java",
             "if (proposal == null) {",
-            "if (proposal == null && EntryFormat.commandCount(payload) > 3) {"
-                + " offset = payload.length; } else if (proposal == null) {"),
+            "if (proposal == null"
+                + " && heartwood.server.replication.EntryFormat.commandCount(entry.payload()) > 3) {"
+                + " commandsEnd = commands.end(); } else if (proposal == null) {"),
         // The step budget.
         node(
             "cut: forgotten at a start",
@@ -125,9 +126,9 @@ final class NodeMutants {
             "if (isCut()) {"),
         node(
             "cut: separates a write from its retries",
-            STATE,
-            "if (isCut() && (i == 0 || isOverCap || !isRetry(payload, offset))) {",
-            "if (isCut()) {"),
+            APPLY + "CommandLoop.java",
+            "if (state.isCut() && (i == 0 || applier.isOverCap() || !applier.isRetry(commands))) {",
+            "if (state.isCut()) {"),
         node(
             "cut: skipped commands go behind later ones",
             SERVER + "dispatch/turns/WriteQueue.java",
@@ -157,9 +158,10 @@ final class NodeMutants {
         // ONCE.
         node(
             "followers store no tokens",
-            STATE,
-            "OnceToken token = CommandHeader.token(payload, offset);",
-            "OnceToken token = reply == silent ? null : CommandHeader.token(payload, offset);"),
+            APPLY + "CommandApplier.java",
+            "command = guardOnce(spec, logged);",
+            "command = clientReply == null && logged.token() != null"
+                + " ? spec.keyspaceCommand() : guardOnce(spec, logged);"),
         node(
             "a command that comes back loses its token",
             SERVER + "dispatch/client/UnexecutedCommand.java",
@@ -189,9 +191,9 @@ final class NodeMutants {
             "return database >= 0 && databaseBits >>> database != 0;"),
         node(
             "eviction: a node goes by its own count",
-            STATE,
-            "if (state.revision() < lastRevision) {\n        counters.evictedKeys",
-            "if (cache.status().isOverLimit()) {\n        counters.evictedKeys"),
+            APPLY + "ReplicatedKeyspace.java",
+            "decoded.action(), lastRevision);",
+            "decoded.action(), cache.status().isOverLimit() ? Long.MAX_VALUE : 0);"),
         node(
             "eviction: a victim's value goes on counting",
             ENGINE + "cache/CacheSize.java",

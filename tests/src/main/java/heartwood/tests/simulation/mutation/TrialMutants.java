@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Mutants of the caps and trials of long scripts. Stateless. */
 final class TrialMutants {
-  private static final String STATE = "replication/apply/ReplicatedKeyspace";
+  private static final String APPLIER = "replication/apply/CommandApplier";
   private static final String TRIALS = "dispatch/turns/Trials";
 
   private TrialMutants() {}
@@ -17,27 +17,28 @@ final class TrialMutants {
             "dispatch/turns/WriteQueue",
             "turns.isParked(batch.client(i))",
             "false"),
-        trial("a discard does not cut the log", STATE, "state.keyspace().steps().cut();", ""),
+        trial("a discard does not cut the log", APPLIER, "state.keyspace().steps().cut();", ""),
         trial(
             "a follower keeps the reply of a discarded run",
-            STATE,
+            APPLIER,
             "retry.isDone() : !isOverCap",
             "retry.isDone() : true"),
         trial(
             "followers serve blocked clients after a discard",
-            STATE,
-            "i == 0 || isOverCap ||",
+            "replication/apply/CommandLoop",
+            "i == 0 || applier.isOverCap() ||",
             "i == 0 ||"),
         trial(
             "the real run trusts the rights of its trial",
-            STATE,
-            "users().rightsOf(user,",
-            "cap > 8 ? Rights.all(user) : users().rightsOf(user,"),
+            APPLIER,
+            "beginRevisionAs(logged.user());",
+            "beginRevisionAs(logged.user());"
+                + " if (logged.cap() > 8) { context = context.as(Rights.all(logged.user())); }"),
         trial(
             "the real run ignores its token",
-            STATE,
+            APPLIER,
             "token == null ? command",
-            "token == null || cap > 8 ? command"),
+            "token == null || logged.cap() > 8 ? command"),
         trial(
             "a killed write is logged too",
             TRIALS,

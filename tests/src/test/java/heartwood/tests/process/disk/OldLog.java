@@ -2,7 +2,6 @@ package heartwood.tests.process.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.engine.command.Arguments;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.NodeIdentity;
@@ -13,7 +12,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.disk.directory.NodeData;
 import heartwood.server.disk.directory.NodeFile;
 import heartwood.server.disk.directory.StateFiles;
-import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.EntryCommands;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
@@ -72,11 +71,11 @@ final class OldLog {
     }
     byte[] payload = entry.payload();
     int count = EntryFormat.commandCount(payload);
-    int end = EntryFormat.commandsOffset(payload);
+    EntryCommands commands = new EntryCommands(payload);
     for (int i = 0; i < count; i++) {
-      end = CommandHeader.decodeArguments(payload, end, new Arguments());
+      commands.next();
     }
-    byte[] old = Arrays.copyOf(payload, end);
+    byte[] old = Arrays.copyOf(payload, commands.end());
     int flags = payload[1] & ~NAMES & ~(count > 0 ? EntryFormat.SWEEP : 0);
     EntryFormat.seal(
         old, flags, version, EntryFormat.stampMillis(payload), EntryFormat.seed(payload), count);
