@@ -2,7 +2,10 @@ package heartwood.engine.history.rewind;
 
 import java.util.Locale;
 
-/** Why a unit is a conflict. A key has the last of its units' causes. The ordinals are stored. */
+/**
+ * Why a part of a key is a conflict: the undo cannot take back its bad writes and keep its good
+ * ones. A key reports the cause of its parts that comes last here. The ordinals are stored.
+ */
 public enum Cause {
   NONE,
   /**
@@ -12,11 +15,11 @@ public enum Cause {
   OVERWRITTEN,
   /** Good writes have only added to it, so a subtraction may repair it. */
   INCREMENTED,
-  /** A good write has built on the damage in another way. */
+  /** A good write has built on the bad value in another way, as RPUSH does. */
   AMENDED,
-  /** See {@link Doubts}, or an earlier undo is an {@link Obstacle}. */
+  /** The key has {@link Doubts}, or an earlier undo is an {@link Obstacle}. */
   DOUBT,
-  /** See {@link MoveCheck}. */
+  /** A bad write moved data into the key, and the undo cannot restore its source. */
   MOVE,
   /** The undo selects only some of the commands that a transaction or script ran on the key. */
   COMMANDS,

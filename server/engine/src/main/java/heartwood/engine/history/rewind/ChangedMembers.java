@@ -22,19 +22,23 @@ import org.jspecify.annotations.Nullable;
  * Footprints}. The cost does not depend on the size of the value. Stateless.
  */
 final class ChangedMembers {
-  /** One revision writes them all, and each slice of a merge stores their runs. */
+  /**
+   * The most members to return. One revision must write them all, and each slice of a merge stores
+   * their state.
+   */
   static final int MAX_MEMBERS = 256;
 
-  /** They are read without a pause. */
+  /** The most versions of a key to read, because the search cannot be split into slices. */
   private static final int MAX_VERSIONS = 10_000;
 
   private ChangedMembers() {}
 
   /**
    * The ids of the members that revisions in {@code floor < r <= top} have written, and maybe some
-   * more. Null if they are many, or if the key did not keep its present object with rows.
+   * more. Null if they are too many, if the value is not stored in rows, or if it was replaced
+   * meanwhile.
    *
-   * @param counts tests a revision
+   * @param counts tests whether the writes of a revision are wanted
    */
   static @Nullable Set<byte[]> find(
       Keyspace keyspace, KeyEntry now, long floor, long top, LongPredicate counts, Slice slice) {

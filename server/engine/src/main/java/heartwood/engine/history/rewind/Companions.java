@@ -32,7 +32,8 @@ final class Companions {
   }
 
   /**
-   * Whether an element named a key beside the list, at the start of the interval or at a revision.
+   * Whether the key {@code <prefix><element>} existed at the start of the undo's interval, or at a
+   * revision.
    */
   boolean isId(ByteBuffer element, long revision) {
     return prefix.length > 0
@@ -48,10 +49,7 @@ final class Companions {
     return isCreatedAgain(ByteBuffer.wrap(COUNTER), slice);
   }
 
-  /**
-   * Whether the key of an id was deleted since the start of the interval, and a client has created
-   * it again.
-   */
+  /** Whether a selected write deleted the key of an id, and a client has created it again. */
   boolean isCreatedAgain(ByteBuffer id, Slice slice) {
     return test(
         id,
@@ -74,12 +72,16 @@ final class Companions {
                                 other.recorded.commandOf(newer.revision()));
                     return !isFound[0];
                   });
-          // Of a very busy key, only the end of the interval is known.
+          // If the key has too many versions to read, assume so if it was absent at the end of the
+          // interval.
           return isFound[0] || (!isWhole && !other.at(list.scope.untilRevision()).entry().exists());
         });
   }
 
-  /** A key that has no history, or that the user may not read, is no companion. */
+  /**
+   * Tests the key with the list's prefix and this suffix. False if it has no history, or the user
+   * may not read it.
+   */
   private boolean test(ByteBuffer suffix, Predicate<UndoneKey> condition) {
     byte[] key =
         ByteBuffer.allocate(prefix.length + suffix.remaining())

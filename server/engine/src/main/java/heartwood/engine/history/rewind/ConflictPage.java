@@ -27,8 +27,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the conflicts of one key in pages, as a rewind would find them now. It can also list what
- * the rewind would restore. It only reads. Confined to the thread of its keyspace, for one page.
+ * Lists the conflicts of one key in pages, as an undo would find them now. A conflict is a
+ * <i>unit</i> of the key, such as a field, whose bad writes (those to undo) cannot be taken back.
+ * It can also list what the undo would restore. It only reads. Confined to the thread of its
+ * keyspace, for one page.
  *
  * <p>A cursor is empty at both ends. Otherwise it is the code of the key's type and a unit's id, or
  * for a {@link TreeType} the number of conflicts on earlier pages.
@@ -36,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 public final class ConflictPage {
   private static final int WINDOW_UNITS = 1024;
 
-  /** A page ends after so many windows, even without a conflict. */
+  /** A page ends after this many ranges of {@link #WINDOW_UNITS} units, even without a conflict. */
   private static final int MAX_WINDOWS = 64;
 
-  /** A read announces its work in slices of this many rows. */
+  /** The work is counted against the command's budget after every so many rows. */
   private static final int SLICE_ROWS = 1024;
 
   /** What a page lists. */
@@ -47,7 +49,7 @@ public final class ConflictPage {
     CONFLICTS,
     WITH_SUMS,
     WITH_CAUSES,
-    /** The units that the rewind would give their value {@code before}. */
+    /** The units that the undo would change, each with its new value in {@code before}. */
     PREVIEW;
 
     public boolean hasSums() {
@@ -56,9 +58,10 @@ public final class ConflictPage {
   }
 
   /**
-   * A unit that was damaged. A null value means that it is absent.
+   * A unit with its values before the bad writes, after them, and now. A null value means that it
+   * is absent.
    *
-   * @param sum what the damage has added to its number; null if that is unknown or not wanted
+   * @param sum what the bad writes have added to its number; null if that is unknown or not wanted
    */
   public record Conflict(
       String kind,
@@ -86,7 +89,7 @@ public final class ConflictPage {
     this.sums = new UndoSums(past);
   }
 
-  /** Whether a cursor can come from {@link #page}. */
+  /** Whether a client's cursor has a form that {@link #page} can have returned. */
   public boolean accepts(byte[] cursor) {
     KeyType merged = cursor.length < 2 ? null : past.mergedType(cursor[0]);
     return cursor.length == 0
@@ -105,7 +108,7 @@ public final class ConflictPage {
   /** Finds at most {@code count} conflicts, and returns the next cursor. */
   public byte[] page(byte[] cursor, long count) {
     past.at(past.scope.toRevision()); // Throws if the history was purged.
-    // Later pages also need what the trace tells the traces of units.
+    // Later pages need the trace too, because it leaves its findings in the UndoneKey.
     WholeTrace traced = cursor.length > 0 && !past.rules.findsDoubts() ? null : trace();
     try {
       if (cursor.length > 0) {
@@ -147,7 +150,7 @@ public final class ConflictPage {
     return Units.FIRST;
   }
 
-  /** The earlier undo that keeps the key in doubt, if there is one. */
+  /** The earlier undo that prevents this one from repairing the key; null if there is none. */
   public @Nullable Obstacle obstacle() {
     past.at(past.scope.toRevision()); // Throws if the history was purged.
     return Obstacle.find(past, this::complete);
@@ -184,7 +187,10 @@ public final class ConflictPage {
     }
   }
 
-  /** A dry run of the merge tells what holds for the key as a whole. */
+  /**
+   * Lists the units of an undo of some fields or paths. A dry run of the merge first finds the
+   * conflicts of the key as a whole: a doubt, or that the merge would delete it.
+   */
   private byte[] addParts(WholeTrace trace, KeyType type, long count) {
     Set<byte[]> ids =
         type instanceof MemberType members
@@ -240,16 +246,16 @@ public final class ConflictPage {
       addSubstituted(trace, substitute);
       return;
     }
-    boolean isOver = past.keyspace.clock().isDue(before.entry().goneAt());
+    boolean hasExpired = past.keyspace.clock().isDue(before.entry().goneAt());
     RenewalTrace renewal = trace.renewal();
     boolean mayBeListed =
-        isOver
+        hasExpired
             ? trace.outlivesOldValue(now().entry())
                 || (renewal != null && renewal.isConflict() && now().entry().exists())
             : run.isWrittenLater();
     if (form == Form.PREVIEW) {
       mayBeListed =
-          !isOver && (!run.isWrittenLater() || past.scope.policy() == UndoScope.Policy.RESTORE);
+          !hasExpired && (!run.isWrittenLater() || past.scope.policy() == UndoScope.Policy.RESTORE);
     }
     if (mayBeListed
         && !isSettled(run, before)
@@ -279,7 +285,10 @@ public final class ConflictPage {
     found.add(new Conflict(kind, null, result, keyAt(run.after()), keyAt(top), null, Cause.NONE));
   }
 
-  /** Whether a merged key would have expired, and its good writes keep it from being deleted. */
+  /**
+   * Whether ONEXPIRED DELETE leaves a key whose merged value would have expired, because it has
+   * good writes.
+   */
   private boolean staysUndeleted(WholeTrace trace) {
     return past.scope.onExpired() == OnExpired.DELETE
         && now().entry().exists()
@@ -324,7 +333,10 @@ public final class ConflictPage {
             cause));
   }
 
-  /** Previews a unit that gets the value of {@link UndoneKey#fallback}. */
+  /**
+   * Previews a unit that goes back only to {@link UndoneKey#fallback}, the revision before the
+   * newest bad writes.
+   */
   private void addFallback(
       String kind, byte @Nullable [] name, WriteRun run, UndoSums.Values values) {
     add(
@@ -374,7 +386,10 @@ public final class ConflictPage {
     }
   }
 
-  /** Returns false if the merged key would have expired, so that the rewind changes nothing. */
+  /**
+   * Previews the change of the expiry, if any. Returns false if the merged key would have expired,
+   * so that the undo changes nothing.
+   */
   private boolean previewExpiry(WholeTrace trace) {
     KeyEntry now = now().entry();
     long expiry = trace.mergedExpiry(now);

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections from {@code first} to {@code last}, which belong to one run of a node. It is
- * written as {@code 3f09a61c2-1742..1790}, or without its end if it has one connection. Immutable.
+ * The connections from {@code first} to {@code last}, which belong to one node between two
+ * restarts. It is written as {@code 3f09a61c2-1742..1790}, or without its end if it has one
+ * connection. Immutable.
  */
 public record ConnectionRange(long first, long last) {
   private static final String DOTS = "..";
@@ -59,7 +60,7 @@ public record ConnectionRange(long first, long last) {
     return List.copyOf(joined);
   }
 
-  /** Whether {@link #disjoint} ranges have all connections of this one. */
+  /** Whether the ranges, which must be {@link #disjoint}, include all connections of this one. */
   boolean isIn(List<ConnectionRange> ranges) {
     int low = 0;
     for (int end = ranges.size(); low < end; ) {
@@ -79,7 +80,7 @@ public record ConnectionRange(long first, long last) {
     return false;
   }
 
-  /** A range begins with its negated first number. So a single connection is just its number. */
+  /** Writes the negated first number, unless the range is one connection, and then the last. */
   void encode(StateWriter out) {
     if (!isSingle()) {
       out.number(-first);

@@ -10,14 +10,16 @@ import heartwood.engine.keyspace.collection.UnitType;
 import java.nio.ByteBuffer;
 
 /**
- * Finds out whether a merged key may be wrong although each of its units was judged. It learns the
- * key's writes from the newest to the oldest. Confined to one thread. A key is in doubt if:
+ * Finds out whether a merged key may be wrong although each of its <i>units</i>, such as its
+ * fields, was judged. It is given the key's writes from the newest to the oldest: the <i>bad</i>
+ * ones, which the undo takes back, and the <i>good</i> ones. Confined to one thread. A key is in
+ * doubt if:
  *
  * <ul>
- *   <li>a good write has read the damaged value, as ZPOPMIN does;
- *   <li>the damage has reached state that belongs to no unit;
- *   <li>the key may have expired, or have lost its expiry by running empty, only with the damage or
- *       only without it.
+ *   <li>a good write has read the key while it held bad data, as ZPOPMIN does;
+ *   <li>a bad write has changed state that belongs to no unit, such as a stream's last id;
+ *   <li>the bad writes may have decided whether the key expired, or whether it became empty and so
+ *       lost its expiry.
  * </ul>
  */
 final class Doubts {
@@ -28,7 +30,10 @@ final class Doubts {
 
   private boolean isFound;
 
-  /** Only under {@link OnExpired#RENEW}: a doubt that counts unless the key is renewed. */
+  /**
+   * Under ONEXPIRED RENEW: whether a bad write changed an expiry that has passed by now. That is a
+   * doubt unless the key is renewed.
+   */
   private boolean hasOutlived;
 
   /** Whether a good write has replaced the key, so that older writes do not matter. */
@@ -39,13 +44,16 @@ final class Doubts {
   private boolean hasExpiry;
   private boolean isEmptied;
 
-  /** With this many units before them, the good writes so far never find or leave the key empty. */
+  /**
+   * The fewest units that the key needs before the good writes read so far, so that they never find
+   * or leave it empty.
+   */
   private long neededSize;
 
-  /** Whether that is in doubt, if the oldest damage so far is the first. */
+  /** Whether the key may have become empty only with the bad writes, or only without them. */
   private boolean mayRunEmpty;
 
-  /** The oldest good write so far that added a unit, or 0. */
+  /** The revision of the oldest good write read so far that added a unit, or 0. */
   private long nextAddition;
 
   Doubts() {}
@@ -77,9 +85,10 @@ final class Doubts {
     return isReplaced;
   }
 
-  /** Takes a write of someone else, or a sweep of expired fields. */
+  /** Processes a good write, or the removal of expired fields. */
   void onOtherEvent(UndoneKey past, HistoryEvent newer, HistoryEvent older, boolean isWrite) {
-    // An undo of other writes proves nothing about this damage, and nor do the writes that it took.
+    // An undo of other writes says nothing about these bad writes, and nor do the writes that it
+    // took back.
     boolean counts =
         !past.undos.haveTaken(newer.revision())
             && !(past.rules.checksSequences()
@@ -103,24 +112,24 @@ final class Doubts {
   }
 
   /**
-   * Takes an undo of a part of the damage. If it emptied the key, it has dropped an expiry that may
-   * be good.
+   * Processes an earlier merge that took back some of the bad writes. If it emptied the key, it has
+   * dropped an expiry that may have been right.
    */
   void onPartialUndo(HistoryEvent newer, HistoryEvent older) {
     isFound |= !isReplaced && newer.type() == null && older.expiry() != KeyEntry.NO_EXPIRY;
   }
 
-  /** Takes an undo that may have brought damage back. */
+  /** Processes an earlier undo that may have written bad data for later writes to read. */
   void onReturnedDamage() {
     isFound |= !isReplaced && isRead;
   }
 
-  /** Notes that a trace of units may miss some of the older writes. */
+  /** Notes that the traces of single units may miss some of the older writes. */
   void onUnreadWrites() {
     isFound |= !isReplaced;
   }
 
-  /** Takes a write that is newer than all that it has seen. */
+  /** Processes a write that has arrived since the undo began. */
   void onLaterWrite(UndoneKey past, long revision) {
     isFound |= readsDamage(past, revision, past.recorded.markOf(revision));
   }
@@ -129,12 +138,13 @@ final class Doubts {
     return mark.readsKey() && (!past.scope.hasParts() || past.recorded.maySeeParts(revision));
   }
 
-  /** Takes the damage between two revisions. */
+  /** Processes the bad writes in {@code before < r <= after}. */
   void onDamage(UndoneKey past, long before, long after) {
     if (isReplaced || isFound) {
       return;
     } else if (past.scope.hasParts()) {
-      isFound = isRead; // Such an undo claims nothing about the key's expiry or its other parts.
+      // An undo of some parts claims nothing about the key's expiry or its other parts.
+      isFound = isRead;
       return;
     }
     KeyEntry was = past.at(before).entry();

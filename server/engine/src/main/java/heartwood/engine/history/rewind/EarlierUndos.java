@@ -14,48 +14,56 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what earlier undos mean for one key. The package's page has the rules. Confined to one
- * command.
+ * Says what earlier undos mean for the undo of one key. This undo takes back the <i>bad</i> writes,
+ * and keeps the <i>good</i> ones. An <i>undo of other writes</i> took back some that this one does
+ * not select, and was not itself taken back. The package's documentation has the rules. Confined to
+ * one command.
  *
- * <p>Where two incidents overlap, three cases are conflicts. A good write set the old value again,
- * but the earlier undo has taken that write back. SUBTRACT would bring a counter to 0, and the
- * counter may exist only because of writes that were taken back. With SUBTRACT, a bad write
- * overwrote or deleted a write that the earlier undo has taken back.
+ * <p>Where two incidents overlap, three cases are conflicts:
+ *
+ * <ul>
+ *   <li>A good write set the old value again, but the earlier undo has taken that write back.
+ *   <li>SUBTRACT would bring a counter to 0, and the counter may exist only because of writes that
+ *       were taken back.
+ *   <li>With SUBTRACT, a bad write overwrote or deleted a write that the earlier undo has taken
+ *       back.
+ * </ul>
  */
 public final class EarlierUndos {
 
   /** How many undos of undos are followed back to the first one. */
   private static final int MAX_DEPTH = 8;
 
-  /** So many versions of a key are searched for the writes that an earlier undo has taken. */
+  /** The most versions of a key to search for a write that an earlier undo took back. */
   private static final int MAX_EVENTS = 1000;
 
-  /** What a revision is to the undo that reads it. */
+  /** How the undo that wrote a revision relates to this undo. */
   enum Relation {
     NO_UNDO,
     /**
-     * It took back only a part of the damage, or brought it back. So it counts as damage itself.
+     * It took back only some of the bad writes, or reversed such an undo. So it counts as a bad
+     * write itself.
      */
     PARTIAL,
-    /** No older damage is left in the units that it replaced. */
+    /** It took back all the bad writes before it, so the values that it restored are right. */
     COMPLETE,
-    /** It took back other writes. What it restored may have damage. */
+    /** It took back other writes, so the values that it restored may hold bad data. */
     OTHER
   }
 
   private final UndoneKey past;
   private @Nullable List<UndoRecord> covering;
   private final List<UndoRecord> others = new ArrayList<>();
-  private boolean isCut;
+  private boolean hasUnreadable;
 
-  /** The undos up to this revision no longer matter: see {@link OpenDamage}. */
+  /** The undos up to this revision no longer matter, because the key was right then. */
   long closedUntil;
 
   EarlierUndos(UndoneKey past) {
     this.past = past;
   }
 
-  /** Whether an undo may have restored keys that existed only inside the interval. */
+  /** Whether an earlier undo may have restored keys that existed only inside the interval. */
   public static boolean mayHaveRevivedKeys(Keyspace keyspace, UndoScope scope) {
     if (scope.rules().checksSequences()) {
       return !UndoRecord.since(keyspace, scope).isEmpty();
@@ -85,14 +93,17 @@ public final class EarlierUndos {
     boolean hasSubtracted = past.recorded.markOf(revision).reach() == WriteMark.Reach.AMENDS_UNITS;
     if (!hasSubtracted
         && other.toRevision() <= past.scope.toRevision()
-        && other.hasAuthorsOf(past.scope)
+        && other.coversSelectorOf(past.scope)
         && hasAllPartsOfThis(other)) {
       return Relation.COMPLETE;
     }
     return isPartOf(past.scope, other) ? Relation.PARTIAL : Relation.OTHER;
   }
 
-  /** Whether an undo has judged the part that is being judged now, or else all selected parts. */
+  /**
+   * Whether another undo includes the field or path that is being judged, or else all that this
+   * undo selects.
+   */
   private boolean hasAllPartsOfThis(UndoScope other) {
     Part part = past.part;
     return part != null
@@ -100,7 +111,7 @@ public final class EarlierUndos {
         : other.parts().contain(past.scope.parts(), past.keyspace.budget());
   }
 
-  /** What a revision that wrote the key has undone; null if it is no recorded undo. */
+  /** The scope of the undo that wrote the key in a revision; null if no recorded undo did. */
   @Nullable UndoScope scopeOf(long revision) {
     if (!past.rules.knowsEarlierUndos()
         || !past.operations.isRewind(past.recorded.commandOf(revision))) {
@@ -131,16 +142,20 @@ public final class EarlierUndos {
         : undo.startOf(past.key) == null;
   }
 
-  /** Whether it pays to find the {@link OpenDamage}, and whether that can be done. */
+  /**
+   * Whether earlier undos may have repaired some of the key's history, and {@link OpenDamage} can
+   * find out how much.
+   */
   boolean mayHaveClosedWrites() {
-    return past.scope.hasAuthor()
+    return past.scope.isSelective()
         && !past.scope.isOnlyRewound()
-        && !areCut()
+        && !areUnreadable()
         && (haveOthers() || lastBefore(past.scope.untilRevision() + 1) != 0);
   }
 
   /**
-   * The last undo that ended before a revision, or 0. Also 0 if another took other writes later.
+   * The revision of the key's last undo before the given revision. 0 if there is none, or if an
+   * undo of other writes followed it.
    */
   long lastBefore(long revision) {
     long last =
@@ -152,7 +167,10 @@ public final class EarlierUndos {
     return haveOthersAfter(last) ? 0 : last;
   }
 
-  /** Whether an undo after a moment took a write, even if that undo was taken back. */
+  /**
+   * Whether an undo after {@code moment} selected the write of revision {@code written}, even if
+   * that undo was taken back.
+   */
   boolean haveTakenAfter(long moment, long written) {
     past.keyspace.budget().onSteps(covering().size());
     return covering().stream()
@@ -160,8 +178,8 @@ public final class EarlierUndos {
   }
 
   /**
-   * The undos in force that may have taken a write to the key which this one does not take, in all
-   * its parts.
+   * The undos of other writes that include the selected parts and may have taken back a write to
+   * this key, the newest first.
    */
   List<UndoRecord> thatTookOtherWrites() {
     return haveOthersAfter(0)
@@ -172,7 +190,7 @@ public final class EarlierUndos {
         : List.of();
   }
 
-  /** Whether the undo of one revision took another revision as damage. */
+  /** Whether the undo in {@code undoRevision} counted {@code revision} as a bad write. */
   boolean hasUndone(long undoRevision, long revision) {
     UndoScope scope = requireNonNull(scopeOf(undoRevision));
     UndoScope other = scopeOf(revision);
@@ -180,7 +198,10 @@ public final class EarlierUndos {
         || (revision > scope.toRevision() && past.isIn(scope, revision));
   }
 
-  /** RESTORE also drops good writes, so it is never just a part. */
+  /**
+   * Whether {@code other} took back only writes that {@code whole} selects, or only reversed such
+   * undos. False for RESTORE, which also drops good writes.
+   */
   private boolean isPartOf(UndoScope whole, UndoScope other) {
     for (int depth = 0; depth < MAX_DEPTH && other.policy() != UndoScope.Policy.RESTORE; depth++) {
       if (whole.contains(other)) {
@@ -227,7 +248,7 @@ public final class EarlierUndos {
         .anyMatch(undo -> undo.revision() > past.scope.untilRevision() && undo.first() < revision);
   }
 
-  /** Whether an undo that is in force took writes that this one does not take. */
+  /** Whether the key has an undo of other writes that still matters. */
   boolean haveOthers() {
     return haveOthersAfter(closedUntil);
   }
@@ -236,7 +257,7 @@ public final class EarlierUndos {
     return !covering().isEmpty() && !others.isEmpty() && others.get(0).revision() > revision;
   }
 
-  /** Whether such an undo took a revision. */
+  /** Whether an undo of other writes selected this revision. */
   boolean haveTaken(long revision) {
     return haveOthers()
         && others.stream()
@@ -244,8 +265,9 @@ public final class EarlierUndos {
   }
 
   /**
-   * Whether such an undo took a write of a client, and would have removed it from the part that is
-   * being judged if nothing had followed. The damage may then go back past that write.
+   * Whether an undo of other writes selected this client's write, and would have removed it from
+   * the current part if a later write had not hidden it. This undo may then go back past that
+   * write.
    */
   boolean couldNotRemove(long revision) {
     return scopeOf(revision) == null
@@ -266,15 +288,21 @@ public final class EarlierUndos {
     return past.part == null || hasAllPartsOfThis(other);
   }
 
-  /** Whether such an undo took writes that no trace can read, so that the whole key is in doubt. */
-  boolean areCut() {
-    return past.records.size() == UndoRecord.MAX_COUNT || (haveOthers() && isCut);
+  /**
+   * Whether there are too many undos to read, or one took back writes that this undo cannot see.
+   * The whole key is then in doubt.
+   */
+  boolean areUnreadable() {
+    return past.records.size() == UndoRecord.MAX_COUNT || (haveOthers() && hasUnreadable);
   }
 
-  /** The revision after which the traces of an author must read the key's writes. */
+  /**
+   * The revision after which the key's writes must be read: the start of the interval. A selective
+   * undo goes back to the earliest start of an undo of other writes.
+   */
   long start() {
     long start = past.scope.toRevision();
-    if (!haveOthers() || isCut || !past.scope.hasAuthor()) {
+    if (!haveOthers() || hasUnreadable || !past.scope.isSelective()) {
       return start;
     }
     for (UndoRecord undo : others) {
@@ -302,11 +330,11 @@ public final class EarlierUndos {
         }
       }
     }
-    isCut = others.stream().anyMatch(this::isCut);
+    hasUnreadable = others.stream().anyMatch(this::tookUnreadableWrite);
     return covering;
   }
 
-  /** An undo of parts leaves a string or a list alone, whatever its pattern. */
+  /** False if an undo of some fields or paths cannot apply to the key's type, such as a list. */
   private boolean mayHaveJudgedType(UndoScope other) {
     if (!other.hasParts()) {
       return true;
@@ -315,18 +343,22 @@ public final class EarlierUndos {
     return type == null || other.parts().areOf(type);
   }
 
-  /** Only the parts of this undo matter. */
+  /** Whether the newer undo includes all parts of the older one, or all parts of this one. */
   private boolean takesBackAllParts(UndoScope newer, UndoScope older) {
     ReadBudget budget = past.keyspace.budget();
     return newer.parts().contain(older.parts(), budget)
         || newer.parts().contain(past.scope.parts(), budget);
   }
 
-  /** Without an author, the writes are not read one by one, so both ends of the interval cut. */
-  private boolean isCut(UndoRecord undo) {
+  /**
+   * Whether an earlier undo took back a write that this one cannot see. If this undo is selective,
+   * that is a write older than the history. Otherwise it compares only the ends of its interval,
+   * and misses a write before the interval, or after it if the earlier undo began before its end.
+   */
+  private boolean tookUnreadableWrite(UndoRecord undo) {
     UndoScope scope = past.scope;
     long start = undo.scope().toRevision();
-    if (scope.hasAuthor()) {
+    if (scope.isSelective()) {
       return tookWrite(undo, start, new KeyHistory(past.keyspace, past.key).horizon());
     }
     return tookWrite(undo, start, scope.toRevision())

@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 
 /**
  * Gives all databases exactly the keys and indexes of a moment, less what has expired since. It
- * serves a restore, so it has no clients and may take many revisions. Confined to the thread of its
- * keyspace.
+ * runs while a backup is restored, so it has no clients and may take many revisions. Confined to
+ * the thread of its keyspace.
  *
  * <p>An undo keeps a key's later value if the old one has expired or is unknown. A restore must
  * not. So this class deletes every key that was written after the moment, and then copies the old
@@ -57,13 +57,17 @@ public final class ExactRewind {
     void key(int database, byte[] key);
   }
 
-  /** The keys that had no history at the moment. Deleted ones have left no trace. */
+  /**
+   * The key patterns that had no history at the moment. Such keys that were deleted since have left
+   * no trace.
+   */
   public List<Exclusions.Span> exclusions() {
     return keyspace.history().exclusions().spansHiding(revision, keyspace.lastRevision());
   }
 
   /**
-   * Visits the keys that {@link #run} will leave out, as far as they are known and no cache keys.
+   * Visits the keys that {@link #run} will leave out because their old value is unknown, as far as
+   * their names are known. Cache keys are not visited.
    */
   public void visitUnknownKeys(Visitor visitor) {
     for (int database = 0; database < keyspace.databases().count(); database++) {
@@ -89,7 +93,8 @@ public final class ExactRewind {
         row -> isWrittenSince(row) && guard.hides(old, rawKeyIn(then, row.key()), keyOf(row)),
         visitor);
     forEachKey(then, row -> guard.hides(row.key(), row.value()) && isGone(row.key()), visitor);
-    // Of a deleted key whose versions are gone, only the floor is left.
+    // If a deleted key's versions were purged or trimmed, only the row that records this still
+    // names it.
     byte[] floors = KeyLayout.floorKey(directoryOf(then));
     try (Cursor rows = keyspace.reads().scan(floors, KeyLayout.after(floors))) {
       while (rows.next()) {
@@ -158,8 +163,9 @@ public final class ExactRewind {
   }
 
   /**
-   * Every write to a value rewrites its key's row, except the refresh of a waiting consumer, which
-   * need not be undone. FLUSHDB and SWAPDB change the namespace.
+   * Whether a key was written after the moment. Every write to a value rewrites its key's row,
+   * except the refresh of a waiting consumer, which need not be undone. FLUSHDB and SWAPDB change
+   * the namespace.
    */
   private boolean isWrittenSince(Cursor row) {
     return row.born() > revision || namespaceOf(keyspace) != namespaceOf(then);

@@ -4,8 +4,8 @@ import heartwood.engine.history.HistoryEvent;
 import java.nio.ByteBuffer;
 
 /**
- * Finds out whether a key has expired, and only because of the damage. It learns the key's events
- * from the newest to the oldest. Confined to one thread.
+ * Finds out whether a key has expired only because of a write that the undo takes back, such as a
+ * bad EXPIRE. It is given the key's events from the newest to the oldest. Confined to one thread.
  */
 final class Expirations {
   /** When the key last expired, or 0. */
@@ -29,7 +29,8 @@ final class Expirations {
   }
 
   /**
-   * Takes a value that was stored until a time. Fields that expire are units, and need no cause.
+   * Notes whether a value had expired by {@code untilMillis}, when it was replaced or read. If it
+   * only lost its last field, no write of the key's expiry is sought as the cause.
    */
   void onValue(HistoryEvent value, long untilMillis) {
     if (!value.isThereAt(untilMillis)) {
@@ -43,7 +44,7 @@ final class Expirations {
     lacksCause = false;
   }
 
-  /** See {@link UndoneKey#revivedUntilMillis}. */
+  /** When the key last expired, if the undone writes caused each expiration; otherwise 0. */
   long revivedUntilMillis() {
     return lacksCause || hasOtherCause ? 0 : lastMillis;
   }

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews a field that has its own expiry, by the rules that {@link RenewalTrace} has for a key.
+ * Applies ONEXPIRED RENEW to a hash field with its own expiry: the field gets its old value and, if
+ * that has expired, a fresh TTL. The rules are those that {@link RenewalTrace} has for a key.
  * Stateless.
  */
 final class FieldRenewal {
@@ -20,9 +21,9 @@ final class FieldRenewal {
   private FieldRenewal() {}
 
   /**
-   * The value that {@link OnExpired#RENEW} gives a damaged field; null if the usual verdict holds.
+   * The renewed field; null if it cannot be renewed, so that the usual verdict holds.
    *
-   * @param now the field at the top
+   * @param now the field at the revision {@code top}
    */
   static @Nullable Unit of(
       UndoneKey past,
@@ -60,8 +61,8 @@ final class FieldRenewal {
       Unit older = past.unitsAt(written - 1, type).get(id, stampMillis, slice);
       Unit newer = past.unitsAt(written, type).get(id, stampMillis, slice);
       if (older == null || newer == null) {
-        return null; // A deletion may have found no field meanwhile.
-      } else if ((!isOneObject && Unit.isSame(older, newer)) || past.isByAuthor(written)) {
+        return null; // While the field was absent, a client's HDEL would have left no trace.
+      } else if ((!isOneObject && Unit.isSame(older, newer)) || past.isBadWrite(written)) {
         continue;
       } else if (!older.content().equals(newer.content())
           || past.recorded.markOf(written).replacesUnits()) {
@@ -76,13 +77,17 @@ final class FieldRenewal {
       return null;
     }
     if (goodExpiry == null && run.isWrittenLater()) {
-      return null; // A good write has set the value that the field had.
+      // A client has written the field again with the same value, and that write must be kept.
+      return null;
     }
     long expiry = goodExpiry != null ? goodExpiry : past.renewed(old.expiry(), damageMillis);
     return new Unit(old.kind(), old.name(), old.content(), expiry);
   }
 
-  /** The revisions in {@code floor < r <= top}, the newest first; null if there are too many. */
+  /**
+   * The revisions in {@code floor < r <= top} that wrote a row, the newest first; null if there are
+   * too many.
+   */
   private static @Nullable List<Long> writesOfRow(
       UndoneKey past, byte[] rawKey, long floor, long top) {
     List<Long> writes = new ArrayList<>();

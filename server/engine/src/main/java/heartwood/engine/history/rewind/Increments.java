@@ -10,12 +10,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the good writes to a unit have only added to it, and how much the damage has
- * added. It learns the unit's writes from the newest to the oldest. Confined to one thread.
+ * Finds out whether a number can be repaired by subtraction, and by how much. It sums what the
+ * <i>bad</i> writes (those to undo) have added, and checks that the <i>good</i> writes since have
+ * only added too. It is given the writes to one <i>unit</i>, such as a field, from the newest to
+ * the oldest. Confined to one thread.
  *
- * <p>Nothing is subtracted twice. A partial undo counts as damage, so the sum has both the bad
- * write and its repair. Any other undo counts as an increment, and the writes that it took back are
- * left out.
+ * <p>Nothing is subtracted twice. An earlier undo of some of the bad writes counts as bad, so the
+ * sum has both the write and its repair. Any other undo counts as an increment, and the writes that
+ * it took back are left out.
  */
 final class Increments {
   private static final int MAX_UNDOS = 64;
@@ -26,7 +28,7 @@ final class Increments {
   private static final long LIMIT = 1_000_000_000_000_000_000L;
   private static final Pattern INTEGER = Pattern.compile("0|-?[1-9]\\d{0,17}");
 
-  /** The values of one unit. */
+  /** The unit's value at each revision. */
   @FunctionalInterface
   interface Numbers {
     Numbers NONE = revision -> null;
@@ -35,26 +37,31 @@ final class Increments {
     @Nullable Long at(long revision);
   }
 
-  /** Whether a good write so far was no increment, and whether such a write follows damage. */
+  /** Whether a good write read so far was no increment. */
   private boolean hasOtherWrite;
 
+  /** Whether a subtraction is ruled out, usually because such a write followed a bad one. */
   private boolean isMixed;
 
-  /** What the damage has added; null if that is unknown. */
+  /** What the bad writes read so far have added; null if that is unknown. */
   private @Nullable Long sum = 0L;
 
   /**
-   * Whether an undo has written the unit, so that the sum may be 0 without a further subtraction.
+   * Whether an undo has written the unit. The sum is then needed even without SUBTRACT, because 0
+   * shows that the unit is repaired.
    */
   private boolean hasUndo;
 
-  /** Whether there is damage that none of the other undos took back. */
+  /** Whether the sum includes a bad write, because no other undo has taken it back. */
   private boolean hasOwnDamage;
 
-  /** Whether damage so far has replaced the value. Only known if there are other undos. */
+  /**
+   * Whether a bad write read so far has replaced the value. Only tracked if an earlier undo took
+   * back other writes.
+   */
   private boolean hasOverwrite;
 
-  /** The revisions of the undos so far, the newest first, and whether the sum includes each. */
+  /** The revisions of the undos read so far, newest first, and whether the sum includes each. */
   private final Map<Long, Boolean> undos = new LinkedHashMap<>();
 
   Increments() {}
@@ -100,7 +107,8 @@ final class Increments {
   }
 
   void onGoodWrite(UndoneKey past, long revision) {
-    // The undo that took this write did not subtract it, because the damage had replaced it.
+    // An earlier undo selected this write, but could not subtract it, because a bad write had
+    // overwritten it.
     isMixed |= hasOverwrite && past.undos.haveTaken(revision);
     if (hasOtherWrite) {
       return;
@@ -116,27 +124,27 @@ final class Increments {
                       newer -> past.isIn(requireNonNull(past.undos.scopeOf(newer)), revision));
       hasUndo = true;
       undos.put(revision, false);
-      // Without an author, the bad writes are not read one by one.
+      // If all writes of the interval are bad, they are not read one by one. So those that the
+      // earlier undo took back cannot be left out.
       hasOtherWrite =
-          !past.scope.hasAuthor()
+          !past.scope.isSelective()
               || undo.isOnlyRewound()
               || isTakenBack
               || undo.policy() == UndoScope.Policy.RESTORE
               || undos.size() >= MAX_UNDOS;
     }
-    isMixed |= hasOtherWrite && !past.scope.hasAuthor();
+    isMixed |= hasOtherWrite && !past.scope.isSelective();
   }
 
-  /**
-   * Whether a newer undo has reversed what a write did to the number, as it does for a deletion.
-   */
+  /** Whether a newer undo has reversed this write, so that it does not rule out a subtraction. */
   private boolean isTakenOut(UndoneKey past, long revision) {
     return past.rules.skipsUndoneWrites()
         && undos.keySet().stream().anyMatch(undo -> past.undos.hasUndone(undo, revision));
   }
 
   void onDamage(UndoneKey past, long revision, Numbers numbers) {
-    // An undo that took the write and left no trace may have found that it cancels another.
+    // An undo that selected this write but did not write the unit may have found that it cancels
+    // another write. Subtracting it now would then be wrong.
     isMixed |=
         hasOtherWrite
             || (past.undos.haveTaken(revision)
@@ -150,8 +158,8 @@ final class Increments {
     } else if (countsInSum(past, revision)) {
       hasOwnDamage = true;
       sum = shift(sum, numbers.at(revision - 1), numbers.at(revision));
-      // Not isUndo: this second lookup may be charged to the slice, and old entries must end their
-      // slices where their release did.
+      // Do not reuse isUndo: this second lookup may count against the slice, and a replayed slice
+      // must end where it first did.
       if (past.undos.scopeOf(revision) != null) {
         undos.put(revision, true);
         isMixed |= undos.size() >= MAX_UNDOS;
@@ -159,7 +167,10 @@ final class Increments {
     }
   }
 
-  /** Only the oldest undo that covers a write has subtracted it. The sum has both, or neither. */
+  /**
+   * Whether a bad write belongs in the sum. If undos have selected it, the oldest one has
+   * subtracted it, and the sum must include both the write and that undo, or neither.
+   */
   private boolean countsInSum(UndoneKey past, long revision) {
     boolean counts = true;
     for (Map.Entry<Long, Boolean> undo : undos.entrySet()) {
@@ -168,7 +179,7 @@ final class Increments {
     return counts;
   }
 
-  /** Takes a write that rules out a subtraction. */
+  /** Rules out a subtraction. */
   void onOtherWrite() {
     isMixed = true;
   }
@@ -177,7 +188,7 @@ final class Increments {
     return hasUndo;
   }
 
-  /** Whether other undos took back all the damage, even if the unit is no number. */
+  /** Whether other undos have taken back all the bad writes. The unit need not be a number. */
   boolean areUndone(UndoneKey past) {
     return needsSum(past) && sum != null && undos.containsValue(false) && !hasOwnDamage;
   }
@@ -186,7 +197,10 @@ final class Increments {
     return !isMixed;
   }
 
-  /** Whether older writes must be read although the unit is known to be a conflict. */
+  /**
+   * Whether a subtraction is still possible, so that older writes must be read even after a
+   * conflict is found.
+   */
   boolean needOlderWrites(UndoneKey past) {
     return past.subtracts() && !isMixed && !hasOtherWrite;
   }
@@ -199,7 +213,9 @@ final class Increments {
   }
 
   /**
-   * What the damage has added, less what undos have subtracted. Null if it must not be subtracted.
+   * The amount to subtract: what the bad writes have added, less what undos have subtracted. Null
+   * if the unit cannot be repaired that way, or if the amount is not 0 and the policy is not
+   * SUBTRACT.
    */
   @Nullable Long excess(UndoneKey past, Numbers numbers) {
     if (!needsSum(past)) {
@@ -207,7 +223,7 @@ final class Increments {
     }
     UndoScope scope = past.scope;
     Long excess =
-        scope.hasAuthor()
+        scope.isSelective()
             ? sum
             : shift(sum, numbers.at(scope.toRevision()), numbers.at(scope.untilRevision()));
     return excess != null && (excess == 0 || past.subtracts()) ? excess : null;

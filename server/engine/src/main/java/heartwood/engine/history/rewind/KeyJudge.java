@@ -13,20 +13,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a key is possibly wrong after an undo, and why. The tool and the dashboard both
- * show this verdict. It only reads. Confined to the thread of its keyspace, for one command.
+ * Decides whether a key is possibly wrong after an undo, and why. A <i>good write</i> is one that
+ * the undo keeps. The tool and the dashboard both show this verdict. It only reads. Confined to the
+ * thread of its keyspace, for one command.
  *
  * <p>A key's result does not say which other choice would repair it. And {@code KEEP} judges a key
  * as a whole, so it cannot tell whether the good writes touched the damaged fields. This class
  * therefore tries a merge, a subtraction and a requeue.
  */
 public final class KeyJudge {
-  /** A key with more conflicts is judged by these, and by its result. */
+  /** At most this many conflicts of a key are read for each choice that is tried. */
   private static final int MAX_CONFLICTS = 100;
 
   /**
    * What REWIND has replied for the key. Immutable.
    *
+   * @param loss how many of its elements still hold bad data
    * @param cause {@link Cause#NONE} if the reply has none
    */
   public record Result(Outcome outcome, String type, long conflictCount, long loss, Cause cause) {
@@ -43,7 +45,7 @@ public final class KeyJudge {
    * Immutable.
    *
    * @param problem null if the key's value is right
-   * @param isRepairable whether another choice leaves no damage
+   * @param isRepairable whether a merge, a subtraction or a requeue would repair the whole key
    * @param damaged the first conflicts of a merge that no good write has overwritten
    * @param example a part that stays wrong
    * @param groups the consumer groups that miss entries, although the value may be right
@@ -56,7 +58,7 @@ public final class KeyJudge {
       @Nullable Obstacle obstacle,
       List<PassedGroups.Group> groups) {}
 
-  /** The first rows that one choice lists. */
+  /** The first rows that {@link ConflictPage} lists for one choice, and whether they are all. */
   private record Trial(List<Conflict> rows, boolean isLast) {
     static final Trial UNTRIED = new Trial(List.of(), false);
 
@@ -86,7 +88,7 @@ public final class KeyJudge {
   private final boolean keeps;
   private Trial merged = Trial.UNTRIED;
 
-  /** The damaged parts that were not written again. */
+  /** The parts that a merge would restore. Only tried if the policy is KEEP. */
   private Trial untouched = Trial.UNTRIED;
 
   private @Nullable Trial subtracted;
@@ -106,10 +108,11 @@ public final class KeyJudge {
     keeps = scope.policy() == Policy.KEEP;
   }
 
-  /** Judges a key by its result alone, for a caller that cannot have its history read. */
+  /** Judges a key by REWIND's reply alone, without its history. Null if the key is right. */
   public static @Nullable Problem guess(
       Policy policy, OnExpired onExpired, Result result, @Nullable Obstacle obstacle) {
-    return behind(obstacle, problemOf(policy, onExpired, result, guessOfConflict(policy, result)));
+    return withObstacle(
+        obstacle, problemOf(policy, onExpired, result, guessOfConflict(policy, result)));
   }
 
   private static @Nullable Problem guessOfConflict(Policy policy, Result result) {
@@ -135,7 +138,7 @@ public final class KeyJudge {
         Stream.concat(merged.damaged().stream(), untouched.rows.stream()).findFirst().orElse(null);
     Obstacle obstacle = findObstacle();
     Problem problem =
-        behind(obstacle, problemOf(scope.policy(), scope.onExpired(), result, ofConflict));
+        withObstacle(obstacle, problemOf(scope.policy(), scope.onExpired(), result, ofConflict));
     if (problem == Problem.MOVE && example != null && isOfDeletedList(example)) {
       problem = Problem.IN_FLIGHT;
     }
@@ -145,7 +148,7 @@ public final class KeyJudge {
             || (problem == Problem.INCREMENTED
                 && subtracted != null
                 && subtracted.leavesNoDamage());
-    // Only a merge puts old entries behind a group's position.
+    // Only a merge can restore entries that a consumer group has already passed.
     List<PassedGroups.Group> groups =
         scope.policy().merges()
             ? new PassedGroups(keyspace, scope, operations, key, movesGroup).find()
@@ -189,7 +192,8 @@ public final class KeyJudge {
     } else if (!merged.damaged().isEmpty()) {
       return merged.worstProblem();
     }
-    // A merge takes a write that arrives while it runs for an amendment. History knows better.
+    // A merge reports AMENDED for a write that arrives while it runs. The trial reads that write
+    // from the history, and may find that it has overwritten the bad value.
     boolean isUnexplained =
         result.cause == Cause.NONE
             ? result.conflictCount > 0
@@ -221,7 +225,8 @@ public final class KeyJudge {
     };
   }
 
-  private static @Nullable Problem behind(@Nullable Obstacle obstacle, @Nullable Problem problem) {
+  private static @Nullable Problem withObstacle(
+      @Nullable Obstacle obstacle, @Nullable Problem problem) {
     if (obstacle == null) {
       return problem;
     } else if (!obstacle.restoresKey()) {

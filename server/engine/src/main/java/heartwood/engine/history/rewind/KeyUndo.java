@@ -24,8 +24,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how an {@link UndoScope} is undone for one key of an {@link UndoJob}, and merges the key
- * if it must. Confined to the thread of its keyspace, valid within one revision.
+ * Undoes one key of an {@link UndoJob}: takes back its <i>bad</i> writes, and keeps the <i>good</i>
+ * ones. It restores or keeps the whole key, or merges it, which means that each <i>unit</i>, such
+ * as a field, is judged separately. Confined to the thread of its keyspace, valid within one
+ * revision.
  *
  * <pre>
  *   TRACING ──► UNDAMAGED ◄── COMPARING ──► WHOLE     the job restores the key, or keeps it
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class KeyUndo {
-  /** After this many failed merges, the key is one unit. */
+  /** After this many failed merges, the key is restored or kept as a whole. */
   private static final int MAX_MERGES = 3;
 
   /** The ordinals are stored. */
@@ -42,36 +44,43 @@ final class KeyUndo {
     TRACING,
     MERGING,
     /**
-     * The key was written later. That is a conflict, unless {@link WriteRun#settlingRevisions} has
-     * its old value.
+     * A good write followed a bad one. That is a conflict, unless the key had its old value at one
+     * of the {@link WriteRun#proofRevisions}.
      */
     COMPARING,
     WHOLE,
     UNDAMAGED,
-    /** Only a merge may change the key, and none can. */
+    /** The key is skipped: its merge has failed, and it must not be restored as a whole. */
     UNMERGED
   }
 
   private final UndoneKey past;
   private final UnitMerge.Place place;
 
-  /** Null if the key is only judged as the source of a move. */
+  /** Null in the dry run by which {@link MoveCheck} judges the source of a move. */
   private final @Nullable KnownMoves moves;
 
   private Phase phase = Phase.TRACING;
   private WholeTrace trace;
   private long failedMerges;
 
-  /** The conflict of a key that stays {@link Phase#UNMERGED}. */
+  /** The cause to report in the phase {@link Phase#UNMERGED}. */
   private Cause unmerged = Cause.NONE;
 
-  /** How many of the settling revisions were compared. */
+  /** How many of the {@link WriteRun#proofRevisions} were compared with the old value. */
   private int comparedCount;
 
   private byte[] position = ValueComparison.BEGINNING;
   private @Nullable Merge merge;
 
-  /** What the switch needs of the history. It is read before any key is written. */
+  /**
+   * What the last step needs from the history. It is read before the job writes any key.
+   *
+   * @param isRecreated whether the key was absent after the bad writes, and clients created it
+   *     again
+   * @param isRenewed whether ONEXPIRED RENEW restores the key without a conflict
+   * @param hasEnded see {@link WholeTrace#hasEnded}
+   */
   private record Facts(
       UndoneKey.Version before,
       KeyEntry now,
@@ -95,7 +104,7 @@ final class KeyUndo {
     this.trace = new WholeTrace(past, moves);
   }
 
-  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   KeyUndo(UndoneKey past, UnitMerge.Place place, @Nullable KnownMoves moves, ByteBuffer in) {
     this.past = past;
     this.place = place;
@@ -123,7 +132,7 @@ final class KeyUndo {
     }
   }
 
-  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   void save(StateWriter out) {
     trace.encode(out.number(phase.ordinal()));
     if (past.rules.storesFindings()) {
@@ -139,7 +148,7 @@ final class KeyUndo {
   }
 
   /**
-   * Returns whether the key's result is decided for this revision.
+   * Does one slice of the work. Returns whether the key's result is decided for this revision.
    *
    * @throws BelowFloorException if the key's history was purged or trimmed
    */
@@ -147,7 +156,9 @@ final class KeyUndo {
     KeyHistory history = new KeyHistory(past.keyspace, past.key);
     history.requireAskable(past.scope.toRevision());
     if (past.start < Math.min(history.horizon(), past.scope.toRevision())) {
-      close(); // The job pins no history before its interval.
+      // The trace needs history from before the interval, which the job does not pin. It was
+      // trimmed, so start again.
+      close();
       trace = new WholeTrace(past, moves);
       phase = Phase.TRACING;
       comparedCount = 0;
@@ -192,7 +203,7 @@ final class KeyUndo {
   }
 
   private boolean compare(Slice slice) {
-    List<Long> revisions = trace.key.settlingRevisions();
+    List<Long> revisions = trace.key.proofRevisions();
     for (; comparedCount < revisions.size(); comparedCount++) {
       ValueComparison values = trace.compareWithOld(revisions.get(comparedCount), position, slice);
       ValueComparison.Result result = values.compare();
@@ -210,13 +221,17 @@ final class KeyUndo {
     return true;
   }
 
-  /** A key is restored as a whole only while no client has written it, or a source of its moves. */
+  /**
+   * Starts again if a client has written the key since it was traced, or a key from which a bad
+   * write moved data into it. Restoring the whole key could otherwise lose data.
+   */
   private void maybeTraceAgain() {
     if (trace.key.isWrittenLater() && !trace.renews()) {
       return;
     }
     MoveCheck check = trace.moves;
-    // A renewal that has passed good writes follows the further ones by itself.
+    // If ONEXPIRED RENEW restores the key despite good writes, the RenewalTrace reads any new
+    // writes itself.
     boolean isFollowed = trace.key.isWrittenLater() && (check == null || !check.isSource());
     boolean isWritten = !isFollowed && LaterWrites.exist(past.keyspace, past.key, trace.top);
     if (isWritten && check != null && check.isSource()) {
@@ -296,13 +311,16 @@ final class KeyUndo {
     return Verdict.ofExpiry(past, trace.expiry, past.keyspace.find(past.key)) == Verdict.RESTORED;
   }
 
-  /** Whether the key only waits for its merge or its renewal to catch up with its writers. */
+  /** Whether the only work left is to catch up with the writes that clients have made meanwhile. */
   boolean isCatchingUp() {
     RenewalTrace renewal = trace.renewal();
     return (merge != null && merge.isBuilt()) || (renewal != null && renewal.isCatchingUp());
   }
 
-  /** Makes the key a conflict as a whole, because its writers are faster than the merge. */
+  /**
+   * Stops merging or renewing because clients write the key faster than the job can follow. The key
+   * is then a conflict as a whole.
+   */
   void giveUp() {
     if (merge instanceof QueueMerge) {
       unmerged = Cause.AMENDED;
@@ -316,7 +334,7 @@ final class KeyUndo {
     }
   }
 
-  /** Frees what the merge has built, unless the key has got it. */
+  /** Frees the merge's copy of the value, unless that has become the key's value. */
   void close() {
     if (merge != null) {
       merge.close();
@@ -366,17 +384,17 @@ final class KeyUndo {
 
   // After advance has returned true.
 
-  /** The moment whose value the job restores as a whole; null if it restores none. */
+  /** The past state from which the job restores the whole key; null if it does not. */
   @Nullable Keyspace wholeMoment() {
     return phase == Phase.WHOLE ? requireNonNull(facts).before().keyspace() : null;
   }
 
-  /** What the whole key gets in place of the value of that moment, if anything. */
+  /** The change that ONEXPIRED makes to that old value; null if there is none. */
   @Nullable Substitute substitute() {
     return requireNonNull(facts).substitute();
   }
 
-  /** Whether the whole key must keep its value. */
+  /** Whether the whole key keeps its present value because of a conflict. */
   boolean isKept() {
     return staysInConflict() && past.fallback == 0;
   }
@@ -389,12 +407,12 @@ final class KeyUndo {
     return trace.key.isWrittenLater() && !requireNonNull(facts).isRenewed();
   }
 
-  /** Whether a unit may still wait for its old value. */
+  /** Whether the undo may have to write this key. */
   boolean hasWork() {
     return merge == null ? phase == Phase.WHOLE : merge.hasRestored();
   }
 
-  /** Whether every damaged unit gets its old value. */
+  /** Whether all bad writes to the key are taken back, with no conflict and no expired value. */
   boolean restoresAllUnits() {
     if (facts == null || phase == Phase.UNDAMAGED) {
       return true;
@@ -435,7 +453,10 @@ final class KeyUndo {
         known.causeOfKey());
   }
 
-  /** The key has a loss only if it still holds damage, which {@link OnExpired} could remove. */
+  /**
+   * The result for a key whose old value has expired. It has a loss only if the key still holds bad
+   * data, which ONEXPIRED could remove.
+   */
   private ValueRestorer.Result ofExpiredValue(Facts known, long elements) {
     Cause cause = trace.key.isWrittenLater() ? known.causeOfKey() : Cause.NONE;
     RenewalTrace renewal = trace.renewal();
@@ -449,7 +470,10 @@ final class KeyUndo {
         cause);
   }
 
-  /** Switches a merged key. Returns null if the author has not written the key. */
+  /**
+   * Writes the merged value, if any, and returns the result for a key that is not restored as a
+   * whole. Returns null if the key has no bad write.
+   */
   ValueRestorer.@Nullable Result finish() {
     Facts known = facts;
     Merge merged = merge;
@@ -469,10 +493,12 @@ final class KeyUndo {
     }
     long conflicts = merged.conflicts() + (known.ofExpiry() == Verdict.CONFLICT ? 1 : 0);
     if (merged instanceof StringMerge) {
-      conflicts = Math.min(1, conflicts); // The conflict of its value shows the expiry too.
+      // A string's value and expiry are reported as one conflict.
+      conflicts = Math.min(1, conflicts);
     }
     boolean isInDoubt = judgesExpiry() && trace.isInDoubt();
-    conflicts = Math.max(conflicts, isInDoubt ? 1 : 0); // A doubt is not a further unit.
+    // A doubt counts only if there is no other conflict.
+    conflicts = Math.max(conflicts, isInDoubt ? 1 : 0);
     ValueRestorer.Outcome outcome = ValueRestorer.Outcome.MERGED;
     boolean restoresExpiry =
         known.ofExpiry() == Verdict.RESTORED
@@ -484,7 +510,7 @@ final class KeyUndo {
     } else if (past.keyspace.clock().isDue(known.expiry())) {
       outcome = ValueRestorer.Outcome.EXPIRED;
     } else if (!place.isDryRun()) {
-      switchKey(merged, known);
+      applyMerge(merged, known);
     }
     close();
     Cause cause =
@@ -498,7 +524,10 @@ final class KeyUndo {
         : result(outcome, conflicts, conflicts, cause);
   }
 
-  /** Only a key with good writes is merged, so deleting it is a conflict. */
+  /**
+   * The result for a key whose merged value would have expired by now. ONEXPIRED DELETE reports a
+   * conflict and does not delete it, because a merged key has good writes.
+   */
   private ValueRestorer.Result ofExpiredMerge(boolean exists, long conflicts, Cause cause) {
     long loss = exists ? Math.max(1, conflicts) : 0;
     return past.scope.onExpired() == OnExpired.DELETE && exists
@@ -506,21 +535,24 @@ final class KeyUndo {
         : result(ValueRestorer.Outcome.EXPIRED, conflicts, loss, cause);
   }
 
-  /** After the switch: whether it wrote the key despite a conflict. */
+  /** Whether the undo has written the key and left a conflict in it. Known once it has a result. */
   boolean isLeftOpen() {
     return isLeftOpen;
   }
 
-  /** The units that the switch wrote have no damage from after this revision. */
+  /**
+   * The revision to which the written units went back: the start of the interval, or the {@link
+   * OpenDamage#fallback} if there is one.
+   */
   long start() {
     return Math.max(past.scope.toRevision(), trace.fallback());
   }
 
-  private void switchKey(Merge merged, Facts known) {
+  private void applyMerge(Merge merged, Facts known) {
     Keyspace keyspace = past.keyspace;
     keyspace.writer().recorder().changeKind(merged.writeKind());
     if (merged.hasRestored()) {
-      merged.switchKey(known.before().entry());
+      merged.apply(known.before().entry());
     }
     KeyEntry now = keyspace.find(past.key);
     if (judgesExpiry() && now.exists() && now.expiry() != known.expiry()) {

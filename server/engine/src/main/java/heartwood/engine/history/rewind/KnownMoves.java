@@ -6,13 +6,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last results of the {@link MoveCheck}s of one job. Without them, each target in a large
- * transaction would judge all its sources again. Confined to one thread.
+ * Caches the results of the {@link MoveCheck}s of one job. Otherwise each key that a large
+ * transaction moved data into would judge all sources of that transaction again. Confined to one
+ * thread.
  */
 final class KnownMoves {
   private static final int MAX_REVISIONS = 256;
 
-  /** For each revision, whether the targets of its moves must stay. */
+  /** For each revision, whether its moves must stay because a source cannot be restored. */
   private final Map<Long, Boolean> results = new LinkedHashMap<>();
 
   /** How often the results have become invalid. */
@@ -29,7 +30,7 @@ final class KnownMoves {
     }
   }
 
-  /** A client has written a source, which therefore does not come back after all. */
+  /** Forgets all results, because a client has written a source, which may now be a conflict. */
   void invalidate() {
     results.clear();
     generation++;

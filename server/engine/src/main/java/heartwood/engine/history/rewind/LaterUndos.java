@@ -25,15 +25,15 @@ public final class LaterUndos {
       Parts parts) {}
 
   /**
-   * Immutable.
+   * An undo that has run. Immutable.
    *
-   * @param isComplete false if it has left keys damaged, or has not reached its last page
+   * @param isComplete false if it has left bad data in a key, or has not reached its last page
    */
   public record Run(long revision, boolean isComplete) {}
 
   private final Keyspace present;
 
-  /** The newest first. */
+  /** The undos that were not taken back, the newest first. */
   private final List<UndoRecord> standing = new ArrayList<>();
 
   public LaterUndos(Keyspace present, long afterRevision) {
@@ -49,7 +49,7 @@ public final class LaterUndos {
     }
   }
 
-  /** The undo that has taken all these writes; null if there is none. A complete one wins. */
+  /** An undo that selected all these writes, a complete one if possible; or null. */
   public @Nullable Run find(Writes writes) {
     Run found = null;
     for (UndoRecord undo : standing) {
@@ -75,7 +75,8 @@ public final class LaterUndos {
   }
 
   /**
-   * @param patterns that of MATCH, and then those of EXCLUDE
+   * Whether an undo's patterns certainly include the keys of the writes. The first pattern is that
+   * of MATCH, and the others are those of EXCLUDE.
    */
   private static boolean hasKeysOf(List<GlobPattern> patterns, Writes writes) {
     return !patterns.isEmpty()

@@ -12,7 +12,10 @@ import heartwood.engine.keyspace.author.AmendingMark;
  */
 record LegacyRules(Keyspace keyspace, UndoScope.Operations operations, byte[] key)
     implements WriteRules {
-  /** In a revision with more changes, a key that is gone counts as removed by DEL. */
+  /**
+   * If a revision has more changes than this, the key's command is not looked up. A key that the
+   * revision removed then counts as removed by DEL.
+   */
   private static final int MAX_CHANGES = 256;
 
   @Override
@@ -53,7 +56,10 @@ record LegacyRules(Keyspace keyspace, UndoScope.Operations operations, byte[] ke
         || operations.isOfWholeKeys(AmendingMark.removeFrom(operation));
   }
 
-  /** A revision's last command on the key. In a large revision, its first change stands for it. */
+  /**
+   * The revision's last command on the key, or its first command on any key if it has too many
+   * changes.
+   */
   private int operationOf(long revision) {
     int operation = new KeyHistory(keyspace, key).markedOperationOf(revision, MAX_CHANGES);
     return operation == KeyHistory.TOO_MANY_CHANGES

@@ -6,8 +6,9 @@ import java.util.List;
 
 /**
  * The keys to which an undo is limited, as their sorted hashes of 4 bytes each. A key that only
- * shares its hash with a listed one counts as listed. That decides how other keys are judged, and
- * never which keys are undone. Immutable.
+ * shares its hash with a listed one counts as listed. Such a collision never undoes a wrong key:
+ * the hashes only tell which keys the undo includes when a move or a later undo is judged.
+ * Immutable.
  */
 public record ListedKeys(ByteBuffer hashes) {
   /** No limit. */

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * thread of its keyspace, valid within one revision.
  */
 final class MemberEdits {
-  /** With more bytes, a copy in slices is safer. */
+  /** With more bytes of edits, the key is copied in slices instead. */
   private static final int MAX_BYTES = 1 << 20;
 
-  /** The edits of all keys of a revision may take this part of the budget. */
+  /** The edits of all keys of a revision may take a quarter of the command budget. */
   private static final int PARTS_OF_BUDGET = 4;
 
   private final Keyspace keyspace;
@@ -35,11 +35,12 @@ final class MemberEdits {
   }
 
   /**
-   * The edits that give a key its old value, apart from its expiry. Null if a copy must do that.
+   * The edits that turn the present value {@code is} into the old value {@code was}, apart from the
+   * key's expiry. Null if the value must be copied instead.
    *
    * @param allowance limits the search in one revision
    */
-  static @Nullable MemberEdits back(
+  static @Nullable MemberEdits toOldValue(
       Keyspace keyspace, KeyEntry is, Keyspace then, KeyEntry was, Slice allowance) {
     if (allowance.isOverdrawn()
         || is.objectId() != was.objectId()
@@ -69,7 +70,10 @@ final class MemberEdits {
     return edits;
   }
 
-  /** Returns false if the edits have become too large. Null stands for an absent member. */
+  /**
+   * Adds the edit that turns a member from {@code is} into {@code next}, where null means absent.
+   * Returns false if the edits have become too large.
+   */
   boolean tryAdd(@Nullable Unit is, @Nullable Unit next) {
     Unit any = next != null ? next : is;
     if (any == null || Unit.isSame(is, next)) {
@@ -91,8 +95,8 @@ final class MemberEdits {
     return written.isEmpty() && removed.isEmpty();
   }
 
-  /** Whether a value with this many members would have none left. */
-  boolean removeAll(long memberCount) {
+  /** Whether the edits would remove all members of a value that has this many. */
+  boolean wouldEmpty(long memberCount) {
     return written.isEmpty() && !removed.isEmpty() && removed.size() >= memberCount;
   }
 

@@ -5,11 +5,13 @@ import heartwood.engine.keyspace.author.WriteKind;
 import heartwood.engine.keyspace.limit.Slice;
 
 /**
- * The merge of one key, in slices. Confined to the thread of its keyspace, valid in one revision.
+ * The merge of one key: it takes back the <i>bad</i> writes in some parts of the key, and keeps the
+ * good writes in the others. It works in slices, and changes the key only in {@link #apply}.
+ * Confined to the thread of its keyspace, valid in one revision.
  */
 interface Merge {
   /**
-   * Returns whether the key can be switched in this revision.
+   * Does one slice of the work. Returns whether {@link #apply} can run in this revision.
    *
    * @throws NotMergeableException if the key must be taken as a whole, or the merge begun again
    */
@@ -22,43 +24,43 @@ interface Merge {
 
   long conflicts();
 
-  /** In an undo of {@link Parts}: whether the author has written one of them. */
+  /** In an undo of only some {@link Parts}: whether a bad write has touched one of them. */
   default boolean hasDamage() {
     return true;
   }
 
-  /** Whether it would remove the key's last unit. Only an undo of {@link Parts} asks. */
+  /** Whether the merge would leave the key empty. Only an undo of some {@link Parts} asks. */
   default boolean deletesKey() {
     return false;
   }
 
-  /** Whether it edits the key's value, so that it needs no space for a copy. */
+  /** Whether it writes only a few members of the key, so that it needs no space for a copy. */
   default boolean isInPlace() {
     return false;
   }
 
-  /** That of its conflicts. */
+  /** The cause to report for its conflicts; {@link Cause#NONE} if it has none. */
   Cause cause();
 
-  /** What history records of the switch. A subtraction builds on the value. */
+  /** How history records the merge's own write. A subtraction counts as building on the value. */
   WriteKind writeKind();
 
   /**
    * Gives the key the merged value. {@link #advance} must have just returned true, and the merge
    * must have restored something.
    *
-   * @param before the key before the damage
+   * @param before the key before the bad writes
    */
-  void switchKey(KeyEntry before);
+  void apply(KeyEntry before);
 
-  /** Whether it only has to catch up with the key's writers. */
+  /** Whether the only work left is to catch up with the writes that clients have made meanwhile. */
   boolean isBuilt();
 
-  /** The object that the job owns, or {@link KeyEntry#NO_OBJECT}. */
+  /** The object in which it builds the merged value, or {@link KeyEntry#NO_OBJECT}. */
   default long draftObjectId() {
     return KeyEntry.NO_OBJECT;
   }
 
-  /** Frees what it has built, unless the key has got it. */
+  /** Frees that object, unless it has become the key's value. */
   default void close() {}
 }

@@ -10,15 +10,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole string or document that a merge would write now. A {@link ConflictPage} has only its
- * beginning. Stateless.
+ * Computes the whole string or JSON document that a merge would write now. A {@link ConflictPage}
+ * shows only its beginning. Stateless.
  */
 public final class MergedText {
   private static final int SLICE_ROWS = 1024;
 
   private MergedText() {}
 
-  /** For a read whose preview has listed a merged value of the key. Null if there is none. */
+  /**
+   * The merged value of a key for which a preview has listed one; null if there is none. Only for
+   * commands that read.
+   */
   public static byte @Nullable [] of(
       Keyspace keyspace, UndoScope scope, UndoScope.Operations operations, byte[] key) {
     UndoneKey past = new UndoneKey(keyspace, scope, operations, key);

@@ -18,22 +18,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out, in slices, whether what the damage has moved into a key must stay there. It must if a
- * source does not come back, because the key then has the only copy. Confined to one thread.
+ * Finds out, in slices, whether data that a <i>bad</i> write (one to undo) moved into a key must
+ * stay there. After a bad {@code LMOVE source target}, the undo may remove the element from the
+ * target only if it also restores the source. Otherwise the target has the only copy. Confined to
+ * one thread.
  *
- * <p>A source may be on another page of the rewind, so it is judged here by a dry run. It also
- * stays if one of its own sources does, so this is a breadth-first search. History does not pair
- * the keys of a revision: each of its sources counts for each of its targets.
+ * <p>A source may be on another page of the undo, so it is judged here by a dry run. A source may
+ * itself be the target of a move, so this is a breadth-first search. History does not pair the keys
+ * of a revision: each of its sources counts for each of its targets.
  */
 final class MoveCheck {
   private static final long NONE = 0;
 
-  /** Each slice stores the sources. With more, the search gives up and the moves stay. */
+  /** Limits the names of the sources, which each slice stores. With more, the moved data stays. */
   private static final int MAX_BYTES = 256 << 10;
 
   private static final int SOURCE_BYTES = 16;
 
-  /** What it costs to begin the dry run of a source. */
+  /** The rows that a slice is charged for beginning the dry run of a source. */
   private static final int SOURCE_ROWS = 10;
 
   private record Source(int database, ByteBuffer key) {}
@@ -43,18 +45,21 @@ final class MoveCheck {
   private final long generation;
   private final Set<Source> seen = new LinkedHashSet<>();
 
-  /** The last of those that were seen. The first one is being judged or walked. */
+  /** The sources that are not finished yet. The first one is being worked on. */
   private final Deque<Source> waiting = new ArrayDeque<>();
 
   private long bytes;
 
-  /** The target's writes after this revision are done. */
+  /** The target's writes after this revision have been searched for moves. */
   private long targetRevision;
 
-  /** The move into the target whose sources are searched. */
+  /** The revision of the move into the target whose sources are being checked. */
   private long targetMove = NONE;
 
-  /** Likewise for the first waiting source; {@link #NONE} until it is judged. */
+  /**
+   * The first waiting source's writes after this revision have been searched for moves; {@link
+   * #NONE} until its dry run has ended.
+   */
   private long sourceRevision = NONE;
 
   private @Nullable KeyUndo judge;
@@ -115,12 +120,12 @@ final class MoveCheck {
     return mustStay;
   }
 
-  /** Whether the damage has also moved something out of the key. */
+  /** Whether a bad write has also moved data out of the target. */
   boolean isSource() {
     return isSource;
   }
 
-  /** Whether a source may have been written since it was judged. */
+  /** Whether a client may have written a source since this check judged it. */
   boolean isStale() {
     return isTarget && !mustStay && generation != known.generation();
   }
@@ -173,7 +178,10 @@ final class MoveCheck {
     bytes = 0;
   }
 
-  /** Walks back to the next {@link #move} into a key. Returns the revision at which to go on. */
+  /**
+   * Walks back to the next bad write that moved data into a key, and sets {@link #move} to it.
+   * Returns the revision at which to go on.
+   */
   private long findMove(UndoneKey key, long from, Slice slice) {
     long[] next = {from};
     listedCount = 0;
@@ -210,7 +218,8 @@ final class MoveCheck {
           add(changes.database(), changes.key());
           mustStay =
               bytes > MAX_BYTES
-                  // A later command of the transaction hides the move in the source's history.
+                  // History lists only the last command on the source. If that is not selected, the
+                  // source may not be restored.
                   || !target.scope.selector().takesCommand(changes.operation())
                   || changes.isTruncated()
                   || changes.database() == Namespaces.NO_DATABASE;
@@ -247,7 +256,10 @@ final class MoveCheck {
     }
   }
 
-  /** Works on the first waiting source. One that cannot be read does not come back. */
+  /**
+   * Works on the first waiting source, in its database. If its history cannot be read, the moved
+   * data must stay.
+   */
   private void atSource(Consumer<UndoneKey> work) {
     Keyspace keyspace = target.keyspace;
     Source source = waiting.element();

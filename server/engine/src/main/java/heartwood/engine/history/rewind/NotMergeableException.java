@@ -1,11 +1,12 @@
 package heartwood.engine.history.rewind;
 
-/** A key cannot be merged unit by unit, for example because it has changed its type. */
+/** A key cannot be merged part by part, for example because it has changed its type. */
 final class NotMergeableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Why the key is a conflict. With {@link Cause#NONE}, another attempt or the whole key may do.
+   * The conflict to report for the key. With {@link Cause#NONE}, the caller may try again, or
+   * restore the whole key.
    */
   final Cause conflict;
 

@@ -10,19 +10,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An earlier undo that keeps a key in doubt, and the interval of an undo that gets past it.
- * Immutable.
+ * An earlier undo that prevents this one from repairing a key, and the interval that would repair
+ * it. Immutable.
  *
- * @param undoRevision where the earlier undo ended
- * @param restoresKey false if the same undo with that interval gets past it. Otherwise the whole
- *     key must go back to the start of the interval, and loses the good writes since
+ * @param undoRevision the last revision of the earlier undo
+ * @param restoresKey false if it is enough to repeat this undo with that interval. Otherwise the
+ *     whole key must go back to the start of the interval, and loses all writes since
  */
 public record Obstacle(
     long undoRevision, long toRevision, long untilRevision, boolean restoresKey) {
   /**
    * Returns null if no earlier undo is in the way.
    *
-   * @param complete repeats a step until it returns true
+   * @param complete runs a step with new slices until it returns true
    */
   static @Nullable Obstacle find(UndoneKey past, Consumer<Predicate<Slice>> complete) {
     UndoScope scope = past.scope;
@@ -44,15 +44,17 @@ public record Obstacle(
       Obstacle wider = tryWiden(past, undos, damage.start());
       return wider != null ? wider : new Obstacle(last, damage.start(), top, true);
     }
-    // Older rules stumble over an undo that is finished, unless the interval begins after it.
+    // Before cluster version 9, even a finished undo is in the way, unless the interval begins
+    // after it.
     return past.rules.skipsFinishedUndos() || last >= scope.untilRevision()
         ? null
         : new Obstacle(last, last, scope.untilRevision(), false);
   }
 
   /**
-   * An undo that contains the earlier ones counts them as parts of itself. The intervals must leave
-   * no gap, because the writes in a gap are good.
+   * Proposes one interval that covers this undo and the earlier ones; null if their selectors
+   * differ or one used RESTORE. The intervals must leave no gap, because the writes in a gap must
+   * be kept.
    */
   private static @Nullable Obstacle tryWiden(UndoneKey past, List<UndoRecord> undos, long start) {
     long to = past.scope.toRevision();
@@ -63,14 +65,15 @@ public record Obstacle(
       if (undo.revision() <= start) {
         break;
       } else if (other.policy() == UndoScope.Policy.RESTORE
-          || !(past.scope.hasAuthorsOf(other) && other.hasAuthorsOf(past.scope))) {
+          || !(past.scope.coversSelectorOf(other) && other.coversSelectorOf(past.scope))) {
         return null;
       }
       joined.add(other);
       to = Math.min(to, other.toRevision());
       until = Math.max(until, other.untilRevision());
     }
-    // A logged command keeps the reply of release 0.8.0, so that all nodes give the same.
+    // A command that runs from the log ignores gaps, as release 0.8.0 did, so that all nodes give
+    // the same reply.
     return to < past.start || (hasGap(joined) && !past.keyspace.isWriting())
         ? null
         : new Obstacle(undos.get(0).revision(), to, until, false);

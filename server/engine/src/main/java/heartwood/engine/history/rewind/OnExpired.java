@@ -2,13 +2,16 @@ package heartwood.engine.history.rewind;
 
 import java.util.Locale;
 
-/** What an undo does with a damaged key whose old value has expired since. The names are stored. */
+/**
+ * What an undo does with a key whose old value, the one to restore, has expired since. The names
+ * are stored.
+ */
 public enum OnExpired {
   /** The key stays as it is. This is the default, because reviving a lock or a token can harm. */
   KEEP,
-  /** The key goes, as it would have without the damage. */
+  /** The key is deleted, because it would have expired without the undone writes. */
   DELETE,
-  /** A key that has existed ever since gets its old value: see {@link RenewalTrace}. */
+  /** The key gets its old value with a fresh TTL, if it has existed ever since. */
   RENEW;
 
   /** The word after ONEXPIRED. */

@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the part of a key's history that earlier undos have not closed, in slices. The traces of an
- * author read only that part. Confined to one thread.
+ * Finds the <i>open</i> part of a key's history: the part with bad writes (those that this undo
+ * selects) which no earlier undo has repaired. A selective undo reads only that part. It works in
+ * slices, and is confined to one thread.
  *
  * <pre>
  *   good   flush   undo   bad   good   undo   good   bad   bad
@@ -22,46 +23,49 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An undo <i>removes</i> the writes that it takes if it writes the key, leaves no conflict in
  * it, and is not taken back. The {@link #start} is the last revision at which the key's value holds
- * no bad write, and no write that a later undo took. This class learns the key's writes from the
+ * no bad write, and no write that a later undo took. This class reads the key's writes from the
  * newest to the oldest, and moves the start below each such write that was not removed by then.
  */
 final class OpenDamage {
-  /** Each slice stores the undos. Older ones remove nothing. */
+  /** Limits {@link #undos}, which each slice stores. Older undos are ignored. */
   private static final int MAX_UNDOS = 64;
 
   private static final long NEVER = Long.MAX_VALUE;
 
   private final UndoneKey past;
 
-  /** The revisions of the undos so far that removed their writes, the newest first. */
+  /** The revisions of the undos read so far that removed their writes, the newest first. */
   private final List<Long> undos = new ArrayList<>();
 
-  /** The events after this revision are done. */
+  /** The walk has read the events after this revision. */
   private long revision;
 
   private long start;
 
-  /** Whether the start is below a bad write. */
+  /** Whether a bad write was found that no undo has removed. */
   private boolean exists;
 
-  /** The newest bad write, or 0. */
+  /** The revision of the newest bad write, or 0. */
   private long lastDamage;
 
-  /** The last undo before that write, or 0, and the oldest bad write after that undo. */
+  /** The last undo before the newest bad write, or 0; and the oldest bad write after that undo. */
   private long lastUndo;
 
   private long firstNewDamage;
 
-  /** The newest write that is not bad, or that moved data; or 0. */
+  /** The newest write that is good, moved data, or is only partly selected; or 0. */
   private long lastOther;
 
   /** The newest good write of a client that no undo has removed, or 0. */
   private long lastKept;
 
-  /** A RESTORE so far may have dropped the writes after this revision, also those of undos. */
+  /**
+   * An undo with RESTORE may have dropped the writes after this revision, including those of other
+   * undos.
+   */
   private long droppedAfter = NEVER;
 
-  /** Reads the writes after the key's {@link UndoneKey#start}, and up to a revision. */
+  /** Reads the writes after {@link UndoneKey#start}, up to the revision {@code top}. */
   OpenDamage(UndoneKey past, long top) {
     this.past = past;
     revision = top;
@@ -106,7 +110,7 @@ final class OpenDamage {
     return true;
   }
 
-  /** Returns whether the walk goes on. */
+  /** Processes the next older event. Returns whether the walk goes on. */
   private boolean take(HistoryEvent newer, HistoryEvent older, Slice slice) {
     if (!slice.tryTakeRow(0)) {
       return false;
@@ -162,11 +166,12 @@ final class OpenDamage {
     }
     lastKept = Math.max(lastKept, written);
     if (exists && undo == null && mark.replacesKey() && counts) {
-      revision = past.start; // Nothing of the older writes is left.
+      // This good write replaced the whole key, so older writes do not matter.
+      revision = past.start;
     }
   }
 
-  /** The revision of the oldest undo that removed a write. */
+  /** The revision of the oldest undo that removed a write, or {@link #NEVER}. */
   private long removalOf(long written) {
     long removedAt = NEVER;
     for (long undo : undos) {
@@ -186,15 +191,17 @@ final class OpenDamage {
   }
 
   /**
-   * Whether no good write after the start counts, so that the key's value at the start is right.
+   * Whether all writes after the start are bad or were removed, so that the key can simply get its
+   * value at the start.
    */
   boolean isAllSinceStart() {
     return exists && lastKept <= start && start >= past.scope.toRevision();
   }
 
   /**
-   * Old damage may be open at the last undo. If only the damage has written the key since its first
-   * write after that undo, this is the revision before that write. Otherwise it is 0.
+   * The revision to go back to if the older bad writes cannot be undone; or 0. Take a bad write, a
+   * good one, an undo that leaves a conflict, and another bad write. The fallback is the revision
+   * before that last write. There is none if a good write or a move has followed it.
    */
   long fallback() {
     return lastUndo > start && lastOther < firstNewDamage ? firstNewDamage - 1 : 0;

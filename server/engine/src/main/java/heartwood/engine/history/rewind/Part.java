@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record Part(List<byte[]> names, boolean isPath) {
   private static final int ID_HEAD = 1 + Long.BYTES;
 
-  /** Null if the unit is no member, or if its id has only a part of its name. */
+  /** Null if the unit is no field or member, or if its name is so long that the id holds a hash. */
   static @Nullable Part ofUnit(UnitType type, byte[] id) {
     return type instanceof MemberType && !KeyLayout.isHashed(id.length, ID_HEAD)
         ? new Part(List.of(KeyLayout.tail(ByteBuffer.wrap(id), ID_HEAD)), false)
@@ -34,7 +34,7 @@ record Part(List<byte[]> names, boolean isPath) {
     return isPath ? parts.hasPath(names, budget) : parts.hasField(names.get(0), budget);
   }
 
-  /** What a {@link CommandRecord} calls it. */
+  /** The hash by which a {@link CommandRecord} names this part. */
   int hash() {
     byte[] name = names.get(names.size() - 1);
     return isPath ? PartNames.hashOfPathTo(name) : PartNames.hashOfField(name);

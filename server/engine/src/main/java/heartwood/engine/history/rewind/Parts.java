@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param paths for a {@link TreeType}: a pattern for each name on the way from the root
  */
 public record Parts(List<GlobPattern> fields, List<List<GlobPattern>> paths) {
-  /** No limit: the undo also takes expiries and whole keys. */
+  /** No limit: the undo also restores expiries, and creates and deletes keys. */
   public static final Parts ALL = new Parts(List.of(), List.of());
 
   public boolean isAll() {
@@ -51,7 +51,7 @@ public record Parts(List<GlobPattern> fields, List<List<GlobPattern>> paths) {
   }
 
   /** Whether a member of a tree is selected, or may have a selected member below it. */
-  boolean reach(List<byte[]> names, ReadBudget budget) {
+  boolean leadsToPath(List<byte[]> names, ReadBudget budget) {
     return isAll() || paths.stream().anyMatch(path -> agree(path, names, budget));
   }
 
@@ -73,7 +73,7 @@ public record Parts(List<GlobPattern> fields, List<List<GlobPattern>> paths) {
     return names;
   }
 
-  /** Whether these certainly include all the others. */
+  /** Whether these parts certainly include all of {@code others}. */
   boolean contain(Parts others, ReadBudget budget) {
     if (isAll() || others.isAll()) {
       return isAll();

@@ -13,8 +13,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the consumer groups of a stream that do not get the entries which a merge restores. It only
- * reads. Confined to the thread of its keyspace, for one command.
+ * Finds the consumer groups of a stream that will never get the entries which an undo restores,
+ * because their last delivered id, or <i>position</i>, has passed them. It only reads. Confined to
+ * the thread of its keyspace, for one command.
  *
  * <p>A group has missed an entry if the entry was absent when the group's position passed it.
  * Before the undo, the entries in question are those that the selected writes have removed. After
@@ -24,8 +25,10 @@ public final class PassedGroups {
   private static final int PAGE_IDS = 1024;
 
   /**
-   * @param id the position from which the group gets all that it has missed
-   * @param twiceCount the other entries after that position, which it has had already
+   * A group that misses entries.
+   *
+   * @param id the position to set with XGROUP SETID, so that the group gets all missed entries
+   * @param twiceCount how many entries the group would then get a second time
    */
   public record Group(byte[] name, String id, long missedCount, long twiceCount) {}
 
@@ -36,7 +39,7 @@ public final class PassedGroups {
   /** The revision before the oldest selected write, or -1 if there is none. */
   private long intact = -1;
 
-  /** The newest rewind that is not itself undone, or 0. */
+  /** The revision of the stream's newest REWIND that this undo does not select, or 0. */
   private long rewind;
 
   private boolean hasRewindShrunk;
@@ -116,7 +119,7 @@ public final class PassedGroups {
     }
   }
 
-  /** A value of another type counts as absent. */
+  /** The stream's entries and groups at a revision. A value of another type counts as absent. */
   private Units unitsAt(long revision, GroupedType type) {
     past.keyspace.budget().willVisit(1);
     UndoneKey.Version version = past.at(revision);
@@ -147,7 +150,8 @@ public final class PassedGroups {
   }
 
   /**
-   * Judges, for one group, the entries that the stream has at one revision and lacks at another.
+   * For one group, counts the missed entries among those that the stream has at one revision and
+   * lacks at another.
    */
   private final class Search {
     private final GroupedType type;
@@ -158,10 +162,13 @@ public final class PassedGroups {
     private final Units damaged;
     private final boolean isPreview;
 
-    /** The group's position before the damage; null if it was created later. */
+    /** The group's position before the selected writes; null if it was created later. */
     private final byte @Nullable [] start;
 
-    /** The stream just before the group moved to {@link #passedUpTo}; null if it had no part. */
+    /**
+     * The stream just before the group moved to {@link #passedUpTo}; null if the group was created
+     * at that position.
+     */
     private @Nullable Units whenPassed;
 
     private byte[] passedUpTo = Units.FIRST;
@@ -171,7 +178,7 @@ public final class PassedGroups {
 
     private long missedCount;
 
-    /** The entries after the first missed one that the undo has yet to restore. */
+    /** In a preview: how many entries the undo will restore, from the first missed one on. */
     private long comingCount;
 
     Search(GroupedType type, byte[] groupId, long restoredRevision, long lackingRevision) {
@@ -210,7 +217,10 @@ public final class PassedGroups {
       return position == null ? new byte[] {type.firstUnitKind()} : successorOf(position);
     }
 
-    /** A group that was set back since the undo gets the entries after that position. */
+    /**
+     * The lowest position that the group has had since it passed the entries; null if it was
+     * absent. A group that was set back gets the later entries anyway.
+     */
     private byte @Nullable [] lowestPosition() {
       List<Long> revisions = new ArrayList<>(List.of(lackingRevision, top));
       if (!isPreview) {
@@ -240,7 +250,11 @@ public final class PassedGroups {
       }
     }
 
-    /** Entries come in ascending order, so those that one read has passed share a bisection. */
+    /**
+     * Whether an entry was absent when the group's position passed it. A binary search finds that
+     * revision. Ids come in ascending order, so all entries that one read has passed share a
+     * search.
+     */
     private boolean wasAbsentWhenPassed(byte[] id) {
       if (Arrays.compareUnsigned(id, passedUpTo) > 0) {
         long before = intact;
@@ -256,7 +270,7 @@ public final class PassedGroups {
         }
         byte[] position = positionAt(after);
         passedUpTo = position == null ? id : position;
-        // A new group that began after an entry has never wanted it.
+        // A group that was created at a later position has not missed the entry.
         whenPassed = start == null && positionAt(before) == null ? null : unitsAt(before, type);
       }
       return whenPassed != null && !has(whenPassed, id);

@@ -24,8 +24,9 @@ import java.util.function.IntPredicate;
  * the thread of its keyspace, valid until the next write.
  *
  * <p>An {@link UndoRecord} says whether its undo was complete, but only from cluster version 10 on,
- * and a plain REWIND leaves no record. For those, a sample of the flushed keys decides. It has the
- * keys that an undo takes last. The cost does not depend on the size of the database.
+ * and a plain REWIND leaves no record. For those, a sample of the flushed keys decides. The sample
+ * has the keys that an undo would restore last. The cost does not depend on the size of the
+ * database.
  */
 public final class PastFlushes {
   private static final int MAX_FLUSHES = 20;
@@ -79,7 +80,10 @@ public final class PastFlushes {
     return flushes;
   }
 
-  /** {@link #find} has left out undecided flushes after this revision. Long.MAX_VALUE if none. */
+  /**
+   * The revision after which {@link #find} has left out flushes that may yet turn out to be
+   * routine; Long.MAX_VALUE if it left out none.
+   */
   public long decidedRevision() {
     return decidedRevision;
   }
@@ -113,7 +117,7 @@ public final class PastFlushes {
     return databases;
   }
 
-  /** A flush changes no row of a key, so any such row is from its transaction or script. */
+  /** Whether the flush's transaction or script also wrote keys. A flush writes no key's row. */
   private boolean hasWrittenKeys(long revision) {
     try (Past.Changes changes = past.changes(revision - 1, revision)) {
       while (changes.next()) {

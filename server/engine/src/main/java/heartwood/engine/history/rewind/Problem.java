@@ -2,7 +2,7 @@ package heartwood.engine.history.rewind;
 
 import java.util.Locale;
 
-/** Why a key is possibly wrong after an undo. A verdict lists the problems in this order. */
+/** Why a key is possibly wrong after an undo. Replies list the problems in this order. */
 public enum Problem {
   /** The whole key was kept, although a merge would repair parts of it. */
   KEPT,
@@ -10,19 +10,19 @@ public enum Problem {
   INCREMENTED,
   /** A requeue would repair the list. */
   QUEUE,
-  /** One of the first two, if the undo may select good writes. Only its caller knows that. */
+  /** Replaces KEPT and INCREMENTED if the undo may also have selected writes that were right. */
   UNSELECTED,
   COMMANDS,
   EXPIRED,
   NOT_RENEWED,
-  /** A wider undo gets past the {@link Obstacle}. */
+  /** An earlier undo is in the way, and the same undo with a wider interval gets past it. */
   BLOCKED,
-  /** Only a restore gets past the {@link Obstacle}. */
+  /** An earlier undo is in the way, and only restoring the whole key gets past it. */
   ENTANGLED,
-  /** See {@link PassedGroups}. It may come beside any other problem. */
+  /** A consumer group misses restored entries. A key may have this and another problem. */
   GROUP,
   IDS,
-  /** A deleted list was the target of moves. */
+  /** A deleted list was the target of moves such as LMOVE, so it held jobs in flight. */
   IN_FLIGHT,
   MOVE,
   EXISTENCE,

@@ -16,13 +16,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a deleted list its old elements back beside its new ones, or takes that back. It copies the
- * old elements to a draft in slices, while a {@link QueueTrace} follows the list's clients. The
- * revision of the switch joins both lists. Confined to the thread of its keyspace, valid within one
- * revision.
+ * Requeues a deleted list: gives it its old elements back beside its new ones. It can also take a
+ * requeue back. It copies the old elements in slices to a <i>draft</i>, a list that no client sees,
+ * while a {@link QueueTrace} reads the clients' writes. The job's last revision joins both lists.
+ * Confined to the thread of its keyspace, valid within one revision.
  */
 final class QueueMerge implements Merge {
-  /** The switch moves the shorter list into the longer one. It may take this part of the budget. */
+  /**
+   * The last revision moves the shorter list into the longer one, and may use an eighth of the
+   * command budget for it.
+   */
   private static final int PARTS_OF_BUDGET = 8;
 
   /** What an element costs in addition to its bytes: in a slice, and in the heap. */
@@ -37,25 +40,25 @@ final class QueueMerge implements Merge {
   private final QueueTrace trace;
   private final KeyEntry draft;
 
-  /** The number of deletions when the copy began, or 0. */
+  /** How many deletions the trace had found when the copy began, or 0 before that. */
   private int deletionCount;
 
-  /** The lists that are copied, from left to right, and the elements of the next one. */
+  /** How many of the deleted lists are in the draft, and how many elements of the next one. */
   private int copiedLists;
 
   private long copiedElements;
   private boolean hasIds;
 
-  /** The shorter list; null until the key can be switched. */
+  /** The elements of the shorter list, draft or present; null until the merge is ready to apply. */
   private @Nullable List<ByteBuffer> moved;
 
-  private boolean isInPlace;
+  private boolean isDraftShorter;
 
   QueueMerge(UndoneKey past, UnitMerge.Place place, QueueType type) {
     this(past, place, type, new QueueTrace(past, type), new byte[0]);
   }
 
-  /** Goes on with a stored merge, after the code of its type. */
+  /** Resumes a stored merge. The caller has read the code of its type. */
   QueueMerge(UndoneKey past, UnitMerge.Place place, QueueType type, ByteBuffer in) {
     this(past, place, type, new QueueTrace(past, type, in), StateWriter.bytesIn(in));
     deletionCount = in.getInt();
@@ -82,7 +85,10 @@ final class QueueMerge implements Merge {
   }
 
   /**
-   * @throws NotMergeableException without a cause if the usual rules apply to the list
+   * Does one slice of the work, and returns whether the merge is ready to apply.
+   *
+   * @throws NotMergeableException with a cause if the list is a conflict, and without one if there
+   *     is nothing to requeue
    */
   @Override
   public boolean advance(Slice slice) {
@@ -99,7 +105,8 @@ final class QueueMerge implements Merge {
       throw new NotMergeableException(trace.conflict());
     }
     if (deletionCount != 0 && deletionCount != trace.deletions.size()) {
-      throw new NotMergeableException(Cause.DOUBT); // Another undo has taken a deletion meanwhile.
+      // Another undo has requeued one of the deleted lists meanwhile.
+      throw new NotMergeableException(Cause.DOUBT);
     }
     while (copiedLists < trace.deletions.size()) {
       if (!copy(slice)) {
@@ -110,7 +117,10 @@ final class QueueMerge implements Merge {
     return true;
   }
 
-  /** The revision before the deletion whose elements have this position, from the left. */
+  /**
+   * The revision just before a deletion. {@code position} counts the deleted lists from the left of
+   * the result.
+   */
   private long momentOf(int position) {
     return trace.deletions.get(
             trace.pushesLeft() ? trace.deletions.size() - 1 - position : position)
@@ -161,13 +171,13 @@ final class QueueMerge implements Merge {
 
   private List<ByteBuffer> shorterList() {
     KeyEntry now = keyspace.find(past.key);
-    isInPlace = now.exists() && now.size() > draft.size();
+    isDraftShorter = now.exists() && now.size() > draft.size();
     List<ByteBuffer> elements = new ArrayList<>();
     RevisionMeter meter = keyspace.meter();
     if (now.exists()) {
       type.forEachFrom(
           keyspace,
-          isInPlace ? draft : now,
+          isDraftShorter ? draft : now,
           0,
           element -> {
             if (meter.isOn()
@@ -183,18 +193,18 @@ final class QueueMerge implements Merge {
   }
 
   @Override
-  public void switchKey(KeyEntry before) {
+  public void apply(KeyEntry before) {
     KeyEntry now = keyspace.find(past.key);
     if (trace.waitingCount() > 0) {
       type.drop(keyspace, now, !trace.pushesLeft(), Math.min(now.size(), trace.waitingCount()));
       return;
     }
     List<ByteBuffer> elements = requireNonNull(moved);
-    boolean isLeft = trace.pushesLeft() != isInPlace;
+    boolean isLeft = trace.pushesLeft() != isDraftShorter;
     if (isLeft) {
       Collections.reverse(elements);
     }
-    if (isInPlace) {
+    if (isDraftShorter) {
       type.push(keyspace, now, isLeft, elements);
       return;
     }

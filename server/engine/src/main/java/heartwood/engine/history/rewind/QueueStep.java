@@ -8,7 +8,7 @@ public enum QueueStep {
   PUSH_RIGHT,
   POP_LEFT,
   POP_RIGHT,
-  /** It pops at an end that its name does not tell. */
+  /** It pops at an end that its arguments choose, as LMPOP does. */
   POP,
   OTHER;
 

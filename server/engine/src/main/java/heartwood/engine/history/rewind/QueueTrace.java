@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a list that serves as a queue, from the oldest write of the damage to the present, in
- * slices. It finds the deletions whose elements have not come back. For ONLYREWOUND, it finds how
- * many of the elements that an undo returned still wait. Confined to one thread.
+ * Reads the history of a list that serves as a queue, from the start of the undo's interval to the
+ * present, in slices. It finds the selected deletions whose elements have not come back. When a
+ * requeue is taken back (ONLYREWOUND), it finds how many of the returned elements are still in the
+ * list. Confined to one thread.
  *
  * <pre>
  *   front, where old elements return                            end at which clients push
@@ -24,10 +25,13 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class QueueTrace {
-  /** Each slice stores the deletions. */
+  /** Limits {@link #deletions}, which each slice stores. With more, the list is a conflict. */
   private static final int MAX_DELETIONS = 64;
 
-  /** History is read backwards, so a step holds its events in memory. */
+  /**
+   * The most events of one step. History is read newest first, so a step buffers its events to
+   * process them oldest first.
+   */
   private static final int STEP_EVENTS = 1024;
 
   private record Event(HistoryEvent newer, HistoryEvent older) {}
@@ -39,26 +43,26 @@ final class QueueTrace {
   final List<Long> deletions = new ArrayList<>();
 
   /**
-   * The deletions that the last undo of the list took, its revision, and the elements that it
-   * added.
+   * Of the last undo that requeued deletions: those deletions, its revision, and how many elements
+   * it added.
    */
   private final List<Long> returned = new ArrayList<>();
 
   private long returnedBy;
   private long returnedCount;
 
-  /** For ONLYREWOUND: the returned elements at the front. */
+  /** For ONLYREWOUND: how many returned elements are still at the front of the list. */
   private long waitingCount;
 
-  /** The events up to this revision are done. */
+  /** The trace has read the events up to this revision. */
   private long revision;
 
   private long stepRevisions = STEP_EVENTS;
 
-  /** Whether it has met a write that this class undoes. */
+  /** Whether it has found a deletion to requeue, or a requeue to take back. */
   private boolean isQueue;
 
-  /** A push, or {@link QueueStep#NONE} while the end is unknown. */
+  /** The end at which clients push, or {@link QueueStep#NONE} while that is unknown. */
   private QueueStep push = QueueStep.NONE;
 
   private Cause conflict = Cause.NONE;
@@ -69,7 +73,7 @@ final class QueueTrace {
     revision = past.scope.toRevision();
   }
 
-  @SuppressWarnings("EnumOrdinal") // The enums say that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   QueueTrace(UndoneKey past, QueueType type, ByteBuffer in) {
     this(past, type);
     for (List<Long> revisions : List.of(deletions, returned)) {
@@ -85,7 +89,7 @@ final class QueueTrace {
     conflict = Cause.values()[in.get()];
   }
 
-  @SuppressWarnings("EnumOrdinal") // The enums say that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   void encode(StateWriter out) {
     for (List<Long> revisions : List.of(deletions, returned)) {
       out.flags(revisions.size());
@@ -171,7 +175,10 @@ final class QueueTrace {
     }
   }
 
-  /** Whether the last element before a revision came from another list, so that it is in flight. */
+  /**
+   * Whether the last element that was added before a revision came from a move such as LMOVE. The
+   * list then holds jobs in flight.
+   */
   private boolean wasFilledByMove(long written) {
     boolean[] isMove = {false};
     int[] eventsLeft = {STEP_EVENTS};
@@ -212,7 +219,10 @@ final class QueueTrace {
     conflict = conflict.and(cause);
   }
 
-  /** A deletion is undone only once, unless all its elements were taken out again. */
+  /**
+   * Processes an earlier undo. The deletions that it has undone are not undone again, unless it was
+   * itself taken back.
+   */
   private void onUndo(long written, UndoScope undo, long growth) {
     if (undo.isOnlyRewound() && !returned.isEmpty() && past.isIn(undo, returnedBy)) {
       deletions.addAll(
@@ -304,7 +314,7 @@ final class QueueTrace {
 
   // After advance has returned true.
 
-  /** False if no write of the damage concerns this class, so that the usual rules apply. */
+  /** False if there is nothing to requeue or take back, so that the usual rules apply. */
   boolean isQueue() {
     return isQueue;
   }
@@ -317,7 +327,7 @@ final class QueueTrace {
     return waitingCount;
   }
 
-  /** Why the list must stay as it is, if it must. */
+  /** Why the list cannot be requeued; {@link Cause#NONE} if it can. */
   Cause conflict() {
     return conflict;
   }

@@ -21,13 +21,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@link WriteMark}s of one key. A write without a mark counts as built on the whole key.
- * Confined to the thread of its keyspace, valid within one command.
+ * Says what each revision did to one key, from the {@link WriteMark} that history stores with the
+ * write. A write without a mark counts as having read the whole key. A <i>bad</i> write is one that
+ * the undo takes back. Confined to the thread of its keyspace, valid within one command.
  */
 final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
   private static final int MAX_KNOWN = 256;
 
-  /** Stand for the operation if the database was flushed or swapped, or the key is not listed. */
+  /** Values for a revision that flushed or swapped the database, or did not change the key. */
   private static final int RESET = -1;
 
   private static final int NOT_LISTED = 0;
@@ -45,7 +46,10 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
     this.past = past;
   }
 
-  /** What a revision did to the key, or to its {@link UndoneKey#part}. */
+  /**
+   * What a revision did to the key, or only to the field or path in {@link UndoneKey#part} if that
+   * is set.
+   */
   WriteMark markOf(long revision) {
     int operation = operationOf(revision);
     WriteMark mark =
@@ -84,7 +88,9 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
   @Override
   public List<Integer> commands(long revision) {
     if (!past.rules.readsCommands()) {
-      return List.of(); // Even reading the last one again would change where an old slice ends.
+      // Even a repeated lookup counts against the slice, and would change where a replayed slice
+      // ends.
+      return List.of();
     }
     CommandRecord all = recordOf(revision);
     return all == null ? List.of(command(revision)) : all.commands();
@@ -105,14 +111,18 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
   }
 
   /**
-   * Whether a revision may have both added to the {@link UndoneKey#part}, and written it otherwise.
+   * Whether a revision may have both incremented the {@link UndoneKey#part} and written it in
+   * another way.
    */
   boolean mixesCommandsOnPart(long revision) {
     CommandRecord all = recordOf(revision);
     return past.part != null && all != null && !all.tellsParts();
   }
 
-  /** Whether a revision from before cluster version 12 has done more than its last command can. */
+  /**
+   * Whether a revision must have run more commands on the key than history lists. Before cluster
+   * version 12, history has only the last one.
+   */
   boolean hidesCommands(long revision) {
     if (operationOf(revision) == RESET || recordOf(revision) != null) {
       return false;
@@ -141,7 +151,7 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
     return row != null && !List.of().equals(Footprints.read(past.keyspace, row));
   }
 
-  /** Whether a revision that used the key may have seen one of the selected parts. */
+  /** Whether a revision that read the key may have read a selected field or path. */
   boolean maySeeParts(long revision) {
     CommandRecord all = recordOf(revision);
     Parts parts = past.scope.parts();
@@ -168,7 +178,7 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
       return mark;
     }
     if (operations.isRewind(operation)) {
-      return WriteMark.of(WriteMark.Reach.SETS_UNITS); // It is never part of a transaction.
+      return WriteMark.of(WriteMark.Reach.SETS_UNITS); // A REWIND is never part of a transaction.
     }
     boolean isMove = operations.isMove(AmendingMark.removeFrom(operation));
     return new WriteMark(WriteMark.Reach.READS_KEY, false, isMove, isMove);
@@ -182,7 +192,10 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
         : AmendingMark.removeFrom(operation);
   }
 
-  /** The same as HISTORY shows it: a write that follows a flush in its revision hides the flush. */
+  /**
+   * Like {@link #commandOf}, but if the revision flushed and then wrote the key, this is the write,
+   * as in HISTORY.
+   */
   @Override
   public int command(long revision) {
     int written =
@@ -193,7 +206,8 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
   }
 
   /**
-   * Whether a revision is a merge, such as an earlier run of this undo, and is not itself undone.
+   * Whether a revision is a REWIND that wrote only parts of the key, and that this undo does not
+   * select. An earlier run of the same undo is an example.
    */
   boolean isLaterMerge(long revision) {
     return past.operations.isRewind(commandOf(revision))
@@ -201,7 +215,7 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
         && !past.isIn(past.scope, revision);
   }
 
-  /** For a key without units, such as a string: whether a revision has left its value alone. */
+  /** For a string: whether a revision changed at most its expiry, and not its value. */
   boolean writesOnlyExpiry(long revision) {
     WriteMark mark = markOf(revision);
     return (past.rules.splitsStrings() && past.operations.isRewind(commandOf(revision)))
@@ -216,7 +230,8 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
   /** Whether a client has sent the key's whole value, as with SET KEEPTTL. */
   boolean setsValue(long revision) {
     if (!past.rules.findsCauses()) {
-      return false; // Even reading a mark would change where an old slice ends.
+      // Reading a mark counts against the slice, and would change where a replayed slice ends.
+      return false;
     }
     WriteMark mark = markOf(revision);
     return mark.writesAll()
@@ -232,7 +247,8 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
     if (!mark.readsKey() || WriteMark.in(operationOf(revision)) != null) {
       return mark.writesAll();
     }
-    // Without a mark, any new object may be a replacement.
+    // The write has no mark, so guess: a command such as DEL removed the key, or the key got a new
+    // object.
     return newer.type() == null
         ? past.operations.isOfWholeKeys(commandOf(revision))
         : older.type() != null && newer.objectId() != older.objectId();
@@ -251,17 +267,21 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
   @Override
   public boolean writesExpiry(HistoryEvent newer, HistoryEvent older) {
     if (newer.type() == null && isLaterMerge(newer.revision())) {
-      return false; // Removing the last unit must not settle a conflict of the expiry.
+      // A merge that emptied the key did not choose an expiry, so it resolves no conflict of the
+      // expiry.
+      return false;
     }
     if (newer.type() == older.type()
         && past.undos.relationOf(newer.revision()) == EarlierUndos.Relation.PARTIAL) {
-      return newer.expiry() != older.expiry(); // Restoring a whole key does not damage its expiry.
+      // An earlier undo of some bad writes counts as bad, but only for an expiry that it changed.
+      return newer.expiry() != older.expiry();
     }
     return newer.expiry() != older.expiry()
-        // A key that comes back gets the expiry that it had last, and not an older one.
+        // A bad write that removed the key also removed its expiry. The key comes back with that
+        // expiry, and not an older one.
         || (past.rules.checksSequences()
             && newer.type() == null
-            && past.isByAuthor(newer.revision()))
+            && past.isBadWrite(newer.revision()))
         || markOf(newer.revision()).setsExpiry()
         || writesAll(newer, older);
   }
@@ -274,7 +294,7 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
         || isLaterMerge(revision));
   }
 
-  /** Makes a slice pay for the searches in the list of changes since the last call. */
+  /** Counts the history lookups since the last call against a slice. */
   void charge(Slice slice) {
     slice.takeRows(probeCount, 0);
     probeCount = 0;
@@ -315,7 +335,10 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
     return past.keyspace.at(revision, 0).databases().counts().namespace;
   }
 
-  /** An exponential search: the changes of a revision are sorted, but their number is unknown. */
+  /**
+   * Finds a row's operation among the changes of a revision. The search is exponential, because the
+   * changes are sorted but their number is unknown.
+   */
   private int search(long revision, byte[] rawKey) {
     long low = 0;
     long end = Long.MAX_VALUE;

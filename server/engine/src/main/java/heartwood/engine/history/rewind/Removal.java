@@ -12,12 +12,12 @@ public enum Removal {
   /** The write removed the key whatever it held, as DEL and a flush do. */
   DELETED;
 
-  /** The removal by a write after which its key is absent. */
+  /** How a write removed its key, given that the key is absent after it. */
   public static Removal by(@Nullable WriteMark mark) {
     return mark != null && mark.writesAll() && !mark.isSource() ? DELETED : EMPTIED;
   }
 
-  /** The removal by the current change of a scan. It costs a lookup. */
+  /** How the current change of a scan removed its key, if it did. It costs a lookup. */
   public static Removal in(ChangeScan scan) {
     if (scan.isReset()) {
       return DELETED;

@@ -9,34 +9,39 @@ import heartwood.engine.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 
 /**
- * Finds out whether {@link OnExpired#RENEW} may give a key its old value, and with which expiry. It
- * reads the key's events since the damage began, in slices. Confined to one thread.
+ * Finds out whether ONEXPIRED RENEW may give a key its old value with a fresh TTL, and with which
+ * expiry. It reads, in slices, the key's events since the first <i>bad</i> write. The undo takes
+ * those back, and keeps the <i>good</i> ones. Confined to one thread.
  *
  * <p>A key that was absent at any time is not renewed. A logout of an absent key leaves no trace,
  * so the old value may belong to a session that has ended.
  *
- * <p>A transaction of HSET and EXPIRE has the same {@link WriteMark} as EXPIRE alone. So the values
- * at both ends of each <i>stretch</i> of such writes must be equal too.
+ * <p>Good writes that changed only the expiry are no conflict. But a transaction of HSET and EXPIRE
+ * has the same {@link WriteMark} as EXPIRE alone. So the values at both ends of each
+ * <i>stretch</i>, an unbroken series of such writes, must be equal too.
  */
 final class RenewalTrace {
   private static final long NONE = 0;
 
   private final UndoneKey past;
 
-  /** The writes of others up to this revision are no good writes, because undos removed them. */
+  /** No write up to this revision counts as good, because earlier undos have removed those. */
   private final long removedUntil;
 
-  /** Whether the policy restores nothing after a good write of the value. */
+  /**
+   * Whether a good write of more than the expiry prevents the renewal. It does not with RESTORE or
+   * a merge.
+   */
   private final boolean endsAtOtherWrite;
 
-  /** It has read all events up to the top, except those in {@code floor < r <= revision}. */
+  /** All events up to {@code top} were read, except those in {@code floor < r <= revision}. */
   private long top;
 
   private long floor;
   private long revision;
   private boolean isCatchingUp;
 
-  /** The open stretch has the writes in {@code stretchFloor < r <= stretchTop}. */
+  /** The stretch to compare next has the writes in {@code stretchFloor < r <= stretchTop}. */
   private long stretchTop = NONE;
 
   private long stretchFloor;
@@ -46,14 +51,14 @@ final class RenewalTrace {
   private boolean hasGap;
   private boolean hasOtherWrite;
 
-  /** The newest good write of the expiry. */
+  /** The revision of the newest good write that set the expiry. */
   private long expiryRevision = NONE;
 
-  /** The latest {@link UndoneKey#endOf end} that a good write of the expiry has set. */
+  /** The latest expiry that a good write has set, where none counts as Long.MAX_VALUE. */
   private long latestExpiry;
 
   /**
-   * @param key the run of the whole key, which knows the writes up to the top
+   * @param key the run of the whole key, traced up to the revision {@code top}
    */
   RenewalTrace(UndoneKey past, WriteRun key, long top, boolean hasUnits) {
     this.past = past;
@@ -117,7 +122,7 @@ final class RenewalTrace {
     return true;
   }
 
-  /** Returns whether the walk goes on. */
+  /** Processes the next older event. Returns whether the walk goes on. */
   private boolean take(HistoryEvent newer, HistoryEvent older, Slice slice) {
     if (!slice.tryTakeRow(0)) {
       return false;
@@ -133,10 +138,10 @@ final class RenewalTrace {
     return isRenewable();
   }
 
-  /** Returns false if the open stretch must be compared first. */
+  /** Processes a write. Returns false if it ends a stretch, which must be compared first. */
   private boolean tryTakeWrite(HistoryEvent newer, HistoryEvent older) {
     long written = newer.revision();
-    if (written <= removedUntil || past.isByAuthor(written)) {
+    if (written <= removedUntil || past.isBadWrite(written)) {
       return stretchTop == NONE;
     }
     WriteMark mark = past.recorded.markOf(written);
@@ -164,7 +169,8 @@ final class RenewalTrace {
       UndoneKey.Version newer = past.at(stretchTop, 0);
       UndoneKey.Version older = past.at(stretchFloor, 0);
       older.entry().setExpiry(newer.entry().expiry());
-      // The moment's own time hides the fields that a sweep has removed inside the stretch.
+      // Reading at the time of the stretch's last write hides, in both values, the fields that
+      // expired inside the stretch.
       ValueComparison values =
           new ValueComparison(
               past.at(stretchTop).keyspace(),
@@ -186,12 +192,12 @@ final class RenewalTrace {
     return true;
   }
 
-  /** Whether it only waits for the writes that have arrived since it began. */
+  /** Whether the only work left is to read the writes that have arrived since the trace began. */
   boolean isCatchingUp() {
     return isCatchingUp;
   }
 
-  /** Leaves the key alone, because its writers are faster than this trace. */
+  /** Rules out the renewal, because clients write the key faster than this trace can read. */
   void giveUp() {
     hasGap = true;
   }
@@ -210,14 +216,17 @@ final class RenewalTrace {
     return hasOtherWrite;
   }
 
-  /** Whether the newest good write of the expiry has cut it short, and that time has passed. */
+  /** Whether the newest good write of the expiry shortened the TTL, and that TTL has run out. */
   boolean hasEnded(UndoneKey.Version before) {
     long latest = Math.max(latestExpiry, UndoneKey.endOf(before.entry().expiry()));
     return expiryRevision != NONE
         && past.hasEndedEarly(latest, past.at(expiryRevision, 0).entry().expiry());
   }
 
-  /** The expiry of the renewed key. RESTORE drops a conflict's expiry with its value. */
+  /**
+   * The expiry of the renewed key. A good write's expiry wins, unless RESTORE drops that write. If
+   * both that expiry and the old one have passed, the old TTL starts again.
+   */
   long expiry(UndoneKey.Version before) {
     long old = before.entry().expiry();
     boolean isDropped = hasOtherWrite && past.scope.policy() == UndoScope.Policy.RESTORE;

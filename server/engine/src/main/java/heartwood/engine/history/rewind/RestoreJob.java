@@ -46,7 +46,10 @@ final class RestoreJob extends RewindJob {
     return delayMillis == 0 ? null : old -> old.postponeExpiries(delayMillis);
   }
 
-  /** If a part of a renewed copy had expired when the job began, all parts get their old TTLs. */
+  /**
+   * For REWIND AS of an expired value. If the key or one of its fields had expired when the job
+   * began, all expiries move by the time since the moment, so that each gets its old TTL back.
+   */
   @Override
   long delayMillis(RewindTarget target) {
     if (!target.isRenewed) {
@@ -67,11 +70,11 @@ final class RestoreJob extends RewindJob {
   }
 
   @Override
-  Supplier<ValueRestorer.@Nullable Result> switchOf(RewindTarget target) {
+  Supplier<ValueRestorer.@Nullable Result> lastStepOf(RewindTarget target) {
     boolean isKept = isKept(target);
     boolean isAmended = isKept && head.rules().needsProof() && isDamageAmended(target);
     return () -> {
-      ValueRestorer.Result result = switchWhole(target, isKept);
+      ValueRestorer.Result result = restoreWhole(target, isKept);
       return isAmended && result.outcome() == ValueRestorer.Outcome.UNCHANGED
           ? new ValueRestorer.Result(ValueRestorer.Outcome.SKIPPED, result.origin())
           : result;
@@ -79,8 +82,9 @@ final class RestoreJob extends RewindJob {
   }
 
   /**
-   * Whether the key's last write may have built on a change in the interval. Then an equal value
-   * proves nothing.
+   * Whether the key changed before UNTIL, and its last write after UNTIL may have built on that
+   * change. The key is then reported as skipped even if it has its old value, which may be a
+   * coincidence.
    */
   private boolean isDamageAmended(RewindTarget target) {
     long until = mode.untilRevision();

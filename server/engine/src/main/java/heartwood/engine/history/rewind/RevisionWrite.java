@@ -8,9 +8,10 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of which only the revision is known so far. Confined to the thread of its keyspace.
+ * A write for a {@link WriteSelector} to test, whose details are looked up by its revision only
+ * when needed. Confined to the thread of its keyspace.
  *
- * @param rewinds tests the id of a command
+ * @param rewinds tests whether a command id is that of REWIND
  */
 record RevisionWrite(RevisionAuthors authors, long revision, Effects effects, IntPredicate rewinds)
     implements WriteSelector.Write {
@@ -19,7 +20,7 @@ record RevisionWrite(RevisionAuthors authors, long revision, Effects effects, In
   interface Effects {
     int command(long revision);
 
-    /** The defaults are those of a flush. */
+    /** The default methods describe a flush: one command, which deletes the key. */
     default List<Integer> commands(long revision) {
       return List.of(command(revision));
     }

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewinds keys of any size. Each revision compares or copies one slice of their elements, and no
- * client sees the copies. The last revision switches all keys at once. Confined to the thread of
- * its keyspace, valid within one revision.
+ * Rewinds keys of any size. Each revision compares or copies one <i>slice</i>, a limited amount of
+ * their elements, and no client sees the copies. The last revision gives all keys their new values
+ * at once. Confined to the thread of its keyspace, valid within one revision.
  *
  * <p>The job locks nothing. It remembers names, and looks them up again in each slice. So the
  * result is that of a {@link ValueRestorer} in the last revision, whatever was written, flushed or
@@ -50,7 +50,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
 
   private static final int IS_DRY_RUN = 1;
 
-  /** The job began in cluster version 5 or later. Otherwise it keeps its old rules to its end. */
+  /** These flags, except RESTORES_INDEXES and LISTS_CAUSES, store the job's {@link UndoRules}. */
   private static final int READS_MARKS = 2;
 
   private static final int RESTORES_INDEXES = 4;
@@ -70,11 +70,10 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   /**
    * What a command asks for.
    *
-   * @param moments for each key, from {@link Keyspace#at}
-   * @param missing further keys, which the reply only names
+   * @param moments the past state to restore for each key, from {@link Keyspace#at}
+   * @param missing further keys that lack history, so that the reply only names them
    * @param confirmedRevision the database must not change after it; or {@link #NONE}
-   * @param indexRevision the moment of all keys, if its lost indexes come back too; or {@link
-   *     #NONE}
+   * @param indexRevision the revision whose dropped search indexes come back too; or {@link #NONE}
    */
   public record Plan(
       List<byte[]> keys,
@@ -85,13 +84,14 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
       long indexRevision) {}
 
   /**
-   * What stays the same throughout a job.
+   * The options of a job. A <i>page</i> is one call of a REWIND that walks the keys with a cursor.
    *
    * @param listsKeys whether the reply of a page names its keys
    * @param listsCauses whether it also has the causes of conflicts, and the dropped indexes
    * @param cursor the cursor of the next page, for the reply; or {@link #NONE}
    * @param untilRevision keys that were written after it keep their values; or {@link #NONE}
-   * @param scope null if the command names no author and no policy for conflicts
+   * @param scope null if the command is a plain restore, without a selector or a policy for
+   *     conflicts
    * @param earlierBytes the space that the earlier pages of a dry run need; or {@link #NONE}
    */
   public record Mode(
@@ -140,12 +140,12 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   private final ValueRestorer rewinding;
   private final Slice editSearch = Slice.ofRows(EDIT_SEARCH_ROWS);
 
-  /** Null where a key was not read in this revision. */
+  /** The job's keys. Each is null until this revision has read it from the stored job. */
   private final @Nullable RewindTarget[] targets;
 
   private long confirmedRevision;
 
-  /** The key at which the next slice begins. */
+  /** The position of the key at which the next slice begins. */
   private int next;
 
   RewindJob(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations) {
@@ -244,7 +244,8 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   }
 
   /**
-   * Gives the only key of a new job the old value of another. The key must not exist.
+   * For REWIND AS: makes a new job copy the old value of another key to its only key, which must
+   * not exist.
    *
    * @param isRenewed whether an expired value is copied too, with the TTLs that it had left
    */
@@ -267,27 +268,27 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     return mode;
   }
 
-  /** See {@link Plan}. */
+  /** The revision after which the database must not change while the job runs; or {@link #NONE}. */
   public long confirmedRevision() {
     return confirmedRevision;
   }
 
-  /** The database has not changed up to this revision, so later checks may begin there. */
+  /** Notes that the database has not changed up to a revision, so that later checks begin there. */
   public void confirm(long revision) {
     confirmedRevision = revision;
   }
 
   /**
-   * Does one slice of the work. Returns whether the keys can be switched in this revision.
+   * Does one slice of the work. Returns whether {@link #finish} can run in this revision.
    *
    * @throws BelowFloorException if an old value was purged or trimmed
    */
   public abstract boolean advance();
 
-  /** The moment whose value a key gets as a whole. */
+  /** The past state from which a key gets its whole value. */
   abstract Keyspace momentOf(RewindTarget target);
 
-  /** What a key gets in place of the value of that moment, if anything. */
+  /** The change to make to that old value because it has expired; null if there is none. */
   abstract @Nullable Substitute substituteOf(RewindTarget target);
 
   /** By how much a copy postpones the expiries of its fields. The same in each slice. */
@@ -295,11 +296,14 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     return 0;
   }
 
-  /** Whether a key must keep its value. Once true, this stays true in later slices. */
+  /** Whether a key keeps its present value because of a later write. Once true, this stays true. */
   abstract boolean isKept(RewindTarget target);
 
-  /** Reads the history that a key's switch needs. The switch returns null to leave the key out. */
-  abstract Supplier<ValueRestorer.@Nullable Result> switchOf(RewindTarget target);
+  /**
+   * Reads all history that a key still needs, and returns the step that writes the key. That step
+   * returns null if the key has no result to report.
+   */
+  abstract Supplier<ValueRestorer.@Nullable Result> lastStepOf(RewindTarget target);
 
   abstract void savePart(RewindTarget target, int number);
 
@@ -307,10 +311,10 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
 
   void onNewTarget(RewindTarget target, int number) {}
 
-  /** Adds to the stored head. */
+  /** Appends the subclass's state to the stored head. */
   void saveRest(StateWriter out) {}
 
-  /** Returns the first key that is not ready, or null. */
+  /** Works on each key in turn. Returns the first one that is not ready, or null. */
   final @Nullable RewindTarget prepareAll(Predicate<RewindTarget> prepare) {
     int first = next;
     // The keys of earlier slices come last. Clients may have written them since.
@@ -331,7 +335,8 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     Keyspace then = momentOf(target);
     Substitute substitute = substituteOf(target);
     KeyEntry was = ValueRestorer.oldValue(target.oldKey(), then, substitute);
-    if (!was.hasElementRows() || (substitute == null && rewinding.isOver(target.oldKey(), then))) {
+    if (!was.hasElementRows()
+        || (substitute == null && rewinding.hasExpired(target.oldKey(), then))) {
       return true;
     }
     KeyEntry is = keyspace.find(target.key);
@@ -339,7 +344,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         && target.phase() == Phase.NEW
         && substitute == null
         && target.source == null) {
-      target.edits = MemberEdits.back(keyspace, is, then, was, editSearch);
+      target.edits = MemberEdits.toOldValue(keyspace, is, then, was, editSearch);
       if (target.edits != null) {
         return true;
       }
@@ -359,17 +364,17 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
             slice);
   }
 
-  /** Switches all keys and ends the job. {@link #advance} must have just returned true. */
+  /** Writes all keys and ends the job. {@link #advance} must have just returned true. */
   public List<KeyResult> finish() {
-    List<Supplier<ValueRestorer.@Nullable Result>> switches = new ArrayList<>();
+    List<Supplier<ValueRestorer.@Nullable Result>> lastSteps = new ArrayList<>();
     for (int i = 0; i < targets.length; i++) {
-      switches.add(switchOf(target(i))); // History is read before any key is written.
+      lastSteps.add(lastStepOf(target(i))); // History is read before any key is written.
     }
     List<KeyResult> results = new ArrayList<>(droppedIndexes());
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = target(i);
       boolean isInPlace = target.edits != null || (target.undo != null && target.undo.isInPlace());
-      ValueRestorer.Result result = switches.get(i).get();
+      ValueRestorer.Result result = lastSteps.get(i).get();
       if (result != null) {
         results.add(new KeyResult(target.key, result, isInPlace));
       } else if (mode.cursor() == NONE) {
@@ -398,19 +403,23 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   }
 
   /**
-   * Whether a key keeps a flush from counting as undone. A key that a client has overwritten as a
-   * whole has no damage left, and an expired value is lost without the flush too.
+   * Whether the undo has left bad data in a key, so that a flush does not count as undone. A key
+   * that a client has overwritten does not count. Nor does an expired old value if the undo takes
+   * the whole interval, because it would be gone without the flush too.
    */
   final boolean staysDamaged(KeyResult key) {
     UndoScope scope = mode.scope();
     return scope != null
-        && (scope.hasAuthor() || key.result().outcome() != ValueRestorer.Outcome.EXPIRED)
+        && (scope.isSelective() || key.result().outcome() != ValueRestorer.Outcome.EXPIRED)
         && scope.policy() != UndoScope.Policy.RESTORE
         && key.result().loss() > 0
         && key.result().cause() != Cause.OVERWRITTEN;
   }
 
-  /** History does not know who dropped an index, so the last page names all that were dropped. */
+  /**
+   * The search indexes that were dropped in the interval, for the reply of the last page. The
+   * selector does not filter them, because history does not record who dropped an index.
+   */
   private List<KeyResult> droppedIndexes() {
     UndoScope scope = mode.scope();
     if (scope == null
@@ -430,7 +439,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         .toList();
   }
 
-  final ValueRestorer.Result switchWhole(RewindTarget target, boolean isKept) {
+  final ValueRestorer.Result restoreWhole(RewindTarget target, boolean isKept) {
     if (target.isMissing()) {
       return new ValueRestorer.Result(ValueRestorer.Outcome.valueOf(target.phase().name()), 0);
     }
@@ -463,7 +472,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         substitute,
         isKept,
         (is, was) -> target.phase() == Phase.SAME || target.phase() == Phase.REPEATED,
-        (is, was) -> target.switchTo(keyspace, is, was));
+        (is, was) -> target.installCopy(keyspace, is, was));
   }
 
   /** Stores the progress for the next slice. */
@@ -471,7 +480,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     save(true);
   }
 
-  /** Ends the job without a switch. A sweep removes what it has copied. */
+  /** Ends the job without writing any key. A sweep removes what it has copied. */
   public void abandon() {
     save(false);
   }
@@ -507,7 +516,6 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     job.save(out.toBuffer(), goesOn);
   }
 
-  /** The name of the key with this number. */
   public byte[] key(int number) {
     return target(number).key;
   }

@@ -48,9 +48,9 @@ final class RewindTarget {
     /** The elements are being copied. A dry run ends here. */
     DIFFERENT,
     COPIED,
-    /** The command has named the key before, so it has its old value when its turn comes. */
+    /** The command names the key twice, and the first mention restores it. */
     REPEATED,
-    /** From here on: the key lacks history, so the job only reports it. */
+    /** This and all later phases mean that the key lacks history, and is only reported. */
     TRIMMED,
     PURGED,
     EXCLUDED,
@@ -73,17 +73,17 @@ final class RewindTarget {
 
   final long stampMillis;
 
-  /**
-   * Only in the undo of an {@link UndoScope}. It chooses the moment, and may merge the key instead.
-   */
+  /** Chooses the moment to restore, or merges the key instead. Null in a plain restore. */
   @Nullable KeyUndo undo;
 
-  /** What restores the key in place in this revision, if anything does. It is not stored. */
+  /**
+   * The few edits that restore the key in place of a copy, or null. Each revision finds them again.
+   */
   @Nullable MemberEdits edits;
 
   private Phase phase;
 
-  /** Identify the current value when the comparison began. */
+  /** The key's object and version when the comparison began. They reveal any later write. */
   private long comparedObjectId;
 
   private long comparedVersion;
@@ -91,7 +91,7 @@ final class RewindTarget {
   /** Where the next slice of the comparison or the copy begins. */
   private byte[] position = ValueComparison.BEGINNING;
 
-  /** The copy, which no key refers to yet; or none. */
+  /** The object that holds the copy, which no key refers to yet; or {@link KeyEntry#NO_OBJECT}. */
   private long objectId = KeyEntry.NO_OBJECT;
 
   private long leftOutFields;
@@ -136,7 +136,7 @@ final class RewindTarget {
     return target;
   }
 
-  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   Job.Part encode() {
     int sourceBytes = source == null ? 0 : Integer.BYTES + source.length;
     ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + position.length + sourceBytes + key.length);
@@ -156,7 +156,7 @@ final class RewindTarget {
     return source == null ? key : source;
   }
 
-  /** Whether it differs from its stored part. */
+  /** Whether it has changed since it was stored, so that it must be saved. */
   boolean isChanged() {
     return isChanged;
   }
@@ -225,7 +225,7 @@ final class RewindTarget {
   }
 
   /** Gives the finished copy to the key. */
-  void switchTo(Keyspace keyspace, KeyEntry is, KeyEntry was) {
+  void installCopy(Keyspace keyspace, KeyEntry is, KeyEntry was) {
     if (phase != Phase.COPIED) {
       throw new IllegalStateException("phase at the switch: " + phase + " (expected: COPIED)");
     }

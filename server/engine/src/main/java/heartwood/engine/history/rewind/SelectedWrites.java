@@ -20,14 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SelectedWrites {
   /**
-   * The keys that count.
+   * Which keys the undo selects.
    *
-   * @param isVisible keys that the user may not read count neither as taken nor as left out
+   * @param isVisible tests whether the user may read a key. Other keys are not counted at all
    */
   public record Keys(
       IntPredicate hasDatabase, Predicate<byte[]> isSelected, Predicate<byte[]> isVisible) {}
 
-  /** Who made a write. */
   public record Writer(@Nullable Author author, long connection) {}
 
   private final Keyspace keyspace;
@@ -120,17 +119,17 @@ public final class SelectedWrites {
     hasKeyLeftOut = false;
   }
 
-  /** The selected writes of the page, by their writers. */
+  /** How many selected writes of the page each writer has made. */
   public Map<Writer, Long> writeCounts() {
     return writeCounts;
   }
 
-  /** The writes that stay only because history lacks their address or connection. */
+  /** How many writes are not selected only because history lacks their address or connection. */
   public long unknownCount() {
     return unknownCount;
   }
 
-  /** The selected writes that also changed a key in which they are not undone. */
+  /** How many selected writes also changed a key in which they are not undone. */
   public long partialCount() {
     return partialCount;
   }

@@ -13,7 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a key or a unit, as a report shows it. Null stands for an absent one. Immutable.
+ * The value of a key or of one <i>unit</i> of it, such as a field, as a report shows it. Null
+ * stands for an absent one. Immutable.
  *
  * @param size the elements of a key, or the bytes of a string, a tree or a unit
  * @param revision at which the key has this value; 0 for the result of a merge
@@ -25,7 +26,7 @@ public record ShownValue(
 
   private static final int MAX_PARTS = 100;
 
-  /** No other command can read the rest of a merged tree, so more of it is shown. */
+  /** No other command can read the result of a JSON merge, so more of it is shown. */
   private static final int MAX_MERGED_BYTES = 256 << 10;
 
   static byte[] cutName(byte[] name) {

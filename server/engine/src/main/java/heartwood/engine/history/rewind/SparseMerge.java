@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges a few members of a key in place, so that the cost does not depend on the key's size. Only
- * the {@link UnitTrace}s take slices. The revision of the switch judges the members, and writes
- * those that change. Confined to the thread of its keyspace, valid within one revision.
+ * Merges a few fields or members of a key in place, so that the cost does not depend on the key's
+ * size. Only reading their history takes slices. The job's last revision judges the members, and
+ * writes those that change. Confined to the thread of its keyspace, valid within one revision.
  */
 final class SparseMerge implements Merge {
   private final UndoneKey past;
@@ -27,8 +27,8 @@ final class SparseMerge implements Merge {
   private final UnitTrace trace;
 
   /**
-   * The writes since the trace began; null until it is complete. The runs know those up to its
-   * floor.
+   * Traces the writes that have arrived since {@link #trace} began; null until that is complete.
+   * The writes up to its {@code floor} are already in the runs of {@link #trace}.
    */
   private @Nullable UnitTrace later;
 
@@ -42,7 +42,10 @@ final class SparseMerge implements Merge {
     this(past, type, isDryRun, UnitTrace.ofSome(past, past.keyspace.lastRevision(), ids));
   }
 
-  /** Goes on with a stored merge, after the negated code of its type. */
+  /**
+   * Resumes a stored merge. The caller has read the code of its type, which is negated to mark this
+   * class.
+   */
   SparseMerge(UndoneKey past, MemberType type, boolean isDryRun, ByteBuffer in) {
     this(past, type, isDryRun, UnitTrace.decode(in));
     later = StateWriter.flagIn(in) ? UnitTrace.decode(in) : null;
@@ -73,7 +76,7 @@ final class SparseMerge implements Merge {
         now,
         past.start,
         key.after(),
-        each -> !past.scope.hasAuthor() || past.isByAuthor(each),
+        each -> !past.scope.isSelective() || past.isBadWrite(each),
         slice);
   }
 
@@ -120,7 +123,7 @@ final class SparseMerge implements Merge {
   private void judge(long top, Slice slice) {
     Units now = past.unitsAt(top, type);
     if (!isDryRun && now.entry.exists() != past.keyspace.find(past.key).exists()) {
-      throw new NotMergeableException(); // It has expired.
+      throw new NotMergeableException(); // The key has expired.
     }
     MemberEdits found = new MemberEdits(past.keyspace, type);
     for (Map.Entry<byte[], WriteRun> each : trace.runs.entrySet()) {
@@ -154,7 +157,7 @@ final class SparseMerge implements Merge {
   public boolean deletesKey() {
     KeyEntry now = past.keyspace.find(past.key);
     return now.exists()
-        && requireNonNull(edits).removeAll(type.shownSize(past.keyspace, past.key, now.size()));
+        && requireNonNull(edits).wouldEmpty(type.shownSize(past.keyspace, past.key, now.size()));
   }
 
   @Override
@@ -178,7 +181,7 @@ final class SparseMerge implements Merge {
   }
 
   @Override
-  public void switchKey(KeyEntry before) {
+  public void apply(KeyEntry before) {
     requireNonNull(edits).applyTo(past.keyspace.find(past.key));
   }
 

@@ -12,15 +12,21 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the value of a string, or subtracts from it, and leaves its expiry to {@link KeyUndo}.
- * The revision of the switch does all the work. Confined to the thread of its keyspace, valid
- * within one revision.
+ * Restores the value of a string, or subtracts the undone increments from it. {@link KeyUndo}
+ * handles its expiry. The new value is computed and written in the job's last revision, so no
+ * progress is stored. Confined to the thread of its keyspace, valid within one revision.
  */
 final class StringMerge implements Merge {
-  /** A larger string is one unit with its expiry, because only whole keys are copied in slices. */
+  /**
+   * A larger string is not merged but restored or kept with its expiry, because only whole keys are
+   * copied in slices.
+   */
   private static final int MAX_BYTES = 1 << 20;
 
-  /** The switch needs memory for the rows of the values too. */
+  /**
+   * The merge fails if the revision holds more than a quarter of the command budget already,
+   * because writing the values needs memory too.
+   */
   private static final int PARTS_OF_BUDGET = 4;
 
   private final UndoneKey past;
@@ -90,7 +96,10 @@ final class StringMerge implements Merge {
     }
   }
 
-  /** A page limits only the size of its old values, so this reads no larger one. */
+  /**
+   * Compares the sizes first, because a page of REWIND limits only the size of the old values that
+   * it reads.
+   */
   private boolean hasValueAt(long revision, byte @Nullable [] value) {
     UndoneKey.Version version = past.at(revision);
     return value == null
@@ -141,7 +150,7 @@ final class StringMerge implements Merge {
   }
 
   @Override
-  public void switchKey(KeyEntry before) {
+  public void apply(KeyEntry before) {
     KeyEntry now = past.keyspace.find(past.key);
     if (result == null) {
       past.keyspace.writer().remove(now);

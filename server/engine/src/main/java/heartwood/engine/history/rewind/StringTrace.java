@@ -7,20 +7,23 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the {@link WriteRun} of a string's value, without the writes that only changed its expiry.
- * The two are separate units only if the key was a string since the damage began, and has not
- * expired, either with the damage or without it. Confined to one thread.
+ * Finds the bad writes (those to undo) to a string's value, and ignores the writes that changed
+ * only its expiry. A bad SET can then be undone although a good EXPIRE followed.
+ *
+ * <p>Value and expiry are judged separately only if the key has been a string since the first bad
+ * write, and has not expired, either with the bad writes or without them. Otherwise they are
+ * <i>tied</i>, and count as one unit. Confined to one thread.
  */
 final class StringTrace {
   final WriteRun value;
   private final UndoneKey past;
 
-  /**
-   * Whether an event so far ties the value to the expiry, and whether one since the damage does.
-   */
+  /** Whether any event read so far ties the value to the expiry. */
   private boolean hasTie;
 
+  /** Whether they are one unit for good, usually because of a tie since a bad write. */
   private boolean isOneUnit;
+
   private boolean hasExpiry;
 
   StringTrace(UndoneKey past) {
@@ -41,15 +44,15 @@ final class StringTrace {
     out.flag(hasTie).flag(isOneUnit).flag(hasExpiry);
   }
 
-  /** Takes the next older event. */
+  /** Processes the next older event. */
   void onEvent(HistoryEvent newer, HistoryEvent older) {
     if (isOneUnit) {
       return;
     }
     long written = newer.revision();
-    boolean isDamage = past.isByAuthor(written);
+    boolean isDamage = past.isBadWrite(written);
     hasTie |= ties(newer, older, isDamage);
-    isOneUnit = hasTie && (isDamage || !past.scope.hasAuthor());
+    isOneUnit = hasTie && (isDamage || !past.scope.isSelective());
     if (!hasTie && !past.recorded.writesOnlyExpiry(written)) {
       value.onWrite(written, past, past::amendsWrittenUnit, this::numberAt);
     } else if (hasTie && !value.isComplete() && past.undos.haveTaken(written)) {
@@ -57,7 +60,7 @@ final class StringTrace {
     }
   }
 
-  /** Takes an event that is newer than all that it has seen. */
+  /** Processes an event that has arrived since the trace began. */
   void onLaterEvent(HistoryEvent newer, HistoryEvent older) {
     isOneUnit = isOneUnit || ties(newer, older, false);
     if (!isOneUnit && !past.recorded.writesOnlyExpiry(newer.revision())) {
@@ -65,7 +68,7 @@ final class StringTrace {
     }
   }
 
-  /** The walk leaves out some events. */
+  /** Makes value and expiry one unit, because the caller skips some events. */
   void giveUp() {
     isOneUnit = true;
   }
@@ -82,20 +85,20 @@ final class StringTrace {
     return oldExpiry != badExpiry && past.keyspace.clock().isDue(oldExpiry);
   }
 
-  /** Whether the walk must go on although the run of the whole key is complete. */
+  /** Whether the value or the expiry needs older events, although the whole key does not. */
   boolean needsOlderEvents(WriteRun expiry) {
     return !hasTie
         && !isOneUnit
-        && !past.scope.hasAuthor()
+        && !past.scope.isSelective()
         && !(value.isComplete() && expiry.isComplete());
   }
 
-  /** Whether the value may yet be repaired, however often the key was written. */
+  /** Whether the value can still be restored or subtracted from, given the writes read so far. */
   boolean isRepairable() {
     return !hasTie && !isOneUnit && (!value.isWrittenLater() || value.needsOlderWrites(past));
   }
 
-  /** The type of the key if its value and its expiry are separate units; otherwise null. */
+  /** The key's type if its value and its expiry can be judged separately; otherwise null. */
   @Nullable BytesType type(WriteRun key) {
     if (isOneUnit
         || past.keepsMoves
@@ -104,16 +107,16 @@ final class StringTrace {
     }
     KeyEntry before = past.before(key).entry();
     if (!before.exists()) {
-      // Without the damage, a good EXPIRE may have found no key.
+      // Without the bad write that created the key, a good EXPIRE may have found no key.
       return hasExpiry && value.isWrittenLater() ? null : type;
     }
     boolean hasOutlived =
-        !past.scope.hasAuthor()
+        !past.scope.isSelective()
             && outlives(before.expiry(), past.at(past.scope.untilRevision()).entry().expiry());
     return before.type() == type && !hasOutlived ? type : null;
   }
 
-  /** An absent key counts as 0. */
+  /** The string as an integer: 0 if the key is absent, and null if it is no integer. */
   @Nullable Long numberAt(long revision) {
     KeyEntry entry = past.at(revision).entry();
     if (!entry.exists()) {

@@ -3,8 +3,8 @@ package heartwood.engine.history.rewind;
 import heartwood.engine.keyspace.KeyEntry;
 
 /**
- * What a key gets under {@link OnExpired}, in place of its old value with its old expiry.
- * Immutable.
+ * Changes an old value that has expired, or has an expiry, before it is restored: makes it absent,
+ * or gives it a new expiry. See {@link OnExpired}. Immutable.
  */
 @FunctionalInterface
 interface Substitute {

@@ -17,12 +17,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges a key of a {@link TreeType} member by member. Only the {@link TreeTrace} takes slices. The
- * revision of the switch judges the members and edits the key in place, so the merge needs no
- * draft. Confined to the thread of its keyspace, valid within one revision.
+ * Merges a tree, such as a JSON document, member by member: objects are its <i>branches</i>, and
+ * other values its <i>leaves</i>. Only reading the history takes slices. The job's last revision
+ * judges the members and edits the key in place. Confined to the thread of its keyspace, valid
+ * within one revision.
  *
- * <p>Each leaf is a unit, and so is the existence of each branch. A member cannot be restored if
- * its branch is gone. A branch stays as long as it has members that stay, and is then a conflict.
+ * <p>Each leaf is judged separately, and so is the existence of each branch. A member cannot be
+ * restored if its branch is gone. A branch that an undone write created is kept as long as it has
+ * other members, and is then a conflict.
  */
 final class TreeMerge implements Merge {
   private final UndoneKey past;
@@ -42,7 +44,7 @@ final class TreeMerge implements Merge {
     this(past, type, new TreeTrace(past, type));
   }
 
-  /** Goes on with a stored merge, after the code of its type. */
+  /** Resumes a stored merge. The caller has read the code of its type. */
   TreeMerge(UndoneKey past, TreeType type, ByteBuffer in) {
     this(past, type, new TreeTrace(past, type, in));
   }
@@ -53,7 +55,7 @@ final class TreeMerge implements Merge {
     this.trace = trace;
   }
 
-  /** The listener hears of each conflict. Its path is valid during the call. */
+  /** Sets a listener for the path and run of each conflict. The path is valid during the call. */
   void listen(BiConsumer<List<byte[]>, WriteRun> onConflict) {
     listener = onConflict;
   }
@@ -76,7 +78,8 @@ final class TreeMerge implements Merge {
     if (!isJudged) {
       RevisionMeter meter = past.keyspace.meter();
       if (meter.isOn() && meter.heldBytes() > meter.budgetBytes() / 2) {
-        throw new NotMergeableException(); // The other keys of the switch have taken its memory.
+        // The job's other keys have used too much of this revision's memory.
+        throw new NotMergeableException();
       }
       long mark = meter.collectedBytes();
       Tree now = trace.now();
@@ -94,12 +97,14 @@ final class TreeMerge implements Merge {
   }
 
   /**
-   * @param hasParent whether the path leads into a branch that exists now
+   * Merges the member at {@link #path}, and all below it.
+   *
+   * @param hasParent whether its parent is a branch that exists now
    */
   private void merge(Member member, Tree now, boolean hasParent) {
     Parts parts = past.scope.parts();
     if (!parts.hasPath(path, past.keyspace.budget())) {
-      if (parts.reach(path, past.keyspace.budget())) {
+      if (parts.leadsToPath(path, past.keyspace.budget())) {
         mergeBelow(member, now);
       }
       return;
@@ -172,7 +177,10 @@ final class TreeMerge implements Merge {
     }
   }
 
-  /** Restores a leaf or an absence. */
+  /**
+   * Restores a member that was a leaf or absent. If it is now a branch that keeps some members, it
+   * stays.
+   */
   private void restoreLeaf(Member member, Tree now) {
     mergeBelow(member, now);
     if (now.shape(path) != Shape.BRANCH || !now.names(path).iterator().hasNext()) {
@@ -246,7 +254,7 @@ final class TreeMerge implements Merge {
   }
 
   @Override
-  public void switchKey(KeyEntry before) {
+  public void apply(KeyEntry before) {
     result().save();
   }
 

@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * Finds the {@link WriteRun} of each member of a {@link TreeType}, in slices. It compares each
- * version of the key with the one before, from the newest to the oldest. So a member counts as
- * written only if its value has changed, or the whole key was replaced. Then it catches up with the
- * writes since it began. Confined to one thread.
+ * Finds the {@link WriteRun}, the writes to undo, for each member of a tree such as a JSON
+ * document. It works in slices, and compares each version of the key with the one before, from the
+ * newest to the oldest. So a member counts as written only if its value has changed, or the whole
+ * key was replaced. Then it catches up with the writes since it began. Confined to one thread.
  */
 final class TreeTrace {
   /** Each slice stores all members, so their memory is limited. */
@@ -28,19 +28,25 @@ final class TreeTrace {
 
   private static final int MEMBER_BYTES = 128;
 
-  /** A merge holds some versions in memory. Each may take this part of the budget. */
+  /**
+   * A merge holds several versions of the document in memory. Each may take a sixteenth of the
+   * command budget.
+   */
   private static final int VERSIONS_IN_BUDGET = 16;
 
   private static final int MAX_OPEN_VERSIONS = 4;
 
-  /** What it costs to open a version. */
+  /** The rows that a slice is charged for opening a version. */
   private static final int VERSION_ROWS = 8;
 
   /** The root, or a member that was written or has written members. */
   static final class Member {
     final WriteRun run;
 
-    /** The run of all members below it that are not listed. Only removals have written them. */
+    /**
+     * The shared run of all members below it that are not in {@link #listed}. They were written
+     * only by the removal of an ancestor.
+     */
     final WriteRun others;
 
     final NavigableMap<byte[], Member> listed = new TreeMap<>(Arrays::compareUnsigned);
@@ -57,7 +63,7 @@ final class TreeTrace {
   private final TreeType type;
   private final Map<Long, Tree> open = new HashMap<>();
 
-  /** It reads the writes in {@code floor < r <= top}. Those after the revision are done. */
+  /** The range to read is {@code floor < r <= top}. Writes after {@code revision} are done. */
   private long floor;
 
   private long top;
@@ -119,9 +125,12 @@ final class TreeTrace {
     return true;
   }
 
-  /** Without an author, the walk has ended where the damage ends. */
+  /**
+   * If all writes of the interval are bad, the walk has skipped them. This adds the members that
+   * differ between its two ends. Returns false if the slice is used up.
+   */
   private boolean listDamage(Slice slice) {
-    if (past.scope.hasAuthor()) {
+    if (past.scope.isSelective()) {
       return true;
     }
     if (!slice.tryTakeRows(VERSION_ROWS)) {
@@ -139,10 +148,11 @@ final class TreeTrace {
     if (!slice.tryTakeRows(VERSION_ROWS)) {
       return false;
     }
-    // What the author has set to an equal value is no damage.
+    // A good write of the whole key writes every member. A bad one counts only for the members that
+    // it changed.
     if (past.rules.seesUnchangedUnits()
         && past.writes.writesAll(newer, older)
-        && !past.isByAuthor(written)) {
+        && !past.isBadWrite(written)) {
       onWrite(root.run, written, past::amendsWrittenUnit, Increments.Numbers.NONE);
       onRemoval(root, written, slice);
     }
@@ -166,7 +176,10 @@ final class TreeTrace {
     return true;
   }
 
-  /** Whether a revision is known to have set whole leaves, even such as arrays. */
+  /**
+   * Whether a revision is known to have replaced each leaf that it changed, and not edited it, as
+   * an append to an array does.
+   */
   private boolean setsLeaves(long written) {
     return past.rules.readsMarks()
         && (past.recorded.markOf(written).replacesKey() || past.recorded.isLaterMerge(written));
@@ -191,7 +204,10 @@ final class TreeTrace {
     }
   }
 
-  /** No increment creates a member, so an absent one is no number. */
+  /**
+   * A member's integer at each revision. An absent member is null and not 0, because no increment
+   * creates one.
+   */
   Increments.Numbers numbersOf(List<byte[]> path) {
     return moment -> at(moment).integerAt(path);
   }
@@ -227,7 +243,7 @@ final class TreeTrace {
     KeyEntry now = past.keyspace.find(past.key);
     boolean isRevived = past.revived(type) != null;
     if ((now.exists() || isRevived) != past.mergedAt(top, type).entry().exists()) {
-      throw new NotMergeableException(); // It has expired.
+      throw new NotMergeableException(); // The key has expired.
     }
     Tree tree = open(new UndoneKey.Version(past.keyspace, now));
     if (isRevived) {

@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Undoes an {@link UndoScope}. Each key has a {@link KeyUndo}, which merges it or chooses the
- * moment to restore. Confined to the thread of its keyspace, valid within one revision.
+ * Runs an undo: takes back the writes that an {@link UndoScope} selects. Each key has a {@link
+ * KeyUndo}, which merges it or chooses the moment to restore. Confined to the thread of its
+ * keyspace, valid within one revision.
  *
  * <pre>
  *   end of the head   credit 8 │ {@link UndoScope} │ from cluster version 5: {@link KnownMoves}
@@ -24,15 +25,16 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class UndoJob extends RewindJob {
-  /** A merge that is this many doubled slices behind its writers gives up. */
+  /** A key's merge gives up when {@link #credit} falls below minus this number. */
   private static final int MAX_DEBT = 32;
 
   private final UndoScope scope;
   private final KnownMoves moves = new KnownMoves();
 
   /**
-   * The slices that did other work, less those that only caught up with writers. Below 0 the
-   * writers are about as fast as the job, so each slice is twice as large as the one before.
+   * The number of slices that made progress, minus those that only caught up with new writes of
+   * clients. Below 0, the clients are about as fast as the job, so each step down doubles the
+   * slice.
    */
   private long credit;
 
@@ -43,7 +45,7 @@ final class UndoJob extends RewindJob {
     scope = requireNonNull(mode.scope());
   }
 
-  /** Goes on with a stored job, whose head was read up to the end of its damage. */
+  /** Resumes a stored job. {@code rest} is the part of its head after the scope. */
   UndoJob resume(long storedCredit, ByteBuffer rest) {
     credit = storedCredit;
     if (scope.rules().storesFindings()) {
@@ -73,7 +75,9 @@ final class UndoJob extends RewindJob {
     long generation = moves.generation();
     RewindTarget unready = prepareAll(target -> prepare(target, slice));
     if (unready == null) {
-      return generation == moves.generation(); // Otherwise a key that was ready may have to stay.
+      // If a client has written the source of a move meanwhile, keys that were ready need another
+      // check.
+      return generation == moves.generation();
     }
     KeyUndo undo = unready.undo;
     if (undo == null || !undo.isCatchingUp()) {
@@ -85,7 +89,10 @@ final class UndoJob extends RewindJob {
     return false;
   }
 
-  /** A key that loses its history is reported, so that it cannot stop the undo of the others. */
+  /**
+   * Works on one key, and returns whether it is ready. A key whose history was purged or trimmed
+   * meanwhile is only reported, so that it cannot stop the undo of the others.
+   */
   private boolean prepare(RewindTarget target, Slice slice) {
     KeyUndo undo = target.undo;
     if (undo == null) {
@@ -162,17 +169,17 @@ final class UndoJob extends RewindJob {
     return target.undo != null && target.undo.isKept();
   }
 
-  /** Leaves out a key that was named before, or that the author has not written. */
+  /** The step returns null for a key that was named before, or that has no bad write. */
   @Override
-  Supplier<ValueRestorer.@Nullable Result> switchOf(RewindTarget target) {
+  Supplier<ValueRestorer.@Nullable Result> lastStepOf(RewindTarget target) {
     KeyUndo undo = target.undo;
     if (undo == null) {
-      return () -> target.isMissing() ? switchWhole(target, false) : null;
+      return () -> target.isMissing() ? restoreWhole(target, false) : null;
     }
     return () ->
         undo.wholeMoment() == null
             ? undo.finish()
-            : undo.ofWhole(switchWhole(target, undo.isKept()));
+            : undo.ofWhole(restoreWhole(target, undo.isKept()));
   }
 
   @Override

@@ -12,9 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What history knows about an undo. Each of its pages rewrites one row, whose versions are kept as
- * long as those of the keys. Before cluster version 7, only a page that changed a key did, and the
- * row ended after a scope without patterns. Immutable.
+ * What history knows about an undo. An undo runs in <i>pages</i>, one for each REWIND call. Each
+ * page rewrites one row, whose versions are kept as long as those of the keys. Before cluster
+ * version 7, only a page that changed a key did, and the row ended after a scope without patterns.
+ * Immutable.
  *
  * <pre>
  *   01 │ 2A   →   revision 8 │ {@link UndoScope} │ first 8 │ database 4 │ hash of a named key 4 …
@@ -33,9 +34,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param first the revision of the first in an unbroken series of equal records
- * @param keyHashes sorted; empty if patterns choose the keys
- * @param openKeys the keys that the page wrote and left with a conflict, each with the revision
- *     after which it took the damage out of all units that it wrote. Null before cluster version 9
+ * @param keyHashes the sorted hashes of the keys that the command named; empty if patterns choose
+ *     the keys
+ * @param openKeys the keys that the page wrote and left with a conflict, each with its
+ *     <i>start</i>: the revision to which its written parts went back. Null before cluster version
+ *     9
  * @param progress null before cluster version 10, and if the undo names its keys
  */
 record UndoRecord(
@@ -56,13 +59,13 @@ record UndoRecord(
   private static final int HAS_PROGRESS = -3;
 
   /**
-   * How far the runs of one undo have come in one database. Each page carries it on.
+   * How far an undo has come in one database, over all its runs. Each page copies and updates it.
    *
-   * @param hasLoss whether a page of the unfinished run has left a key damaged
+   * @param hasLoss whether a page of the current run has left bad data in a key
    * @param isComplete whether any run has reached its last page without such a loss
    */
   record Progress(boolean hasLoss, boolean isComplete) {
-    /** That of the newest page of an undo, among records that have the newest first. */
+    /** The progress in the newest record of this undo. The records must be sorted newest first. */
     static Progress in(List<UndoRecord> records, UndoScope scope, int database) {
       ByteBuffer encoded = scope.toBuffer();
       for (UndoRecord each : records) {
@@ -142,7 +145,10 @@ record UndoRecord(
     return Hash64.hash(0, key);
   }
 
-  /** The start of a key that this page wrote and left open; otherwise null. */
+  /**
+   * If this page wrote a key and left a conflict in it: the revision to which the written parts
+   * went back. Otherwise null.
+   */
   @Nullable Long startOf(byte[] key) {
     if (openKeys == null || !openKeys.hasRemaining()) {
       return null;
@@ -162,7 +168,8 @@ record UndoRecord(
   }
 
   /**
-   * The undos after the start of a scope, newest first. With {@link #MAX_COUNT}, there are more.
+   * The undos after the start of a scope, newest first. A list of {@link #MAX_COUNT} records may be
+   * incomplete.
    */
   static List<UndoRecord> since(Keyspace keyspace, UndoScope scope) {
     List<UndoRecord> records = new ArrayList<>();
@@ -198,14 +205,17 @@ record UndoRecord(
     return undos;
   }
 
-  /** Whether it may have judged a key of the selected database. */
+  /** Whether this undo may have included a key of the selected database. */
   boolean covers(byte[] key, Keyspace keyspace) {
     return (database == ANY_DATABASE || database == keyspace.databases().selected())
         && (keyHashes.length == 0 || Arrays.binarySearch(keyHashes, Arrays.hashCode(key)) >= 0)
         && !scope.leavesOut(key, keyspace);
   }
 
-  /** Whether another undo takes all its pages back. */
+  /**
+   * Whether another undo takes this one back: it has no selector, and its interval includes all
+   * pages of this one.
+   */
   boolean isIn(UndoScope other) {
     return other.selector().isAll()
         && other.toRevision() < first

@@ -4,8 +4,11 @@ import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.version.Feature;
 
 /**
- * Each decision in which the undos of two cluster versions differ. Old entries must give their old
- * bytes, faults included, and a job keeps the rules with which it began.
+ * The behaviour of an undo in each cluster version. An old log entry must write the same bytes when
+ * it is replayed, bugs included, and a job keeps the rules with which it began.
+ *
+ * <p>An undo takes back the <i>bad</i> writes and keeps the <i>good</i> ones. It judges each
+ * <i>unit</i> of a key, such as a field, separately.
  */
 public enum UndoRules {
   VERSION_4,
@@ -31,32 +34,35 @@ public enum UndoRules {
     return keyspace.has(Feature.WRITE_MARKS) ? VERSION_5 : VERSION_4;
   }
 
-  /** Whether {@link RecordedWrites} says what a write did, and not {@link LegacyRules}. */
+  /** Whether the effect of a write comes from {@link RecordedWrites}, not {@link LegacyRules}. */
   boolean readsMarks() {
     return this != VERSION_4;
   }
 
-  /** Whether only history settles a conflict. Otherwise equal values do. */
+  /**
+   * Whether a unit with a good write after a bad one is a conflict even if it has its old value
+   * now, unless its history shows that the value is right.
+   */
   boolean needsProof() {
     return this != VERSION_4;
   }
 
-  /** Whether a {@link WholeTrace} finds {@link Doubts}, and where the damage starts. */
+  /** Whether {@link WholeTrace} looks for {@link Doubts}, and for the key's first bad write. */
   boolean findsDoubts() {
     return this != VERSION_4;
   }
 
-  /** Whether the target of a move may have to stay. */
+  /** Whether data that a bad write moved stays in its new key if the source cannot be restored. */
   boolean checksMoves() {
     return this != VERSION_4;
   }
 
-  /** Whether a key is merged although the author changed its type or made it expire. */
+  /** Whether a key is merged although a bad write changed its type or made it expire. */
   boolean mergesAcrossDamage() {
     return this != VERSION_4;
   }
 
-  /** Whether a unit counts as written if a new layout or root has the same value for it. */
+  /** Whether a unit counts as written if a new layout or JSON root gives it the same value. */
   boolean seesUnchangedUnits() {
     return this != VERSION_4;
   }
@@ -66,22 +72,22 @@ public enum UndoRules {
     return this != VERSION_4;
   }
 
-  /** Whether a bad branch that stays for its good members is a conflict. */
+  /** Whether a JSON object that a bad write created is a conflict if good members keep it. */
   boolean namesKeptBranches() {
     return this != VERSION_4;
   }
 
-  /** Whether a trace leaves out later versions of a hot key. */
+  /** Whether only a limited number of a busy key's writes after the interval are read. */
   boolean limitsLaterWrites() {
     return this != VERSION_4;
   }
 
-  /** For the codecs: whether a job stores its patterns, doubts and moves. */
+  /** Whether the stored state of a job includes its patterns, doubts and move checks. */
   boolean storesFindings() {
     return this != VERSION_4;
   }
 
-  /** Whether undos are recorded, and told from good writes: see {@link EarlierUndos}. */
+  /** Whether undos are recorded, so that a later undo can tell their writes from good ones. */
   boolean knowsEarlierUndos() {
     return compareTo(VERSION_6) >= 0;
   }
@@ -96,32 +102,41 @@ public enum UndoRules {
     return compareTo(VERSION_6) >= 0;
   }
 
-  /** Whether a trace knows each time that a key got a value back, and not only the last. */
+  /**
+   * Whether the undo notices each time that a key got an earlier object back, as by RENAME, and not
+   * only the last time.
+   */
   boolean seesReturningValues() {
     return compareTo(VERSION_7) >= 0;
   }
 
-  /** Whether it considers earlier undos that did not write a unit, and expiries of emptied keys. */
+  /**
+   * Whether the undo also considers earlier undos that did not write the unit, and the expiry that
+   * a key lost by becoming empty.
+   */
   boolean checksSequences() {
     return compareTo(VERSION_7) >= 0;
   }
 
-  /** Whether an old value without live units can put a merged key in doubt. */
+  /** Whether a merged key can be in doubt because its old value has no unexpired elements. */
   boolean doubtsEmptyValues() {
     return compareTo(VERSION_9) >= 0;
   }
 
-  /** Whether it reads only the {@link OpenDamage}, and records the keys that it leaves open. */
+  /**
+   * Whether the undo skips the history that earlier undos have repaired (see {@link OpenDamage}),
+   * and records the keys that it writes despite a conflict.
+   */
   boolean skipsFinishedUndos() {
     return compareTo(VERSION_9) >= 0;
   }
 
-  /** Whether it takes {@link OnExpired}, and says which expired values leave a key damaged. */
+  /** Whether the undo accepts ONEXPIRED, and reports bad data whose old value has expired. */
   public boolean treatsExpiredValues() {
     return compareTo(VERSION_10) >= 0;
   }
 
-  /** Whether its {@link UndoRecord} says if it was complete. */
+  /** Whether an {@link UndoRecord} says if the undo has repaired all its keys. */
   boolean recordsCompletion() {
     return compareTo(VERSION_10) >= 0;
   }
@@ -131,27 +146,30 @@ public enum UndoRules {
     return compareTo(VERSION_11) >= 0;
   }
 
-  /** Whether a key is right if a good expiry has removed it, and its old value has expired too. */
+  /** Whether a key is right if a good write made it expire, and its old value has expired too. */
   boolean acceptsGoodExpiries() {
     return compareTo(VERSION_11) >= 0;
   }
 
-  /** Whether it takes parts, deletions, ranges of connections and listed keys, and can requeue. */
+  /**
+   * Whether the undo can requeue, and select fields, paths, deletions, connection ranges and listed
+   * keys.
+   */
   public boolean selectsParts() {
     return compareTo(VERSION_12) >= 0;
   }
 
-  /** Whether it reads the {@link CommandRecord} of a revision. */
+  /** Whether the undo reads all commands of a transaction from its {@link CommandRecord}. */
   boolean readsCommands() {
     return compareTo(VERSION_12) >= 0;
   }
 
-  /** Whether a member's trace passes over the writes that another undo has taken out of it. */
+  /** Whether the undo of a field or member ignores writes that another undo has reversed. */
   boolean skipsUndoneWrites() {
     return compareTo(VERSION_12) >= 0;
   }
 
-  /** Whether it writes only the members that differ, if these are few. */
+  /** Whether the undo writes only the members that differ, if these are few. */
   boolean editsInPlace() {
     return compareTo(VERSION_12) >= 0;
   }

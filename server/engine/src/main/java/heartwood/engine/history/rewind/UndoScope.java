@@ -16,13 +16,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that a rewind undoes, and how it treats conflicts with later ones. These are the
- * writes after one revision and up to another, either all or those of a selector. Immutable.
+ * What an undo takes back, and how it treats conflicts. It takes back the <i>bad writes</i>: those
+ * in {@code toRevision < r <= untilRevision} that the selector matches. All other writes are
+ * <i>good</i>. Immutable.
  *
- * @param toStampMillis the time of the moment before the damage
- * @param selector the writes that it takes. Whoever made them is called the <i>author</i>
- * @param isOnlyRewound whether only REWIND counts as the author
- * @param patterns that of MATCH, and then those of EXCLUDE; empty if the command names its keys
+ * @param toStampMillis the time that TO names, at which the data was still right
+ * @param isOnlyRewound whether only the writes of REWIND are bad, as when an undo is taken back
+ * @param patterns the pattern of MATCH, and then those of EXCLUDE; empty if the command names its
+ *     keys
  * @param requeues whether a deleted list gets its elements back beside newer ones
  */
 public record UndoScope(
@@ -51,12 +52,12 @@ public record UndoScope(
   /** The bits from here on hold the selector's {@link Removal}. */
   private static final int REMOVAL_SHIFT = 5;
 
-  /** What happens to a key that was damaged and then written again. */
+  /** The values of ONCONFLICT: what happens to a key in which a good write followed a bad one. */
   public enum Policy {
     KEEP,
     RESTORE,
     MERGE,
-    /** Merges, and also takes the damage out of integers to which good writes have only added. */
+    /** Merges, and subtracts the bad writes from integers that good writes only added to. */
     SUBTRACT;
 
     boolean merges() {
@@ -64,7 +65,7 @@ public record UndoScope(
     }
   }
 
-  /** What the keyspace must know about the commands in its history. */
+  /** What an undo must know about the commands in the history, which it sees as operation ids. */
   public interface Operations {
     /** False for an expiry or an eviction, which no client has asked for. */
     boolean isCommand(int operation);
@@ -73,7 +74,7 @@ public record UndoScope(
 
     boolean isMove(int operation);
 
-    /** Whether the client sends the new value, even if the key keeps its expiry. */
+    /** Whether the command sends a complete new value, as SET and JSON.SET do. */
     boolean isSet(int operation);
 
     /** Whether the command acts on keys as a whole, as DEL does and SREM does not. */
@@ -84,7 +85,7 @@ public record UndoScope(
     /** Whether the command changes only the expiry of its key. */
     boolean isOfExpiry(int operation);
 
-    /** Whether the command can leave a mark all by itself. */
+    /** Whether this command alone can have produced the mark. */
     boolean mayLeave(int operation, WriteMark mark);
 
     /** What the command does to a list. */
@@ -95,15 +96,15 @@ public record UndoScope(
     /** Whether the command builds on the value of a key, as RPUSH does and SET does not. */
     boolean amendsKeys(int operation);
 
-    /** Whether it builds on the value of a unit, as HINCRBY does and HSET does not. */
+    /** Whether the command builds on a field or member, as HINCRBY does and HSET does not. */
     boolean amendsUnits(int operation);
   }
 
   /**
-   * Whether only some writes of the interval are undone, so that each must be read. With parts,
-   * these are the writes to those parts.
+   * Whether only some writes of the interval are bad, because of a selector, ONLYREWOUND, FIELD or
+   * PATH. The undo must then read each write. Otherwise the values at both ends are enough.
    */
-  public boolean hasAuthor() {
+  public boolean isSelective() {
     return !selector.isAll() || isOnlyRewound || hasParts();
   }
 
@@ -115,7 +116,10 @@ public record UndoScope(
     return onExpired == OnExpired.RENEW;
   }
 
-  /** Whether it takes a revision that flushed or swapped a database, for whole keys. */
+  /**
+   * Whether the undo takes back a revision that flushed or swapped a database. An undo of only some
+   * parts or listed keys never counts.
+   */
   public boolean takesReset(Keyspace keyspace, RevisionAuthors authors, long revision) {
     return !hasParts()
         && keys.isAll()
@@ -127,21 +131,19 @@ public record UndoScope(
                 command -> false));
   }
 
-  /** Whether every author of another undo is certainly one of this undo too. */
-  boolean hasAuthorsOf(UndoScope other) {
+  /** Whether this undo's selector certainly matches every write that the other undo's matches. */
+  boolean coversSelectorOf(UndoScope other) {
     return isOnlyRewound == other.isOnlyRewound && selector.contains(other.selector);
   }
 
-  /**
-   * Whether every write that another undo takes back is one of this undo too. Parts do not count.
-   */
+  /** Whether all bad writes of another undo are bad for this one. Keys and parts are ignored. */
   boolean contains(UndoScope other) {
     return toRevision <= other.toRevision
         && other.untilRevision <= untilRevision
-        && hasAuthorsOf(other);
+        && coversSelectorOf(other);
   }
 
-  /** The same damage, for a rewind of only some keys. */
+  /** The same scope, limited to the keys that match a pattern and none of the excluded ones. */
   public UndoScope within(GlobPattern match, List<GlobPattern> excluded) {
     return with(Stream.concat(Stream.of(match), excluded.stream()).toList());
   }
@@ -179,7 +181,7 @@ public record UndoScope(
         requeues);
   }
 
-  /** The same damage, with another treatment of conflicts. */
+  /** The same scope, with another treatment of conflicts. */
   UndoScope with(Policy otherPolicy, boolean withRequeue) {
     return new UndoScope(
         toRevision,
@@ -203,7 +205,7 @@ public record UndoScope(
             .anyMatch(i -> patterns.get(i).matches(key, keyspace.budget()) == (i > 0));
   }
 
-  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   ByteBuffer toBuffer() {
     StateWriter out = new StateWriter();
     out.number(toRevision).number(toStampMillis).number(untilRevision);
@@ -236,7 +238,7 @@ public record UndoScope(
     return out.toBuffer();
   }
 
-  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   static UndoScope decode(ByteBuffer in, UndoRules rules) {
     long toRevision = in.getLong();
     long toStampMillis = in.getLong();

@@ -8,22 +8,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what an {@link UndoScope} has added to the numbers in one key. Confined to the thread of
- * its keyspace, for one page.
+ * Finds what the writes that an undo selects have added to the numbers in one key, for a report of
+ * conflicts. Confined to the thread of its keyspace, for one page.
  */
 final class UndoSums {
   /** All sums of a page together read at most this many rows. */
   private static final int MAX_ROWS = 100_000;
 
-  /** Inside a write, the work cannot leave the apply thread. */
+  /** The limit inside a write is lower, because the work cannot leave the apply thread. */
   private static final int MAX_ROWS_IN_WRITE = 1000;
 
-  /** Each version of a packed value is decoded whole. So many members cost as much as a row. */
+  /** Each version of a packed value is decoded whole. This many of its members count as one row. */
   private static final int MEMBERS_A_ROW = 8;
 
   private static final Pattern NUMBER = Pattern.compile("-?\\d{1,40}(\\.\\d{1,40})?");
 
-  /** The values of one unit. */
+  /** The value of one key, field or member at each revision. */
   @FunctionalInterface
   interface Values {
     @Nullable ShownValue at(long revision);
@@ -36,7 +36,10 @@ final class UndoSums {
     this.past = past;
   }
 
-  /** Null if a value is no number, or if there are too many versions. Absence counts as 0. */
+  /**
+   * The sum that a run's selected writes have added, where an absent value counts as 0. Null if a
+   * value is no number, or if there are too many versions.
+   */
   @Nullable BigDecimal of(WriteRun run, Values values) {
     if (!run.isMixed() && past.rules.needsProof()) {
       return difference(values.at(run.before()), values.at(run.after()));

@@ -20,11 +20,13 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history of one key, as the undo of an {@link UndoScope} reads it. Confined to the thread of
- * its keyspace, valid within one command.
+ * The history of one key, as an undo reads it, and the findings that the key's traces share. The
+ * undo takes back the <i>bad</i> writes and keeps the <i>good</i> ones. A merge judges each
+ * <i>unit</i> of the key, such as a field, separately. Confined to the thread of its keyspace,
+ * valid within one command.
  */
 final class UndoneKey {
-  /** Each open moment holds a keyspace. */
+  /** Limits the cache of {@link #unitsAt}, because each entry holds a view of the keyspace. */
   private static final int MAX_OPEN_MOMENTS = 64;
 
   /** A key at a moment. The entry stays valid after writes. */
@@ -40,32 +42,39 @@ final class UndoneKey {
   final WriteRules writes;
   final UndoRules rules;
 
-  /** From {@link UndoRecord#since}. */
+  /** The recorded undos since the start of the interval, the newest first. */
   final List<UndoRecord> records;
 
-  // What a complete WholeTrace has found out, for the traces of units.
+  // WholeTrace sets the following fields, and the traces of single units read them.
 
-  /** The revision before the oldest damage that no other writer has replaced. */
+  /**
+   * No write up to this revision matters. It is the start of the interval at first, and usually
+   * ends up just before the oldest bad write that still affects the key.
+   */
   long start;
 
-  /** The last revision that wrote all units, or 0. */
+  /** The last revision that wrote all units, as DEL or RENAME does; or 0. */
   long lastReplacement;
 
-  /** Earlier such revisions that gave the key an object with rows, which it may have had before. */
+  /**
+   * Earlier such revisions after which the key had element rows, which may be the same rows as at
+   * an earlier time.
+   */
   final NavigableSet<Long> earlierReplacements = new TreeSet<>();
 
-  /** Whether what the damage has moved into the key must stay. */
+  /** Whether data that a bad write moved into the key must stay, because it is the only copy. */
   boolean keepsMoves;
 
   /**
-   * Until this time, only the damage has made the key expire; or 0. A merge reads such a value as
-   * if it were still there, and takes its removal as part of the damage.
+   * When the key last expired, if only a bad write such as EXPIRE caused that; otherwise 0. A merge
+   * reads a value that expired by then as if it were still there, and counts its removal as bad.
    */
   long revivedUntilMillis;
 
   /**
-   * See {@link OpenDamage#fallback}. A unit with a conflict still gets its value of that revision,
-   * and stays a conflict. It is 0 once a client has written the key again.
+   * The revision just before the newest bad writes, if an earlier undo left older ones in the key;
+   * or 0. A unit with a conflict gets its value of that revision, and is still reported. It becomes
+   * 0 when a client writes the key again. See {@link OpenDamage#fallback}.
    */
   long fallback;
 
@@ -99,12 +108,15 @@ final class UndoneKey {
     this.authors = new RevisionAuthors(keyspace);
   }
 
-  /** The writes up to this revision need not be read. Without an author, values say enough. */
+  /**
+   * The traces read only the writes after this revision. If all writes of the interval are bad,
+   * they skip the interval, because the values at its ends are enough.
+   */
   long floor() {
-    return scope.hasAuthor() ? start : scope.untilRevision();
+    return scope.isSelective() ? start : scope.untilRevision();
   }
 
-  /** Runs a step that judges the writes of one part. */
+  /** Runs a step with {@link #part} set, so that only the commands and undos of that part count. */
   void judge(@Nullable Part one, Runnable step) {
     part = rules.selectsParts() ? one : null;
     try {
@@ -114,19 +126,25 @@ final class UndoneKey {
     }
   }
 
-  /** The last known replacement up to a revision, or 0. */
+  /** The last known revision that wrote all units, at or before the given one; or 0. */
   long replacementUpTo(long revision) {
     return lastReplacement <= revision
         ? lastReplacement
         : Objects.requireNonNullElse(earlierReplacements.floor(revision), 0L);
   }
 
-  /** Whether a revision after the {@link #floor} is part of the damage. */
-  boolean isByAuthor(long revision) {
+  /**
+   * Whether this undo selects a revision after the {@link #floor}. An earlier undo that took back
+   * only some of the bad writes counts as bad too.
+   */
+  boolean isBadWrite(long revision) {
     return isIn(scope, revision) || undos.relationOf(revision) == EarlierUndos.Relation.PARTIAL;
   }
 
-  /** Whether a revision after the start of an interval is before its end, and has its author. */
+  /**
+   * Whether an undo, this one or another, selects what a revision did to the key. Before cluster
+   * version 7, the caller must check that the revision is after the start of that undo's interval.
+   */
   boolean isIn(UndoScope undone, long revision) {
     if (revision > undone.untilRevision()
         || (rules.checksSequences() && revision <= undone.toRevision())
@@ -142,7 +160,7 @@ final class UndoneKey {
                 .anyMatch(undone.selector()::takesCommand));
   }
 
-  /** Whether COMMAND selects a revision of the damage, but maybe not all that it did to the key. */
+  /** Whether COMMAND selects a transaction or script, but maybe not all its commands on the key. */
   boolean isPartlySelected(long revision) {
     WriteSelector selector = scope.selector();
     if (!rules.readsCommands() || selector.commands().isEmpty() || !isIn(scope, revision)) {
@@ -155,7 +173,7 @@ final class UndoneKey {
         || !recorded.commands(revision).stream().allMatch(selector::takesCommand);
   }
 
-  /** Whether a value had not expired at a revision. Most values need no search for its time. */
+  /** Whether a value had not expired at a revision. The first test usually saves a lookup. */
   boolean isThereAt(HistoryEvent value, long revision) {
     return value.isThereAt(keyspace.context().stampMillis())
         || value.isThereAt(keyspace.stampOf(revision));
@@ -166,7 +184,7 @@ final class UndoneKey {
     return KeyHistory.firstOperationOf(keyspace, revision) == ExpirySweep.OPERATION;
   }
 
-  /** Whether a client caused an event, and not an expiry. */
+  /** Whether an event is a client's write, and not the removal of something that had expired. */
   boolean isWrite(HistoryEvent newer, HistoryEvent older) {
     long written = newer.revision();
     boolean wasThere = older.type() != null && isThereAt(older, written);
@@ -176,9 +194,9 @@ final class UndoneKey {
             : !isSweep(written));
   }
 
-  /** Whether a revision inside a run is part of the damage. */
+  /** Like {@link #isBadWrite}, but false for the removal of expired keys or fields. */
   boolean isDamage(long revision) {
-    return isByAuthor(revision) && !isSweep(revision);
+    return isBadWrite(revision) && !isSweep(revision);
   }
 
   boolean amendsWrittenUnit(long revision) {
@@ -215,7 +233,7 @@ final class UndoneKey {
     return isWhole && goesOn[0] && (newer[0] == null || visitor.test(newer[0], base));
   }
 
-  /** The key at a revision, unless it had expired by a stamp. */
+  /** The key at a revision; absent if it had expired by {@code stampMillis}, which may be 0. */
   Version at(long revision, long stampMillis) {
     Keyspace then = keyspace.at(revision, stampMillis);
     KeyEntry entry = then.find(key);
@@ -227,17 +245,20 @@ final class UndoneKey {
     return at(revision, keyspace.stampOf(revision));
   }
 
-  /** The key just before a run. */
+  /** The key just before the first bad write of a run. */
   Version before(WriteRun run) {
     return at(run.before(), damageMillis(run));
   }
 
-  /** The time at which a run began. */
+  /** The time of a run's first bad write; that of TO if all writes of the interval are bad. */
   long damageMillis(WriteRun run) {
-    return scope.hasAuthor() ? keyspace.stampOf(run.before() + 1) : scope.toStampMillis();
+    return scope.isSelective() ? keyspace.stampOf(run.before() + 1) : scope.toStampMillis();
   }
 
-  /** An expiry, or if that has passed, one with the TTL that it had left at a time. */
+  /**
+   * Returns an expiry unchanged if it is in the future. Otherwise returns the present time plus the
+   * TTL that was left at {@code stampMillis}.
+   */
   long renewed(long expiry, long stampMillis) {
     return keyspace.clock().isDue(expiry)
         ? keyspace.context().stampMillis() + Math.max(1, expiry - stampMillis)
@@ -250,15 +271,17 @@ final class UndoneKey {
   }
 
   /**
-   * Whether the newest good expiry has cut a session short, and has passed.
+   * Whether a good write has shortened the TTL, and the shorter TTL has run out. The application
+   * has then ended the value on purpose, so it must not be renewed.
    *
-   * @param latestEnd the latest {@link #endOf end} that the old value or a good write had
+   * @param latestEnd the latest {@link #endOf expiry} of the old value and the good writes
+   * @param newest the expiry that the newest good write has set
    */
   boolean hasEndedEarly(long latestEnd, long newest) {
     return keyspace.clock().isDue(newest) && newest < latestEnd;
   }
 
-  /** The type that has a code, if its values are merged, or renewed, unit by unit. */
+  /** The type with this code, if this undo handles its values unit by unit; otherwise null. */
   @Nullable KeyType mergedType(long code) {
     KeyType type = typeOf(code);
     return (type instanceof UnitType || type instanceof TreeType)
@@ -280,20 +303,22 @@ final class UndoneKey {
     return scope.policy() == UndoScope.Policy.SUBTRACT;
   }
 
-  /** Whether a merge undoes an expiry of the key at this time. */
+  /** Whether a value that expired at this time comes back, because a bad write made it expire. */
   boolean revives(long goneAt) {
     return goneAt != KeyEntry.NO_EXPIRY && goneAt <= revivedUntilMillis;
   }
 
-  /** Whether a merge can see through what the author did to the whole key. */
+  /** Whether the key is merged even if a bad write changed its type or made it expire. */
   boolean mergesAcrossDamage() {
-    return scope.hasAuthor() && rules.mergesAcrossDamage();
+    return scope.isSelective() && rules.mergesAcrossDamage();
   }
 
   /**
-   * @param last the last revision at which the key has its newer value
-   * @throws NotMergeableException if one of two successive values has another type or has expired,
-   *     unless the damage has caused that
+   * Checks that a merge can read two successive values of the key.
+   *
+   * @param last the last revision at which the key has the newer value
+   * @throws NotMergeableException if one of them has another type or has expired, unless a bad
+   *     write caused that
    */
   void requireMergeable(KeyType type, HistoryEvent newer, HistoryEvent older, long last) {
     if (!isMergeable(type, newer, last) || !isMergeable(type, older, newer.revision())) {
@@ -304,33 +329,41 @@ final class UndoneKey {
   private boolean isMergeable(KeyType type, HistoryEvent event, long last) {
     return (event.type() == null
             || event.type() == type
-            || isPassing(event.type(), event.revision()))
+            || isTemporary(event.type(), event.revision()))
         && (isThereAt(event, last) || revives(event.goneAt()));
   }
 
-  /** Whether the damage has written a value that the key no longer has. */
-  private boolean isPassing(KeyType type, long written) {
+  /**
+   * Whether a merge may ignore a value of another type, such as a string that a bad SET put in
+   * place of a hash. That holds only if the key no longer has that value.
+   */
+  private boolean isTemporary(KeyType type, long written) {
     if (!mergesAcrossDamage() || written <= start || written == keyspace.find(key).version()) {
       return false;
     }
     return (recorded.writesOnlyExpiry(written) && mergedType(type.code()) == null)
-        || isByAuthor(written);
+        || isBadWrite(written);
   }
 
-  /** The key at a revision, as a merge reads it. A passing value of another type is absent. */
+  /**
+   * The key at a revision, as a merge reads it. A value that a bad write made expire is present,
+   * and a {@linkplain #isTemporary temporary} value of another type is absent.
+   */
   Version mergedAt(long revision, KeyType type) {
     Version stored = revivedUntilMillis == 0 ? null : at(revision, 0);
     Version version = stored != null && revives(stored.entry().goneAt()) ? stored : at(revision);
     KeyEntry entry = version.entry();
-    if (entry.exists() && entry.type() != type && isPassing(entry.requireType(), entry.version())) {
+    if (entry.exists()
+        && entry.type() != type
+        && isTemporary(entry.requireType(), entry.version())) {
       entry.setAbsent();
     }
     return version;
   }
 
   /**
-   * The present value if it has expired, is not swept yet, and comes back with a merge. Otherwise
-   * null.
+   * The key's stored value, if a bad write made it expire and no sweep has removed it yet;
+   * otherwise null.
    */
   @Nullable KeyEntry revived(KeyType type) {
     KeyEntry entry =
@@ -339,6 +372,8 @@ final class UndoneKey {
   }
 
   /**
+   * The key's units at a revision.
+   *
    * @throws NotMergeableException if the key had another type
    */
   Units unitsAt(long revision, UnitType type) {

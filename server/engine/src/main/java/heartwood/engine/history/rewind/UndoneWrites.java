@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Lists in pages what the writes of an {@link UndoScope} did to one key, newest first, and which
- * other keys they wrote. Confined to the thread of its keyspace, for one page.
+ * Lists in pages what the writes that an undo selects did to one key, newest first, and which other
+ * keys they wrote. Confined to the thread of its keyspace, for one page.
  */
 public final class UndoneWrites {
   /** The most changes and other keys that are shown of one write. */
@@ -64,8 +64,8 @@ public final class UndoneWrites {
   }
 
   /**
-   * Finds at most {@code count} writes. A cursor is the revision at which to go on, or 0 at both
-   * ends.
+   * Finds at most {@code count} writes, and returns the next cursor. A cursor is the revision at
+   * which to continue. It is 0 for the first page, and after the last.
    */
   public long page(long cursor, long count) {
     long until = past.scope.untilRevision();
@@ -117,7 +117,7 @@ public final class UndoneWrites {
         revision, past.recorded.commandOf(revision), changes, !isComplete, otherCount, others);
   }
 
-  /** The rights cannot be checked for a name that is known only in part. */
+  /** Whether the user may see the current key. Rights cannot be checked for a truncated name. */
   private boolean isShown(ChangeScan scan) {
     return scan.database() != Namespaces.NO_DATABASE
         && !scan.isTruncated()
@@ -128,7 +128,8 @@ public final class UndoneWrites {
     byte[] rawKey = keyspace.at(revision, 0).rowKey(keyspace.databases().selected(), past.key);
     KeyChange change = new KeyChange(keyspace, revision, past.key, rawKey);
     if (change.mayScanLong()) {
-      // Nodes differ here, so this may only move a read to another thread.
+      // Nodes may disagree on this test. So it may move a read to another thread, but must not
+      // change the reply.
       keyspace.budget().requireShort(Integer.MAX_VALUE);
     }
     return change.unknown() == null && change.diff(page);

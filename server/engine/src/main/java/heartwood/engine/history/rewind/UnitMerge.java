@@ -19,11 +19,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges one key unit by unit, in slices, while clients go on writing it. Confined to the thread of
- * its keyspace, valid within one revision.
+ * Merges one key while clients go on writing it. Each <i>unit</i> of the key, such as a field or a
+ * stream entry, gets its old value or keeps its present one. The result is built in slices, in a
+ * <i>draft</i> that no client sees. Confined to the thread of its keyspace, valid within one
+ * revision.
  *
  * <ol>
- *   <li>It builds the result in a draft, as of the revision at which it began.
+ *   <li>It builds the draft as of the revision at which it began.
  *   <li>It catches up: each unit that clients have written since gets its present value. For a key
  *       with rows, {@link ElementJournals} names these units. For a packed or absent one, another
  *       {@link UnitTrace} finds them.
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A dry run only counts, and ends after the first step.
  */
 final class UnitMerge implements Merge {
-  /** A window has one unit for this many bytes of a slice. */
+  /** The units are traced in windows, with one unit for every so many bytes of a slice. */
   private static final int SLICE_BYTES_A_UNIT = 256;
 
   private static final int MAX_WINDOW_UNITS = 1024;
@@ -51,10 +53,10 @@ final class UnitMerge implements Merge {
   /**
    * Where a key's merge is stored.
    *
-   * @param number of the job's part
+   * @param number the key's position in the job
    */
   record Place(@Nullable Job owner, int number, boolean isDryRun) {
-    /** For a merge that only judges its key. */
+    /** For a dry run that belongs to no job. */
     static final Place NOWHERE = new Place(null, 0, true);
 
     Job job() {
@@ -70,7 +72,7 @@ final class UnitMerge implements Merge {
   /** The revision at which it began. */
   private final long top;
 
-  /** The key's object at that revision, if it had rows. */
+  /** The id of the key's object at that revision, if it had element rows. */
   private final long objectId;
 
   private final KeyEntry draft;
@@ -83,10 +85,10 @@ final class UnitMerge implements Merge {
   private boolean hasSubtracted;
   private boolean hasDamage;
 
-  /** Whether the result has a unit so far. */
+  /** Whether the result has at least one unit so far. A dry run has no draft that would show it. */
   private boolean hasUnits;
 
-  /** The draft has caught up with the units below this id that clients have unlinked. */
+  /** The id at which {@link #takeUnlinked} goes on. */
   private byte[] nextUnlinked = Units.FIRST;
 
   /**
@@ -109,8 +111,8 @@ final class UnitMerge implements Merge {
     }
   }
 
-  /** Goes on with a stored merge, after the code of its type. */
-  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  /** Resumes a stored merge. The caller has read the code of its type. */
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   UnitMerge(UndoneKey past, Place place, UnitType type, ByteBuffer in) {
     this.past = past;
     this.keyspace = past.keyspace;
@@ -136,9 +138,9 @@ final class UnitMerge implements Merge {
     }
   }
 
-  /** From the next revision on, the key's writes go into the journal. */
+  /** Also starts the journal of the units that clients write from the next revision on. */
   @Override
-  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   public void save(StateWriter out) {
     if (needsJournal() && !isWatching) {
       journals()
@@ -255,7 +257,10 @@ final class UnitMerge implements Merge {
     return false;
   }
 
-  /** An expiry is in no window, because it writes nothing. */
+  /**
+   * Returns true, or throws if the key has expired meanwhile. No trace sees that, because an expiry
+   * writes nothing.
+   */
   private boolean isCurrent(KeyEntry now) {
     if (past.unitsAt(window.top, type).entry.exists() != now.exists() && !place.isDryRun()) {
       throw new NotMergeableException();
@@ -309,7 +314,11 @@ final class UnitMerge implements Merge {
     }
   }
 
-  /** No journal names the units that clients have unlinked, but their rows are still stored. */
+  /**
+   * Removes from the draft the units that clients have <i>unlinked</i>: cut off as a range, as a
+   * stream's trim does. No journal names them, but their rows are still stored. Returns false if
+   * the slice is used up.
+   */
   private boolean takeUnlinked(KeyEntry entry, Slice slice) {
     byte[] end = type.firstLinkedId(entry);
     if (end.length == 0) {
@@ -382,8 +391,11 @@ final class UnitMerge implements Merge {
   }
 
   /**
-   * Gives the draft a unit that a client has written. If it was restored, it is a conflict now,
-   * unless the draft can take the same increments.
+   * Copies a unit to the draft that a client has written during the merge. If the merge had
+   * restored it, it is a conflict now, unless SUBTRACT can apply the client's increments to the
+   * restored value.
+   *
+   * @param unwritten the key before the client's writes
    */
   private void catchUp(
       byte[] id, Units unwritten, Units now, BooleanSupplier isOnlyIncremented, Slice slice) {
@@ -431,7 +443,7 @@ final class UnitMerge implements Merge {
   }
 
   @Override
-  public void switchKey(KeyEntry before) {
+  public void apply(KeyEntry before) {
     KeyEntry now = keyspace.find(past.key);
     now.detach();
     type.finishDraft(keyspace, draft, before, now);

@@ -6,11 +6,14 @@ import heartwood.engine.keyspace.limit.Slice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a merge does with one damaged unit. Valid within one revision.
+ * What a merge does with one <i>unit</i> of a key, such as a field, that an undone write has
+ * touched. Valid within one revision.
  *
  * @param unit its new value, or null to remove it
- * @param source the value that the new unit comes from; null if the unit stays as it is
- * @param conflict why it is a conflict, if it is one
+ * @param source the version of the key that the new value comes from; null if the unit stays as it
+ *     is
+ * @param conflict why it is a conflict; {@link Cause#NONE} if it is none
+ * @param isSelected false if the undo is limited to other fields
  */
 record UnitRepair(
     @Nullable Unit unit,
@@ -20,8 +23,11 @@ record UnitRepair(
     Cause conflict,
     boolean isSelected) {
   /**
-   * @param run must exist
-   * @param is the unit in {@code now}, which is the value at the revision {@code top}
+   * Decides the repair of a unit.
+   *
+   * @param run the unit's writes to undo, which must exist
+   * @param now the key at the revision {@code top}
+   * @param is the unit in {@code now}
    */
   static UnitRepair of(
       UndoneKey past,

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the {@link WriteRun} of each unit of a key, in slices. Confined to one thread.
+ * Finds the {@link WriteRun}, the writes to undo, for each <i>unit</i> of a key, such as a field or
+ * a stream entry. It works in slices, and is confined to one thread.
  *
  * <p>A key may have millions of units and of versions, so the trace works on a window: a range of
  * ids with a limited number of units. If it finds more, the range shrinks. For each window it walks
@@ -47,7 +48,7 @@ final class UnitTrace {
 
   private static final int IS_CLOSED = 2;
 
-  /** It reads the writes in {@code floor < r <= top}. */
+  /** The trace reads the writes in {@code floor < r <= top}. */
   final long floor;
 
   final long top;
@@ -57,7 +58,7 @@ final class UnitTrace {
 
   private final int capacity;
 
-  /** Whether the window has all units that a merge needs, or only the written ones. */
+  /** Whether the window lists all units that a merge needs, or only the written ones. */
   private final boolean listsAll;
 
   /** The window is {@code from <= id < end}. */
@@ -66,15 +67,18 @@ final class UnitTrace {
   private byte[] end = Units.END;
   private boolean isListed;
 
-  /** Whether it takes no other units than those that it began with. */
+  /** Whether the trace is limited to the units that it began with. */
   private boolean isClosed;
 
-  /** The events after this revision are done, and the next one is done below the position. */
+  /**
+   * The walk has read the events after this revision, and the next event for the ids below {@code
+   * position}.
+   */
   private long revision;
 
   private byte[] position;
 
-  /** The run of every unit that was not found yet. */
+  /** The run of all units outside {@link #runs}. A newly found unit starts with a copy of it. */
   private final WriteRun others;
 
   private UnitTrace(
@@ -89,7 +93,10 @@ final class UnitTrace {
     this.others = others;
   }
 
-  /** Traces all units that exist at the top or may be damaged, from an id on. */
+  /**
+   * Traces all units that exist at the revision {@code top} or that an undone write may have
+   * touched, from an id on.
+   */
   static UnitTrace ofAll(UndoneKey past, UnitType type, long top, int capacity, byte[] from) {
     return new UnitTrace(past.floor(), top, capacity, true, from, runOf(past, type));
   }
@@ -112,7 +119,7 @@ final class UnitTrace {
     return this;
   }
 
-  /** Traces the units that were written since this trace's top. */
+  /** A trace of the units that were written after this trace's {@link #top}. */
   UnitTrace since(UndoneKey past) {
     long last = past.keyspace.lastRevision();
     UnitTrace next =
@@ -166,8 +173,9 @@ final class UnitTrace {
   }
 
   /**
-   * Ends the window where the key's largest value fills it. Otherwise the scan of a small value
-   * would go far ahead, and pass all rows that clients have added since, again for each window.
+   * Ends the window where the largest version of the key fills it. Otherwise the scan of a small
+   * version would run far ahead, over all rows that clients have added since, and again for each
+   * window.
    */
   private void narrow(UndoneKey past, UnitType type) {
     List<byte[]> ids =
@@ -201,7 +209,10 @@ final class UnitTrace {
     return runs.get(id);
   }
 
-  /** Takes an event, or a whole stretch of them. Returns whether the walk may go on. */
+  /**
+   * Processes an event, or all events during which the key kept one object. Returns whether the
+   * walk may go on.
+   */
   private boolean take(
       UndoneKey past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
     long written = newer.revision();
@@ -218,7 +229,7 @@ final class UnitTrace {
       }
       return false;
     }
-    // An undo that restored the whole key has not touched the units that were right.
+    // If an undo restored the whole key, only the units that it changed count as written.
     boolean isRestore =
         past.rules.checksSequences()
             && listsAll
@@ -226,7 +237,9 @@ final class UnitTrace {
             && past.undos.scopeOf(written) != null;
     if (past.writes.writesAll(newer, older) && !isRestore) {
       if (!listsAll) {
-        throw new NotMergeableException(); // The window cannot name all units that this writes.
+        // A client has replaced the key during the merge. That writes all units, and this window
+        // lists only some.
+        throw new NotMergeableException();
       }
       others.onWrite(written, past, past::amendsDeletedUnit, Increments.Numbers.NONE);
       runs.forEach(
@@ -287,7 +300,10 @@ final class UnitTrace {
     return event.objectId() != KeyEntry.NO_OBJECT && event.packed() == null;
   }
 
-  /** The first revision, not below the floor, since which the key has an object with rows. */
+  /**
+   * The revision since which the key has had this object without a break, up to {@code inside}. It
+   * is at least the floor.
+   */
   private long firstOfStretch(UndoneKey past, long objectId, long inside) {
     // RENAME can take an object away and bring it back.
     long low = Math.max(floor, past.replacementUpTo(inside));
@@ -303,7 +319,10 @@ final class UnitTrace {
     return high;
   }
 
-  /** Takes the writes in {@code first < r <= last} to the rows of an object. */
+  /**
+   * Processes the writes in {@code first < r <= last} to the rows of an object. Returns false if
+   * the slice is used up.
+   */
   private boolean takeRows(
       UndoneKey past, UnitType type, long objectId, long first, long last, Slice slice) {
     Past history = past.keyspace.past();
@@ -336,7 +355,8 @@ final class UnitTrace {
           past.recorded.charge(slice);
           long died = Math.min(versions.died(), unlinked);
           if (died == versions.born()) {
-            continue; // One revision has added and unlinked it, so no moment has it.
+            // One revision has added and removed the unit, so no version of the key has it.
+            continue;
           }
           if (died <= to && died != youngerBorn && !past.isSweep(died)) {
             onWrite(past, type, position, run, died, past::amendsDeletedUnit, slice);
@@ -377,7 +397,7 @@ final class UnitTrace {
       if (!slice.tryTakeRow(0)) {
         return false;
       }
-      // A field that has expired by now was written all the same.
+      // A write counts even if the field has expired by now.
       long stampMillis =
           past.rules.seesExpiredUnits()
               ? past.keyspace.stampOf(written)
@@ -401,7 +421,10 @@ final class UnitTrace {
     return true;
   }
 
-  /** Takes an event between two values that are packed or absent. */
+  /**
+   * Processes an event between two values that are absent or packed, which means stored in the
+   * key's own row.
+   */
   private boolean takePacked(
       UndoneKey past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
     if (!slice.tryTakeRow(newer.size() + older.size())) {

@@ -21,9 +21,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The units of one value, packed or in rows. A unit's id is the raw key of its row after the object
- * id. Units that have expired by now are absent. Confined to the thread of its keyspace, valid
- * within one command, and only while the value does not change.
+ * Reads the <i>units</i> of one value: the parts that a merge judges separately, such as fields.
+ * They are packed into the key's row, or have a row each. A unit's id is the raw key of its row
+ * after the object id. Units that have expired by now are absent. Confined to the thread of its
+ * keyspace, valid within one command, and only while the value does not change.
  */
 final class Units {
   /** Below and above every id. */
@@ -33,7 +34,10 @@ final class Units {
 
   private static final int OBJECT_BYTES = KeyLayout.ELEMENT_HEAD - 1;
 
-  /** A merge holds a unit's values before, after and now, and writes one. */
+  /**
+   * A merge needs memory for this many copies of a unit: its values before, after and now, and the
+   * one that it writes.
+   */
   private static final int COPIES = 4;
 
   final Keyspace keyspace;
@@ -51,7 +55,10 @@ final class Units {
     this(present, version, type, version.entry().linkedRows(version.keyspace().reads()));
   }
 
-  /** Also has the units that the value has unlinked, as long as their rows are stored. */
+  /**
+   * Also includes the units that were cut off as a range, as by a stream's trim, while their rows
+   * are still stored.
+   */
   static Units withUnlinked(Keyspace present, UndoneKey.Version version, UnitType type) {
     return new Units(present, version, type, version.keyspace().reads());
   }
@@ -82,7 +89,10 @@ final class Units {
     return units;
   }
 
-  /** An absent unit counts as 0. Null if it is no integer, or has an expiry of its own. */
+  /**
+   * A unit's value as an integer, or 0 if it is absent. Null if it is no integer, or has an expiry
+   * of its own.
+   */
   static @Nullable Long integerIn(UnitType type, @Nullable Unit unit) {
     if (unit == null) {
       return 0L;
@@ -143,13 +153,13 @@ final class Units {
     return ids;
   }
 
-  /** A unit, or null if it is absent. The slice pays for its bytes. */
+  /** A unit, or null if it is absent or has expired by now. Its bytes count against the slice. */
   @Nullable Unit get(byte[] id, Slice slice) {
     Unit unit = get(id, 0, slice);
     return unit == null || present.clock().isDue(unit.expiry()) ? null : unit;
   }
 
-  /** The same, but only a unit that had expired by a stamp is absent. */
+  /** A unit, or null if it is absent or had expired by {@code stampMillis}. */
   @Nullable Unit get(byte[] id, long stampMillis, Slice slice) {
     if (!entry.hasElementRows()) {
       return packed.get(id);
@@ -165,7 +175,10 @@ final class Units {
     return unit.expiry() != KeyEntry.NO_EXPIRY && unit.expiry() <= stampMillis ? null : unit;
   }
 
-  /** Whether a command wrote a unit's row, in the revision that unpacked the value. */
+  /**
+   * For a value that has just changed from packed to rows: whether a command wrote this unit in
+   * that revision, and did not merely carry it over.
+   */
   boolean isWrittenAtUnpacking(byte[] id) {
     Row row = rows.get(rawKey(type, entry.objectId(), id));
     return row != null && !PackedLayout.isCarried(row.value());

@@ -6,8 +6,9 @@ import heartwood.storage.Past;
 import java.util.Arrays;
 
 /**
- * Finds the revisions that have unlinked units, while a key keeps one object. The history of a
- * unit's row does not show that write. Confined to one command.
+ * Finds the revisions that have <i>unlinked</i> elements of one object: removed all below some id
+ * without writing their rows, as a stream's trim does. The history of an element's row does not
+ * show that removal. Confined to one command.
  */
 final class UnlinkSearch {
   private final UndoneKey past;
@@ -15,10 +16,10 @@ final class UnlinkSearch {
   private final long last;
   private final byte[] linkedAtLast;
 
-  /** The last answer, or else the first revision. */
+  /** The last result of {@link #revisionOf}, or at first the start of the range. */
   private long revision;
 
-  /** The first linked id at that revision. */
+  /** The lowest id that was still linked at that revision. */
   private byte[] linked;
 
   /** Searches in {@code first < r <= last}. */
@@ -32,14 +33,17 @@ final class UnlinkSearch {
   }
 
   /**
-   * Before the first search: the units below this id were unlinked earlier. A sweep may have
-   * deleted their rows with their history, so nodes differ there.
+   * The lowest id that was linked at the start of the range. Call it before {@link #revisionOf}.
+   * Rows below it must not be read, because a sweep may have deleted them on some nodes only.
    */
   byte[] firstId() {
     return linked;
   }
 
-  /** The revision that has unlinked a unit, or {@link Past.Versions#ALIVE}. The ids must ascend. */
+  /**
+   * The revision that has unlinked an element, or {@link Past.Versions#ALIVE} if none has. Calls
+   * must have ascending ids.
+   */
   long revisionOf(byte[] id) {
     if (Arrays.compareUnsigned(id, linkedAtLast) >= 0) {
       return Past.Versions.ALIVE;

@@ -39,7 +39,7 @@ public final class ValueRestorer {
     CACHE,
     /** Likewise, see {@link FloorReason#FORMER_CACHE}. */
     FORMER_CACHE,
-    /** Some units of the key have their old values again, and the others stay. */
+    /** Some parts of the key have their old values again, and the others are unchanged. */
     MERGED,
     /** Not a key: a search index was dropped in the interval, and does not come back. */
     DROPPED,
@@ -53,15 +53,16 @@ public final class ValueRestorer {
   }
 
   /**
-   * The result for one key. Only the undo of an {@link UndoScope} knows more than the first two
-   * parts.
+   * The result for one key. A plain restore sets only the outcome and the origin.
    *
    * @param origin the revision that had written the old value; 0 if there was none
    * @param type of the old value, or else of the present one
-   * @param conflicts the units that were damaged and then written again
-   * @param loss how many elements stay damaged
-   * @param isRecreated whether it has conflicts, and clients created it after the damage removed it
-   * @param isRevived whether it gets back a value that the damage had deleted or made expire
+   * @param conflicts how many parts of the key could not be repaired, usually because of a later
+   *     write
+   * @param loss how many elements still hold bad data
+   * @param isRecreated whether it has conflicts, and clients created it after the undone writes
+   *     removed it
+   * @param isRevived whether it gets back a value that the undone writes had deleted or made expire
    */
   public record Result(
       Outcome outcome,
@@ -89,7 +90,7 @@ public final class ValueRestorer {
   private final Keyspace keyspace;
   private final boolean isDryRun;
 
-  /** The moment of the last call. */
+  /** The moment that {@link #hasExpired} was last asked about. */
   private @Nullable Keyspace lastThen;
 
   /** A view of {@link #lastThen} without the keys and fields that have expired since. */
@@ -114,8 +115,11 @@ public final class ValueRestorer {
   }
 
   /**
-   * @param substitute null if an expired old value leaves the key alone
-   * @param isKept whether the key must keep its value
+   * Rewinds one key by copying its old value.
+   *
+   * @param substitute changes the old value first. If it is null, an expired old value leaves the
+   *     key alone
+   * @param isKept whether the key must keep its present value
    */
   Result rewind(byte[] key, Keyspace then, @Nullable Substitute substitute, boolean isKept) {
     return rewind(
@@ -156,7 +160,7 @@ public final class ValueRestorer {
       return new Result(Outcome.DELETED, 0);
     }
     long origin = was.version();
-    if (substitute == null && isOver(key, then)) {
+    if (substitute == null && hasExpired(key, then)) {
       return new Result(Outcome.EXPIRED, origin);
     }
     if (isSame.test(is, was)) {
@@ -173,16 +177,19 @@ public final class ValueRestorer {
     return new Result(Outcome.RESTORED, origin);
   }
 
-  /** Gives an absent key the old value of its source. That destroys nothing, so it is no event. */
+  /**
+   * For REWIND AS: gives an absent key the old value of another key. That destroys nothing, so it
+   * is not counted as a destructive write.
+   */
   Result copy(RewindTarget target, Keyspace then, @Nullable Substitute substitute) {
     KeyEntry was = oldValue(target.oldKey(), then, substitute);
-    if (substitute == null ? isOver(was.key, then) : keyspace.clock().isDue(was.goneAt())) {
+    if (substitute == null ? hasExpired(was.key, then) : keyspace.clock().isDue(was.goneAt())) {
       return new Result(Outcome.EXPIRED, was.version());
     }
     if (!isDryRun) {
       KeyEntry is = keyspace.find(target.key);
       if (was.hasElementRows()) {
-        target.switchTo(keyspace, is, was);
+        target.installCopy(keyspace, is, was);
       } else {
         keyspace.writer().copy(was, then.reads(), is);
       }
@@ -215,7 +222,7 @@ public final class ValueRestorer {
   }
 
   /** Whether the old value has expired since. */
-  boolean isOver(byte[] key, Keyspace then) {
+  boolean hasExpired(byte[] key, Keyspace then) {
     if (lastThen != then) {
       long revision = then.context().revision();
       lastThenByNow = keyspace.at(revision, keyspace.context().stampMillis());

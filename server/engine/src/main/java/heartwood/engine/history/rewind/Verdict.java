@@ -7,29 +7,37 @@ import heartwood.engine.keyspace.limit.Slice;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The result of the three-way merge for one unit. */
+/**
+ * What a merge decides for one <i>unit</i>, which is a part of a key such as a field. It compares
+ * the values before the bad writes (those to undo), after them, and now.
+ */
 enum Verdict {
-  /** It was not damaged, or a write has replaced it with its old value. */
+  /** It needs no change: the bad writes left it as it was, or a later write restored it. */
   STAYS,
   RESTORED,
-  /** It was damaged and then written again, so it stays as it is. */
+  /** A good write followed a bad one, so the unit keeps its present value and is reported. */
   CONFLICT;
 
-  /** Whether history must prove that a unit is undamaged. If not, its three values decide. */
+  /**
+   * Whether it proves nothing if the unit has its old value now, because a good write followed a
+   * bad one. After a bad INCRBY 5 and a good DECRBY 5, a counter has its old value but is wrong.
+   */
   static boolean needsProof(UndoneKey past, WriteRun run) {
     return run.isWrittenLater() && past.rules.needsProof();
   }
 
   /** Judges a unit that {@link #needsProof}. */
   static Verdict byHistory(WriteRun run, LongPredicate hasOldValueAt) {
-    return run.isUndone() || run.settlingRevisions().stream().anyMatch(hasOldValueAt::test)
+    return run.isUndone() || run.proofRevisions().stream().anyMatch(hasOldValueAt::test)
         ? STAYS
         : CONFLICT;
   }
 
   /**
-   * @param hasOldValue whether the unit had its old value after the run, or has it now
-   * @param isUnchanged whether it has the same value now as after the run
+   * Judges a unit by its values alone.
+   *
+   * @param hasOldValue whether the unit had its old value after the bad writes, or has it now
+   * @param isUnchanged whether it has the same value now as after the bad writes
    */
   static Verdict byValues(WriteRun run, boolean hasOldValue, boolean isUnchanged) {
     if (hasOldValue) {
@@ -38,7 +46,7 @@ enum Verdict {
     return run.isWrittenLater() || !isUnchanged ? CONFLICT : RESTORED;
   }
 
-  /** Judges the unit with an id by its run, which must exist, and its old and present values. */
+  /** Judges a unit that a bad write may have changed, given its old and its present value. */
   static Verdict ofUnit(
       UndoneKey past,
       UnitType type,
@@ -52,7 +60,10 @@ enum Verdict {
         : STAYS;
   }
 
-  /** A unit that is absent before and now needs no change, so its name does not matter. */
+  /**
+   * Whether FIELD selects the unit, or the undo takes all parts. FIELD never selects a unit that is
+   * absent both before and now, which needs no change anyway.
+   */
   static boolean isSelected(UndoneKey past, @Nullable Unit before, @Nullable Unit now) {
     Unit any = before != null ? before : now;
     return !past.scope.hasParts()
@@ -60,7 +71,8 @@ enum Verdict {
   }
 
   /**
-   * An undo of {@link Parts} neither creates a key, nor takes apart one that its writes created.
+   * Corrects a part's verdict in an undo of only some {@link Parts}. Such an undo must not create
+   * the key, or remove parts from a key that the bad writes created, so both are conflicts.
    */
   static Verdict forKey(UndoneKey past, WriteRun run, Verdict ofPart) {
     if (ofPart == STAYS || !past.scope.hasParts()) {
@@ -70,11 +82,11 @@ enum Verdict {
     if (!exists
         && past.scope.selector().isAll()
         && past.recorded.removal(run.after()) == Removal.DELETED) {
-      return STAYS; // Nothing says that the deletion was wrong.
+      return STAYS; // Without a selector, the deletion of the whole key may have been right.
     } else if (exists && past.at(run.before()).entry().exists()) {
       return ofPart;
     }
-    run.hinder(Cause.EXISTENCE);
+    run.forceConflict(Cause.EXISTENCE);
     return CONFLICT;
   }
 
@@ -111,7 +123,7 @@ enum Verdict {
         Unit.isSame(after, now));
   }
 
-  /** A unit in conflict without what the damage has added to it; null if it stays a conflict. */
+  /** The unit's present number, minus what the bad writes added; null if that cannot repair it. */
   static @Nullable Unit subtracted(
       UndoneKey past,
       UnitType type,

@@ -16,8 +16,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what is true of a key as a whole, in slices: its {@link WriteRun} and that of its expiry,
- * its {@link Doubts}, and whether moves into it must stay. Confined to one thread.
+ * The first step in the undo of a key: reads the key's history, newest first and in slices, and
+ * finds what holds for the key as a whole. That is the {@link WriteRun} of the key and of its
+ * expiry, its {@link Doubts}, and whether data that was moved into it must stay. Confined to one
+ * thread.
+ *
+ * <p>The undo takes back the <i>bad</i> writes and keeps the <i>good</i> ones. A merge judges each
+ * <i>unit</i>, such as a field, separately. To <i>renew</i> a key is to restore it with a fresh
+ * TTL, as ONEXPIRED RENEW asks.
  */
 final class WholeTrace {
   private static final int NO_TYPE = 0;
@@ -25,21 +31,24 @@ final class WholeTrace {
   /** {@link #follow} reads the events of this many revisions at a time. */
   private static final int FOLLOWED_REVISIONS = 1024;
 
-  /** Of a key that is one unit, so many writes after the damage are searched for its old value. */
+  /** For a key that is not merged, at most this many writes after the interval are read. */
   private static final int MAX_LATER_EVENTS = 1000;
 
-  /** Each slice stores the key's earlier replacements. With more, the key is in doubt. */
+  /**
+   * Limits {@link UndoneKey#earlierReplacements}, which each slice stores. With more, the key is in
+   * doubt.
+   */
   private static final int MAX_REPLACEMENTS = 64;
 
   private static final long FOUND = -1;
 
-  /** The last revision that it reads. */
+  /** The newest revision when the trace began. */
   final long top;
 
   final WriteRun key;
   final WriteRun expiry;
 
-  /** Null if a string is one unit. */
+  /** The trace of a string's value; null if value and expiry are not judged separately. */
   final @Nullable StringTrace string;
 
   /** Null if moves are not checked. */
@@ -50,30 +59,35 @@ final class WholeTrace {
   private final Doubts doubts;
   private final Expirations expirations;
 
-  /** Null if no earlier undo can have closed a write, and once the start is known. */
+  /** Finds where the unrepaired history starts. Null once that is known, or if not needed. */
   private @Nullable OpenDamage open;
 
-  /** Null unless the key's run is known, and the key may be renewed. */
+  /** Null until the key's run is known, and unless ONEXPIRED RENEW may apply to the key. */
   private @Nullable RenewalTrace renewal;
 
-  /** See {@link OpenDamage#fallback}. */
+  /** The revision just before the newest bad writes, if an earlier undo left older ones; or 0. */
   private long fallback;
 
-  /** The events after this revision are done. */
+  /** The walk has read the events after this revision. */
   private long revision;
 
-  /** The author has not written the key after this revision; or {@link #FOUND}. */
+  /**
+   * The key has no bad write after this revision. {@link #FOUND} if one was found, or none is
+   * sought.
+   */
   private long searched = FOUND;
 
   private long laterEvents;
 
-  /** The run of the expiry and the doubts know the writes up to this revision. */
+  /** The newest revision that {@link #follow} has read. */
   private long followedTop;
 
-  /** The code of the last type that the key had, or else of the last one with units. */
+  /**
+   * The code of the key's newest type. If a merge can ignore that type, the newest one with units.
+   */
   private long typeCode = NO_TYPE;
 
-  /** Only under {@link LegacyRules}: whether the author also wrote the key before its run. */
+  /** Whether the key has a bad write before its run. It matters only under {@link LegacyRules}. */
   private boolean hasEarlierRun;
 
   WholeTrace(UndoneKey past, @Nullable KnownMoves known) {
@@ -89,7 +103,7 @@ final class WholeTrace {
       open = new OpenDamage(past, top);
     }
     searched =
-        rules.limitsLaterWrites() && past.scope.hasAuthor() ? past.scope.untilRevision() : FOUND;
+        rules.limitsLaterWrites() && past.scope.isSelective() ? past.scope.untilRevision() : FOUND;
     key = WriteRun.of(past.scope);
     expiry = WriteRun.of(past.scope);
     string = splitsStrings() ? new StringTrace(past) : null;
@@ -173,14 +187,14 @@ final class WholeTrace {
     return rules.splitsStrings() && past.scope.policy().merges() && !past.scope.hasParts();
   }
 
-  /** Under RESTORE every source comes back. */
+  /** RESTORE restores the source of every move, so it needs no check. */
   private boolean checksMoves() {
     return rules.checksMoves() && past.scope.policy() != UndoScope.Policy.RESTORE;
   }
 
   /** Returns false if the slice is used up before the trace is complete. */
   boolean advance(Slice slice) {
-    if (!searchAuthor(slice) || !skipClosedWrites(slice)) {
+    if (!searchBadWrite(slice) || !skipClosedWrites(slice)) {
       return false;
     }
     while (revision > past.floor()) {
@@ -194,7 +208,7 @@ final class WholeTrace {
       return true;
     }
     past.start = past.undos.haveOthers() ? past.start : key.before();
-    if (past.undos.areCut() || fallsBackAsWhole()) {
+    if (past.undos.areUnreadable() || fallsBackAsWhole()) {
       key.onDoubt();
     }
     maybeBeginRenewal();
@@ -202,12 +216,13 @@ final class WholeTrace {
       return false;
     }
     if (key.isWrittenLater() && mergedType() == null && !renews()) {
-      return true; // The key stays as it is, and so does what was moved into it.
+      return true; // The key keeps its present value, so its moves need no check.
     }
-    if (key.isWrittenLater() && !past.scope.hasAuthor()) {
+    if (key.isWrittenLater() && !past.scope.isSelective()) {
       doubts.onDamage(past, key.before(), past.scope.untilRevision());
       if (rules.checksSequences() && key.after() > past.scope.untilRevision()) {
-        doubts.onDamage(past, key.before(), key.after()); // A partial undo brought it back.
+        // An undo after the interval has written bad data again.
+        doubts.onDamage(past, key.before(), key.after());
       }
     }
     if (moves != null && !moves.advance(slice)) {
@@ -236,7 +251,10 @@ final class WholeTrace {
     }
   }
 
-  /** Each slice must call this. Returns false if the slice is used up first. */
+  /**
+   * Lets the {@link RenewalTrace} read new writes, so each slice must call this. Returns false if
+   * the slice is used up first.
+   */
   boolean advanceRenewal(Slice slice) {
     return renewal == null || renewal.advance(slice);
   }
@@ -259,27 +277,34 @@ final class WholeTrace {
     return renews() && !requireNonNull(renewal).hasOtherWrite();
   }
 
-  /** What the whole key gets under {@link OnExpired}; null if the usual rules hold. */
+  /**
+   * The change that ONEXPIRED makes to the key's old value: its removal, or a new expiry. Null if
+   * there is none.
+   */
   @Nullable Substitute substitute() {
     if (past.scope.onExpired() == OnExpired.KEEP) {
       return null;
     }
     UndoneKey.Version old = wholeValue();
-    boolean isOver = past.keyspace.clock().isDue(old.entry().goneAt());
+    boolean hasExpired = past.keyspace.clock().isDue(old.entry().goneAt());
     if (!past.scope.renews()) {
-      return isOver ? Substitute.ABSENCE : null;
+      return hasExpired ? Substitute.ABSENCE : null;
     }
-    boolean restores = past.scope.policy() == UndoScope.Policy.RESTORE && isOver && renews();
+    boolean restores = past.scope.policy() == UndoScope.Policy.RESTORE && hasExpired && renews();
     if (!restores && !renewsWithoutConflict()) {
       return null;
     }
     long expiry = requireNonNull(renewal).expiry(old);
     old.entry().setExpiry(expiry);
-    // Only a merge renews fields.
+    // If all fields have expired, a new expiry of the key does not help. Only a merge renews
+    // fields.
     return past.keyspace.clock().isDue(old.entry().goneAt()) ? null : was -> was.setExpiry(expiry);
   }
 
-  /** Whether a good write has removed a key that would have expired anyway. */
+  /**
+   * Whether ONEXPIRED DELETE finds the key right already: its old value has expired, and a good
+   * write has removed it.
+   */
   boolean hasEnded(@Nullable Substitute substitute, KeyEntry now) {
     return substitute == Substitute.ABSENCE
         && !now.exists()
@@ -288,7 +313,7 @@ final class WholeTrace {
 
   /**
    * Whether the key's last write is good, and has set the expiry that removed the key. Without the
-   * damage, that write would have found no key, or would have set the same expiry.
+   * bad writes, that write would have found no key, or would have set the same expiry.
    */
   private boolean endsWithGoodExpiry() {
     long last =
@@ -321,7 +346,7 @@ final class WholeTrace {
     if (past.scope.hasParts()) {
       return true; // What follows judges the key as a whole.
     }
-    // A fallback would keep old damage that the chosen treatment can remove.
+    // With a fallback, older bad data would stay that RESTORE or ONEXPIRED can remove.
     boolean isTreated =
         past.scope.onExpired() != OnExpired.KEEP
             && RenewalTrace.expires(past.at(damage.start()).entry());
@@ -338,18 +363,23 @@ final class WholeTrace {
     return true;
   }
 
-  /** Sets {@link UndoneKey#fallback} for the present revision. */
+  /**
+   * Publishes the fallback in {@link UndoneKey#fallback}, or 0 if a client has written the key
+   * since the trace began.
+   */
   void updateFallback() {
     past.fallback = fallback == 0 || LaterWrites.exist(past.keyspace, past.key, top) ? 0 : fallback;
   }
 
-  /** See {@link OpenDamage#fallback}. */
   long fallback() {
     return fallback;
   }
 
-  /** Spares a key that the author has not written the walk through its later versions. */
-  private boolean searchAuthor(Slice slice) {
+  /**
+   * Looks for any bad write in the interval. Without one, the trace ends and reads no later write.
+   * Returns false if the slice is used up first.
+   */
+  private boolean searchBadWrite(Slice slice) {
     while (searched > past.floor() && !slice.isUsedUp()) {
       boolean isWhole =
           past.walk(
@@ -367,7 +397,7 @@ final class WholeTrace {
     return searched <= past.floor();
   }
 
-  /** Returns whether the walk goes on. */
+  /** Processes the next older event. Returns whether the walk goes on. */
   private boolean take(HistoryEvent newer, HistoryEvent older, Slice slice) {
     if (!slice.tryTakeRow(0)) {
       return false;
@@ -386,18 +416,18 @@ final class WholeTrace {
       string.onEvent(newer, older);
     }
     if (isWrite) {
-      hasEarlierRun = hasEarlierRun || (key.isComplete() && past.isByAuthor(written));
+      hasEarlierRun = hasEarlierRun || (key.isComplete() && past.isBadWrite(written));
       key.onWrite(written, past, each -> past.writes.amendsKey(each, newer.type() == null), NONE);
       if (past.writes.writesExpiry(newer, older)) {
         expiry.onWrite(written, past, past.writes::amendsExpiry, NONE);
-        expirations.onExpiryWrite(past.isByAuthor(written));
+        expirations.onExpiryWrite(past.isBadWrite(written));
       }
     }
     if (isWrite
         && key.before() == revision
         && past.mergesAcrossDamage()
         && !past.scope.hasParts()) {
-      // What came before the damage does not matter.
+      // This is the oldest bad write so far. An expiry before it does not matter.
       past.revivedUntilMillis = expirations.revivedUntilMillis();
     }
     if (!past.isThereAt(older, written)) {
@@ -411,7 +441,7 @@ final class WholeTrace {
     boolean knowsAll =
         rules.findsDoubts()
             ? doubts.isComplete()
-            : expiry.isComplete() && (hasEarlierRun || !past.scope.hasAuthor());
+            : expiry.isComplete() && (hasEarlierRun || !past.scope.isSelective());
     boolean isSplitting = string != null && string.needsOlderEvents(expiry);
     if (key.isComplete() && (knowsAll || !hasUnits) && !isSplitting) {
       revision = past.floor();
@@ -429,7 +459,8 @@ final class WholeTrace {
       if (past.undos.existBefore(written)) {
         key.onDoubt();
       }
-      revision = until; // It stays a conflict, even if an older write has repaired it.
+      // Skip to the interval. The key stays a conflict, even if a skipped write has repaired it.
+      revision = until;
       return false;
     }
     return revision > past.floor();
@@ -450,7 +481,7 @@ final class WholeTrace {
         doubts.onUnreadWrites();
       }
     }
-    boolean isDamage = isWrite && past.isByAuthor(written);
+    boolean isDamage = isWrite && past.isBadWrite(written);
     if (isDamage && rules.knowsEarlierUndos() && !past.isIn(past.scope, written)) {
       if (past.recorded.isLaterMerge(written)) {
         doubts.onPartialUndo(newer, older);
@@ -466,8 +497,8 @@ final class WholeTrace {
   }
 
   /**
-   * Takes the writes since the top, so that a merge undoes no new expiry and misses no doubt.
-   * Returns false if the slice is used up first.
+   * Reads the writes that have arrived since the trace began, so that a merge overwrites no new
+   * expiry and misses no doubt. Returns false if the slice is used up first.
    */
   boolean follow(Slice slice) {
     long last = past.keyspace.lastRevision();
@@ -501,12 +532,12 @@ final class WholeTrace {
   }
 
   /**
-   * The type by whose units the key is merged. Null if the key is one unit, or if restoring it as a
-   * whole has the same result.
+   * The type by whose units the key is merged. Null if the key cannot be merged, or if restoring it
+   * as a whole has the same result.
    */
   @Nullable KeyType mergedType() {
     if (past.scope.hasParts()) {
-      return hasDamagedParts() && !past.undos.areCut() ? past.mergedType(typeCode) : null;
+      return hasDamagedParts() && !past.undos.areUnreadable() ? past.mergedType(typeCode) : null;
     } else if (renewsWithoutConflict()) {
       KeyEntry old = past.before(key).entry();
       return old.expiringElements() > 0 ? old.type() : null;
@@ -516,35 +547,36 @@ final class WholeTrace {
     if (!key.exists() || key.isUndone() || !(key.isWrittenLater() || hasEarlierRun)) {
       return null;
     }
-    if ((past.keepsMoves && !past.scope.hasAuthor()) || past.undos.areCut()) {
-      return null; // No trace reads which units the moves or the earlier undo have taken.
+    if ((past.keepsMoves && !past.scope.isSelective()) || past.undos.areUnreadable()) {
+      return null; // It is unknown which units the moves or the earlier undo have changed.
     }
     if (fallsBackAsWhole()) {
       return null;
     }
-    boolean isOver =
+    boolean hasExpired =
         past.keyspace.clock().isDue(past.before(key).entry().goneAt())
             && !past.at(key.after()).entry().exists();
     KeyType type = past.mergedType(typeCode);
-    return isOver ? null : type != null || string == null ? type : string.type(key);
+    return hasExpired ? null : type != null || string == null ? type : string.type(key);
   }
 
-  /** Whether the key may have a selected part that the author has written. */
+  /** Whether a bad write may have changed a field or path that the undo selects. */
   boolean hasDamagedParts() {
     return key.exists() && !key.isUndone() && past.scope.parts().areOf(past.mergedType(typeCode));
   }
 
   /**
-   * The conflict of a key whose selected parts cannot be judged. An absent key has no wrong part.
+   * In an undo of some fields or paths: the cause to report if the key could not be merged. NONE if
+   * the key is absent, or no such part has a bad write.
    */
   Cause causeOfUnmergedParts() {
     if (!hasDamagedParts() || !past.keyspace.find(past.key).exists()) {
       return Cause.NONE;
     }
-    return past.undos.areCut() ? Cause.DOUBT : Cause.AMENDED;
+    return past.undos.areUnreadable() ? Cause.DOUBT : Cause.AMENDED;
   }
 
-  /** The type of a list that a {@link QueueMerge} must look at; otherwise null. */
+  /** The type of lists, if the key may need a {@link QueueMerge}; otherwise null. */
   @Nullable QueueType queueType() {
     UndoScope scope = past.scope;
     boolean mayRequeue =
@@ -556,8 +588,8 @@ final class WholeTrace {
     if (!mayRequeue || !key.exists() || key.isUndone()) {
       return null;
     }
-    // Without an author, the trace has not read the interval. A key that is absent at both ends may
-    // have been a list.
+    // If all writes of the interval are bad, the trace has not read them. A key that is absent at
+    // both ends may have been a list.
     KeyType last = past.typeOf(typeCode);
     last = last != null ? last : past.at(scope.untilRevision(), 0).entry().type();
     last = last != null ? last : past.at(scope.toRevision(), 0).entry().type();
@@ -570,22 +602,22 @@ final class WholeTrace {
   }
 
   /**
-   * Whether a merged key may be wrong in more than its conflicts. Writes to an expired key found
-   * nothing.
+   * Whether a merged key may be wrong apart from its conflicts. That includes a key that a bad
+   * write made expire, because good writes then found no key.
    */
   boolean isInDoubt() {
     return !renewsWithoutConflict() && (doubts.exist(renews()) || past.revivedUntilMillis != 0);
   }
 
   /**
-   * Whether a key whose old value has expired by now differs from what it would be without the
-   * author.
+   * For a key whose old value has expired by now: whether it may differ from what the good writes
+   * alone would have left. Only a selective undo reports that.
    */
   boolean outlivesOldValue(KeyEntry now) {
     return past.mergesAcrossDamage() && (now.exists() || key.isWrittenLater());
   }
 
-  /** The value that the key gets as a whole, unless it is kept. */
+  /** The value to restore if the key is restored as a whole. */
   UndoneKey.Version wholeValue() {
     return fallback != 0 && key.isWrittenLater() ? past.at(fallback) : past.before(key);
   }
@@ -609,7 +641,10 @@ final class WholeTrace {
     return expiry.isReplaced() && cause == Cause.OVERWRITTEN ? Cause.OVERWRITTEN : Cause.AMENDED;
   }
 
-  /** Whether the old damage is beyond a sure repair, which must not stop that of the new damage. */
+  /**
+   * Whether the whole key goes back to the fallback, without a merge. The older bad writes cannot
+   * be undone reliably then, but the newer ones still must be.
+   */
   private boolean fallsBackAsWhole() {
     return past.fallback != 0
         && (isInDoubt() || past.keyspace.clock().isDue(past.before(key).entry().goneAt()));
@@ -643,7 +678,10 @@ final class WholeTrace {
         : now.expiry();
   }
 
-  /** Compares the key at a revision with the key before its run, from a position on. */
+  /**
+   * Compares the key at a revision with the key before its bad writes, beginning at the position
+   * {@code from}.
+   */
   ValueComparison compareWithOld(long moment, byte[] from, Slice slice) {
     UndoneKey.Version before = past.before(key);
     UndoneKey.Version then = past.at(moment);

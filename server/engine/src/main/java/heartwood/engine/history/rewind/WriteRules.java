@@ -2,15 +2,18 @@ package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.HistoryEvent;
 
-/** Says what a revision did to one key. Confined to the thread of its keyspace, for one command. */
+/**
+ * Says what a revision did to one key. A <i>unit</i> is a part that an undo judges separately, such
+ * as a field. Confined to the thread of its keyspace, for one command.
+ */
 interface WriteRules {
-  /** Whether an event wrote the expiry and all units, even absent ones. */
+  /** Whether the newer event wrote the expiry and all units, even absent ones, as DEL does. */
   boolean writesAll(HistoryEvent newer, HistoryEvent older);
 
-  /** Whether a revision may have built on the value that the key had. */
+  /** Whether the revision may have built on the key's previous value, as RPUSH does. */
   boolean amendsKey(long revision, boolean isDeletion);
 
-  /** Whether a revision may have built on a unit that it wrote or deleted. */
+  /** Whether the revision may have used the previous value of a unit that it wrote or deleted. */
   boolean amendsUnit(long revision, boolean isDeletion);
 
   boolean writesExpiry(HistoryEvent newer, HistoryEvent older);

@@ -11,17 +11,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of an {@link UndoScope} to one unit: the author's last unbroken run, or without an
- * author the whole interval. It learns the unit's writes from the newest to the oldest. Confined to
- * one thread.
+ * The last series of <i>bad</i> writes (those to undo) to one <i>unit</i>, which is a key, its
+ * expiry, or a part such as a field. It also knows what the <i>good</i> writes did afterwards. If
+ * all writes of the interval are bad, the run is the whole interval. It is given the unit's writes
+ * from the newest to the oldest. Confined to one thread.
  *
  * <pre>
- *   other   author   other   author   author   other   │ until │   anyone
- *                          └──── the run ────┘ └──── written later ─────┘
+ *   good   bad   good   bad   bad   good   │ until │   any write
+ *                       └ the run ┘ └────── written later ─────┘
  * </pre>
  *
- * <p>A write that builds on the unit's value, such as an increment, carries the damage before it
- * along. So it does not end the run. Inside the run it is a conflict, like a later write.
+ * <p>A good write that builds on the unit's value, such as an increment, keeps the effect of the
+ * bad writes before it. So it does not end the run. Inside the run it is a conflict, like a later
+ * write.
  */
 final class WriteRun {
   private static final long NONE = -1;
@@ -39,12 +41,12 @@ final class WriteRun {
   private static final int HAS_KEPT_WRITE = 128;
 
   /**
-   * The byte that says whether the unit was written later has its {@link #hindrance} above that
-   * bit.
+   * The byte that stores {@link #isWrittenLater} in its lowest bit has the {@link #forcedCause} in
+   * the next four.
    */
-  private static final int HINDRANCE_SHIFT = 1;
+  private static final int FORCED_CAUSE_SHIFT = 1;
 
-  private static final int HINDRANCE_MASK = 0xf;
+  private static final int FORCED_CAUSE_MASK = 0xf;
 
   /** The high bits of that byte. */
   private static final int SKIPS_UNDONE_WRITES = 32;
@@ -52,7 +54,7 @@ final class WriteRun {
   private static final int IS_SKIPPING = 64;
   private static final int HAS_SKIPPED = 128;
 
-  /** The revisions at which the unit has its values before and after the damage. */
+  /** The revision before the run's first bad write, and that of its last one. */
   private long before = NONE;
 
   private long after = NONE;
@@ -60,52 +62,58 @@ final class WriteRun {
   private boolean isWrittenLater;
   private boolean isComplete;
 
-  /** Whether the run has gone on past a write of someone else. */
+  /** Whether a good write was read past, so that any older bad write conflicts with it. */
   private boolean isAmended;
 
-  /** The newest write of someone else inside the run, or before it while it may go on. */
+  /** The revision of the newest such good write. */
   private long amendedAt = NONE;
 
   /** The newest write after the run that replaced the unit's value. */
   private long replacedAt = NONE;
 
-  /** The newest write of a client that no undo takes. Unknown behind an undo that is too old. */
+  /**
+   * The newest good write of a client that no undo took back. {@link #UNKNOWN} if a newer undo may
+   * have taken back writes that the trace does not read.
+   */
   private long keptAt = NONE;
 
-  /** Whether a client has sent a new value since the damage. */
+  /** Whether a client has sent a complete new value since the bad writes. */
   private boolean isOverwritten;
 
-  /** Whether an earlier undo has left no damage in the unit. */
+  /** Whether an earlier undo has already taken all bad writes out of the unit. */
   private boolean isUndone;
 
-  /** Whether an undo of other writes may have taken back the older good writes. */
+  /** Whether an undo of other writes was found, which may have taken back older good writes. */
   private boolean hasOtherUndo;
 
-  /** Whether an earlier undo makes the values before and after the run unreliable. */
+  /**
+   * Whether the values before and after the run are unreliable, usually because of an earlier undo.
+   * The unit is then a conflict.
+   */
   private boolean isInDoubt;
 
   /**
-   * Whether it may skip another undo, together with the writes that directly precede it and that it
-   * took.
+   * Whether an undo of other writes may be ignored, together with the writes just before it that it
+   * reversed.
    */
   private boolean skipsUndoneWrites;
 
-  /** The undo whose writes it is skipping, and whether it has met one. */
+  /** The undo that is being ignored, and whether a write that it reversed was found. */
   private long skippedUndo = NONE;
 
   private boolean hasSkipped;
 
-  /** What keeps the unit from its old value, apart from other writes and undos. */
-  private Cause hindrance = Cause.NONE;
+  /** The cause that {@link #forceConflict} has set, or NONE. */
+  private Cause forcedCause = Cause.NONE;
 
-  /** Null under rules that find no causes. */
+  /** Null before cluster version 6, which cannot subtract. */
   private @Nullable Increments increments;
 
   /** A run that has seen no write. */
   static WriteRun of(UndoScope scope) {
     WriteRun run = new WriteRun();
     run.increments = scope.rules().findsCauses() ? new Increments() : null;
-    if (!scope.hasAuthor()) {
+    if (!scope.isSelective()) {
       run.before = scope.toRevision();
       run.after = scope.untilRevision();
     }
@@ -113,16 +121,18 @@ final class WriteRun {
   }
 
   /**
-   * The same for a member, whose {@link Verdict} also compares its values after the run and now.
+   * Like {@link #of}, for a field or member. Such a run may ignore writes that an undo has
+   * reversed, because its {@link Verdict} also compares the value after the run with the present
+   * one.
    */
   static WriteRun ofMember(UndoScope scope) {
     WriteRun run = of(scope);
-    run.skipsUndoneWrites = scope.hasAuthor() && scope.rules().skipsUndoneWrites();
+    run.skipsUndoneWrites = scope.isSelective() && scope.rules().skipsUndoneWrites();
     return run;
   }
 
   /**
-   * Takes the next older write. A write that it has seen before changes nothing.
+   * Processes the next older write. A write that it has seen before changes nothing.
    *
    * @param amends tells whether that revision has built on the unit's value
    */
@@ -135,7 +145,7 @@ final class WriteRun {
       requireNonNull(increments).onGoodWrite(past, revision);
       return;
     }
-    if (past.isByAuthor(revision) || (past.revivedUntilMillis != 0 && past.isSweep(revision))) {
+    if (past.isBadWrite(revision) || (past.revivedUntilMillis != 0 && past.isSweep(revision))) {
       onBadWrite(revision, past, numbers);
       return;
     }
@@ -165,8 +175,9 @@ final class WriteRun {
     }
     if (revision > after) {
       onWriteAfterRun(revision, past, amends, relation);
-    } else if (!past.scope.hasAuthor()) {
-      // Only a partial undo extends the run beyond the interval.
+    } else if (!past.scope.isSelective()) {
+      // A good write inside the run. That happens only if an undo of some bad writes has extended
+      // the run beyond the interval.
       if (relation != Relation.COMPLETE || amends.test(revision)) {
         amendedAt = revision;
         isWrittenLater = true;
@@ -181,14 +192,15 @@ final class WriteRun {
   }
 
   /**
-   * A deletion and its undo cancel, and so do an undo and its reversal. They are no later writes
-   * that could leave older damage in doubt.
+   * Returns whether a write can be ignored because it is half of a pair that cancels out: a
+   * deletion and its undo, or an undo and its reversal. Such a pair is no conflict for older bad
+   * writes.
    */
   private boolean trySkip(long revision, UndoneKey past) {
     if (skippedUndo != NONE) {
       boolean isUndoneByIt = past.undos.hasUndone(skippedUndo, revision);
       if (isUndoneByIt
-          && !past.isByAuthor(revision)
+          && !past.isBadWrite(revision)
           && (past.undos.scopeOf(revision) != null)
               == requireNonNull(past.undos.scopeOf(skippedUndo)).isOnlyRewound()) {
         hasSkipped = true;
@@ -202,7 +214,7 @@ final class WriteRun {
     if (undo == null
         || undo.policy() == UndoScope.Policy.RESTORE
         || past.undos.relationOf(revision) != Relation.OTHER
-        || past.isByAuthor(revision)
+        || past.isBadWrite(revision)
         || past.undos.haveTaken(revision)) {
       return false;
     }
@@ -216,20 +228,20 @@ final class WriteRun {
     if (increments != null) {
       increments.onDamage(past, revision, numbers);
     }
-    if (past.scope.hasAuthor()) {
+    if (past.scope.isSelective()) {
       onDamage(revision);
     } else {
       after = Math.max(after, revision);
     }
     isWrittenLater |= past.keepsMoves && past.recorded.markOf(revision).isTarget();
     if (past.isPartlySelected(revision)) {
-      hinder(Cause.COMMANDS);
+      forceConflict(Cause.COMMANDS);
     }
   }
 
   /** Makes the unit a conflict, unless a good write has replaced it. */
-  void hinder(Cause cause) {
-    hindrance = cause;
+  void forceConflict(Cause cause) {
+    forcedCause = cause;
     onDoubt();
   }
 
@@ -241,7 +253,8 @@ final class WriteRun {
       replacedAt = revision;
     }
     if (past.rules.findsCauses() && !hasOtherUndo) {
-      // An undo may have been taken back without a write to this unit.
+      // An undo counts only if it was not taken back, which may have happened without a write to
+      // this unit.
       isUndone |=
           relation == Relation.COMPLETE
               && !amends.test(revision)
@@ -258,7 +271,7 @@ final class WriteRun {
     return increments != null && increments.needOlderWrites(past);
   }
 
-  /** Takes the next older change as part of the damage, whoever wrote its revision. */
+  /** Extends the run back to a revision, which counts as bad whoever wrote it. */
   void onDamage(long revision) {
     if (!isComplete) {
       after = exists() ? after : revision;
@@ -267,7 +280,7 @@ final class WriteRun {
     }
   }
 
-  /** Takes a write that is newer than all that it has seen, and than the damage. */
+  /** Processes a good write that has arrived since the trace began. */
   void onLaterWrite(BooleanSupplier isIncrement) {
     isWrittenLater = true;
     if (increments != null && !isIncrement.getAsBoolean()) {
@@ -275,13 +288,19 @@ final class WriteRun {
     }
   }
 
-  /** Notes that an earlier undo may have taken writes that this run does not see. */
+  /**
+   * Makes the unit a conflict, because an earlier undo may have taken back writes that this run
+   * does not see.
+   */
   void onDoubt() {
     isInDoubt = true;
     requireNonNull(increments).onOtherWrite();
   }
 
-  /** Whether a counter may owe its existence to undone writes alone, and should be absent. */
+  /**
+   * Whether a counter that a subtraction brings to 0 should perhaps be absent instead, because only
+   * undone writes may have created it.
+   */
   boolean mayBeAbsent(UndoneKey past, @Nullable Long repaired, LongPredicate existsAt) {
     long proof = keptAt == NONE ? Math.min(before, oldestWrite - 1) : keptAt;
     return (isInDoubt || (hasOtherUndo && past.rules.skipsFinishedUndos()))
@@ -297,7 +316,10 @@ final class WriteRun {
     return isUndone;
   }
 
-  /** Only for a part of a key: an undo that wrote the key may have left its other parts. */
+  /**
+   * Whether other undos took back all bad writes to this field or member. Do not ask this of a
+   * whole key: an undo that wrote the key may have left some of its parts.
+   */
   boolean isUndoneAsPart(UndoneKey past) {
     return increments != null && increments.areUndone(past);
   }
@@ -310,7 +332,10 @@ final class WriteRun {
     return replacedAt != NONE;
   }
 
-  /** See {@link Increments#excess}. */
+  /**
+   * The amount to subtract from the unit's number; null if no good write followed, or a subtraction
+   * cannot repair it.
+   */
   @Nullable Long excess(UndoneKey past, Increments.Numbers numbers) {
     return increments == null || !isWrittenLater ? null : increments.excess(past, numbers);
   }
@@ -319,8 +344,8 @@ final class WriteRun {
   Cause cause(UndoneKey past) {
     if (isOverwritten) {
       return Cause.OVERWRITTEN;
-    } else if (hindrance != Cause.NONE) {
-      return hindrance;
+    } else if (forcedCause != Cause.NONE) {
+      return forcedCause;
     } else if (isInDoubt && !isWrittenLater) {
       return Cause.DOUBT;
     }
@@ -330,7 +355,7 @@ final class WriteRun {
     return isInDoubt && past.rules.skipsFinishedUndos() ? Cause.DOUBT : Cause.AMENDED;
   }
 
-  /** Whether the damage may have reached the unit. */
+  /** Whether a bad write may have touched the unit. */
   boolean exists() {
     return after != NONE;
   }
@@ -352,11 +377,11 @@ final class WriteRun {
   }
 
   /**
-   * The revisions at which the old value proves that no damage is left: the end of a run that has
-   * no write of others, and a later write that replaced the value. At any other, equality is
-   * chance.
+   * The revisions at which the unit is proved right if it had its old value then: the end of a run
+   * with no good write inside, and a later write that replaced the value. At any other revision, an
+   * equal value may be a coincidence.
    */
-  List<Long> settlingRevisions() {
+  List<Long> proofRevisions() {
     return Stream.of(isMixed() || isInDoubt ? NONE : after, replacedAt)
         .filter(each -> each != NONE)
         .toList();
@@ -367,7 +392,7 @@ final class WriteRun {
     return Stream.of(before, after, before + 1, amendedAt).filter(each -> each >= before).toList();
   }
 
-  /** Whether others have written inside the run. Unknown under {@link LegacyRules}. */
+  /** Whether a good write lies inside the run. Always false under {@link LegacyRules}. */
   boolean isMixed() {
     return amendedAt > before;
   }
@@ -383,12 +408,12 @@ final class WriteRun {
     return decode(out.toBuffer());
   }
 
-  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   void encode(StateWriter out) {
     out.number(before).number(after).number(oldestWrite);
     out.flags(
         (isWrittenLater ? 1 : 0)
-            | hindrance.ordinal() << HINDRANCE_SHIFT
+            | forcedCause.ordinal() << FORCED_CAUSE_SHIFT
             | (skipsUndoneWrites ? SKIPS_UNDONE_WRITES : 0)
             | (skippedUndo != NONE ? IS_SKIPPING : 0)
             | (hasSkipped ? HAS_SKIPPED : 0));
@@ -417,7 +442,7 @@ final class WriteRun {
     }
   }
 
-  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
   static WriteRun decode(ByteBuffer in) {
     WriteRun run = new WriteRun();
     run.before = in.getLong();
@@ -425,7 +450,7 @@ final class WriteRun {
     run.oldestWrite = in.getLong();
     int later = in.get();
     run.isWrittenLater = (later & 1) != 0;
-    run.hindrance = Cause.values()[later >> HINDRANCE_SHIFT & HINDRANCE_MASK];
+    run.forcedCause = Cause.values()[later >> FORCED_CAUSE_SHIFT & FORCED_CAUSE_MASK];
     run.skipsUndoneWrites = (later & SKIPS_UNDONE_WRITES) != 0;
     run.skippedUndo = (later & IS_SKIPPING) == 0 ? NONE : in.getLong();
     run.hasSkipped = (later & HAS_SKIPPED) != 0;

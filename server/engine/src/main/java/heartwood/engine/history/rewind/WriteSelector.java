@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which writes of an interval are bad. A write must match each kind that is given, and any
- * value of that kind. What history has not recorded matches nothing. Immutable.
+ * Says which writes of an interval are bad, so that an undo takes them back. A write must match
+ * each kind that is given, and any value of that kind. What history has not recorded matches
+ * nothing. Immutable.
  *
  * <p>The lists are stored only if one of them has a value, big endian:
  *
@@ -21,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  *   count 4 │ (length 4 │ address …) … │ count 4 │ {@link ConnectionRange} … │ count 4 │ command 4 …
  * </pre>
  *
- * @param user the author's user; null: any
- * @param client a pattern for the author's client name; null: any
+ * @param user the user who made the write; null: any
+ * @param client a pattern for the writer's client name; null: any
  * @param addresses sorted and distinct, like the other lists; empty: any
  * @param connections they are {@linkplain ConnectionRange#disjoint disjoint}
  * @param commands the ids of commands
- * @param removal the least that a write must have done to remove its key
+ * @param removal a write must have removed its key in this way or a stronger one; NONE: any write
  */
 public record WriteSelector(
     @Nullable String user,
@@ -63,7 +64,7 @@ public record WriteSelector(
     return user == null && client == null && !hasLists() && removal == Removal.NONE;
   }
 
-  /** Whether it has a kind that cluster version 11 has added. */
+  /** Whether it selects by address, connection or command. Those need cluster version 11. */
   public boolean hasLists() {
     return valueCount() > 0;
   }
@@ -77,7 +78,7 @@ public record WriteSelector(
     return (!hasSenders() || matchesSender(write.sender(), false)) && matchesRest(write);
   }
 
-  /** Whether a write that does not match might do so if history knew its sender. */
+  /** Whether a write might match if history had recorded its address and connection. */
   public boolean mayMatch(Write write) {
     return hasSenders() && matchesSender(write.sender(), true) && matchesRest(write);
   }
@@ -95,7 +96,11 @@ public record WriteSelector(
                 : ConnectionRange.of(sender.connection()).isIn(connections)));
   }
 
-  /** An operator often works on the application's host, and must not undo an earlier undo. */
+  /**
+   * Checks all but the address and the connection. A selector with a list or a removal never
+   * matches a REWIND: an operator often works on the application's host, and must not take back an
+   * earlier undo by accident.
+   */
   private boolean matchesRest(Write write) {
     return ((user == null && client == null) || matchesAuthor(write.author()))
         && (removal == Removal.NONE || write.removal().isAtLeast(removal))
@@ -118,12 +123,12 @@ public record WriteSelector(
                 .matches(name.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Only the command can differ between the keys of one revision. */
+  /** Whether a command is selected. Only this can differ between the keys of one revision. */
   boolean takesCommand(int command) {
     return commands.isEmpty() || has(commands, command);
   }
 
-  /** Whether it certainly takes every write that another one takes. */
+  /** Whether this selector certainly matches every write that the other one matches. */
   boolean contains(WriteSelector other) {
     boolean hasClients =
         client == null

@@ -1,10 +1,12 @@
 /**
- * Gives keys their old values back. It names no type. Confined to the thread of the keyspace.
+ * Gives keys their old values back, for {@code REWIND}. It knows the data types only through
+ * interfaces such as {@code UnitType}. Confined to the thread of the keyspace.
  *
- * <p>A <i>restore</i> copies the values of a moment: see {@code RestoreJob} and {@code
- * ValueRestorer}. An <i>undo</i> takes back only the bad writes, those of an interval that a {@code
- * WriteSelector} takes. Its goal is the data that the good writes alone would have left. Where
- * history cannot prove that value, the undo changes nothing and reports a <i>conflict</i>.
+ * <p>A <i>restore</i> copies the values of a past moment: see {@code RestoreJob} and {@code
+ * ValueRestorer}. An <i>undo</i> takes back only some writes. Its goal is the data that the other
+ * writes alone would have left. Where history cannot prove that value, the undo changes nothing and
+ * reports a <i>conflict</i>. Read {@code docs/reference/undo-rules.md} first, then {@code
+ * UndoScope}, and then follow this example.
  *
  * <h2>An example</h2>
  *
@@ -23,63 +25,66 @@
  *   <li>{@code UndoJob} has a {@code KeyUndo} for each key. Its {@code WholeTrace} reads the key's
  *       versions, newest first. Without a good write after the first bad one, the whole key would
  *       go back to revision 10.
- *   <li>Here there are two, so each field is judged alone. Such a part is a <i>unit</i>. {@code
- *       UnitTrace} finds the bad writes of each unit, and what followed them: its {@code WriteRun}.
+ *   <li>Here there are two, so the key is <i>merged</i>: each field is judged alone. {@code
+ *       UnitTrace} finds the bad writes of each field, and what followed them: its {@code
+ *       WriteRun}.
  *   <li>{@code Verdict} decides. Only the bad client wrote {@code plan}, so it is restored. A good
  *       write replaced {@code city}, so it stays, as a conflict. The good write to {@code visits}
  *       only added, so {@code Increments} subtracts the 50.
- *   <li>{@code UnitMerge} builds the result in slices, and switches the key in one revision. {@code
- *       TreeMerge} does that for JSON, and {@code StringMerge} for strings.
+ *   <li>A {@code Merge} builds the result, and the job's last revision gives it to the key. {@code
+ *       UnitMerge} copies a collection, {@code SparseMerge} edits a few members in place, {@code
+ *       TreeMerge} handles JSON, and {@code StringMerge} strings.
  * </ol>
+ *
+ * <h2>Terms</h2>
+ *
+ * <ul>
+ *   <li>The <i>bad</i> writes are those that the undo selects, and their effect is the
+ *       <i>damage</i>. All others are <i>good</i>. An undo is <i>selective</i> unless all writes of
+ *       its interval are bad.
+ *   <li>A <i>unit</i> is what a merge judges separately: a field, a member, a stream entry, a
+ *       consumer group, a string's value or a key's expiry. The manual calls it a part.
+ *   <li>A write <i>amends</i> a unit if it builds on its value, as HINCRBY does and HSET does not.
+ *   <li>A <i>trace</i> reads the history of one key, usually from the revision {@code top} down to
+ *       {@code floor}. The variable {@code past} is that history, an {@code UndoneKey}.
+ *   <li>A <i>slice</i> is the limited work that a job does in one revision. Between slices the job
+ *       is stored and clients write, so most classes can encode their state, and catch up.
+ *   <li>A <i>page</i> is one call of a REWIND that walks the keys with a cursor. Each is one job.
+ * </ul>
+ *
+ * <h2>Where to look</h2>
+ *
+ * <pre>
+ *   which writes are bad               WriteSelector, Parts, ListedKeys
+ *   what a write did to a key          RecordedWrites
+ *   wrong although each unit is right  Doubts, MoveCheck
+ *   REQUEUE of a deleted list          QueueTrace, QueueMerge, Companions
+ *   ONEXPIRED                          OnExpired, RenewalTrace, FieldRenewal
+ *   previews and reports               ConflictPage, KeyJudge, SelectedWrites, UndoneWrites
+ *   older cluster versions             UndoRules, LegacyRules
+ *   restoring a backup to a moment     ExactRewind
+ * </pre>
  *
  * <h2>Earlier undos</h2>
  *
- * Each undo leaves an {@code UndoRecord}, also if it changes nothing. {@code EarlierUndos} applies
+ * Each undo leaves an {@code UndoRecord}, even if it changes nothing. {@code EarlierUndos} applies
  * these rules to a later one:
  *
  * <ul>
  *   <li>If the earlier undo took back the same writes or more, what it restored is right.
  *   <li>If it took back only some of them, its own write counts as a bad one. The unit then goes
  *       back further.
- *   <li>If it took back other writes, its write proves nothing about this undo. And a value that
- *       one of those writes left is never restored: that would bring their damage back. Nor does
- *       one of those writes settle a conflict, or prove that a counter exists.
+ *   <li>If it took back other writes, its write proves nothing about this undo. A value that one of
+ *       those writes left is never restored, because that would bring their damage back. Nor does
+ *       one of those writes resolve a conflict, or prove that a counter exists.
  * </ul>
  *
  * The last rule matters where the earlier undo wrote nothing. Take a bad {@code DECRBY 5} and a bad
  * {@code INCRBY 5}. An undo of both leaves the counter alone. A later undo of only the second must
  * not subtract 5, so it reports a conflict.
  *
- * <p>These rules apply only to the part of a key's history that is still open. {@code OpenDamage}
- * finds where it starts, so an undo by author never reads the incidents that finished undos have
- * closed. Where an earlier undo still causes a conflict, {@code Obstacle} names it.
- *
- * <h2>Parts</h2>
- *
- * With {@code Parts}, every key is merged, and the other units stay. While a trace judges one
- * {@code Part}, only the commands and the earlier undos that concern this part count. So a sale
- * that adds to one field and sets another is an increment for the first. {@code SparseMerge} edits
- * a key in place if it knows the few members that may change, and {@code MemberEdits} does so for a
- * whole key.
- *
- * <h2>Queues</h2>
- *
- * A list is one unit, except with REQUEUE. Then {@code QueueTrace} finds its deletions, and {@code
- * QueueMerge} joins the old elements with the new ones.
- *
- * <h2>Expired values</h2>
- *
- * {@code OnExpired} says what becomes of a key whose old value has expired since. Such a key gets a
- * {@code Substitute}: its absence, or its old value with another expiry. {@code RenewalTrace} finds
- * out whether a key may be renewed, and {@code FieldRenewal} does so for a field in a merge.
- *
- * <h2>The rest</h2>
- *
- * {@code RecordedWrites} says whether a write replaced a value or built on it; {@code LegacyRules}
- * does so for old entries. {@code Doubts} and {@code MoveCheck} find what can be wrong in a key
- * although each unit is right. {@code ConflictPage}, {@code UndoSums} and {@code UndoneWrites}
- * report conflicts. {@code UndoRules} names what differs between cluster versions. All rules, for
- * users, are in {@code docs/reference/undo-rules.md}.
+ * <p>{@code OpenDamage} lets a selective undo skip the history that earlier undos have repaired.
+ * Where an earlier undo still causes a conflict, {@code Obstacle} names it.
  */
 @NullMarked
 package heartwood.engine.history.rewind;

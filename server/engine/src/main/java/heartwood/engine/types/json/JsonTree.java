@@ -100,7 +100,7 @@ record JsonTree(JsonDocument document, JsonMeter meter) implements Tree {
           changes.onChange(path, shapeOf(was), false);
         }
       } else if (!versions.isSame(is, was)) {
-        // Like a list, an array carries its other elements along when one of them is set.
+        // An edited array counts as built on its old value, because it keeps its other elements.
         boolean areArrays = is.kind() == JsonKind.ARRAY && was.kind() == JsonKind.ARRAY;
         changes.onChange(path, shapeOf(was), areArrays);
       }

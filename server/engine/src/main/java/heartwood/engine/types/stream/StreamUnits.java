@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The units of a stream: each entry, and each group with its consumers and pending entries. A
- * group's content is its last delivered id, its number of pending entries, and then each consumer's
- * name and share of them. Stateless.
+ * The units of a stream, which an undo restores or keeps separately: each entry, and each group
+ * with its consumers and pending entries. A group's content is its last delivered id, its number of
+ * pending entries, and then each consumer's name and share of them. Stateless.
  */
 final class StreamUnits {
   private static final String ENTRY = "entry";
@@ -86,7 +86,12 @@ final class StreamUnits {
     }
   }
 
-  /** A merged stream keeps its idempotent ids and its highest last id. */
+  /**
+   * Whether a write that changed the stream from {@code before} to {@code after} still shows after
+   * its undo. It may, because a merged stream keeps its idempotent ids and its highest last id.
+   *
+   * @param next the stream after the next write that added an entry and is not undone, or null
+   */
   static boolean outlastsMerge(
       KeyEntry before, KeyEntry after, @Nullable KeyEntry next, long stampMillis) {
     StreamHead was = headOf(before);
@@ -95,7 +100,8 @@ final class StreamUnits {
       return true;
     }
     if (is.last.isAfter(was.last)) {
-      // The next entry hides a raised id, unless that lay in the future and has pushed its id up.
+      // A raised last id no longer matters after the next entry, unless it lay in the future and so
+      // raised that entry's id too.
       return next == null || Long.compareUnsigned(is.last.millis(), stampMillis) > 0;
     }
     // After a lowered id, the next entry may have an id that would have been refused.
@@ -114,7 +120,10 @@ final class StreamUnits {
     return ids == null ? List.of() : List.of(ids.addedCount, ids.seconds, ids.maxPerProducer);
   }
 
-  /** The number of entries that the group has read is unknown among the merged entries. */
+  /**
+   * Copies a group with its consumers and pending entries. Its count of read entries becomes
+   * unknown, because the merged stream has other entries.
+   */
   private static void copy(StreamGroup source, StreamValue draft) {
     draft.addGroup(source.name(), source.lastDelivered(), StreamValue.UNKNOWN);
     StreamGroup copy = requireNonNull(draft.group(source.name()));

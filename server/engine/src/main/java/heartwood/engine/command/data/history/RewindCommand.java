@@ -397,7 +397,7 @@ public final class RewindCommand {
         return planListedKeys(then, scope, until, confirmedRevision);
       }
       // An author's key may exist at neither moment. The job finds out who wrote each key.
-      boolean hasAuthor = scope != null && scope.hasAuthor();
+      boolean hasAuthor = scope != null && scope.isSelective();
       boolean hasTransientKeys =
           hasAuthor
               || (scope != null
