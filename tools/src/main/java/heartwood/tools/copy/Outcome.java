@@ -15,10 +15,6 @@ final class Outcome {
   long writtenCount;
   long lastRevision;
 
-  long lastRevision() {
-    return lastRevision;
-  }
-
   boolean hasFailures() {
     return failed.count() > 0;
   }

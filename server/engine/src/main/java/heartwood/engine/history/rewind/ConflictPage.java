@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.engine.history.BytesType;
 import heartwood.engine.history.QueueType;
 import heartwood.engine.history.TreeType;
+import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.KeyType;
@@ -254,8 +255,7 @@ public final class ConflictPage {
                 || (renewal != null && renewal.isConflict() && now().entry().exists())
             : run.isWrittenLater();
     if (form == Form.PREVIEW) {
-      mayBeListed =
-          !hasExpired && (!run.isWrittenLater() || past.scope.policy() == UndoScope.Policy.RESTORE);
+      mayBeListed = !hasExpired && (!run.isWrittenLater() || past.scope.policy() == Policy.RESTORE);
     }
     if (mayBeListed
         && !isSettled(run, before)
@@ -275,7 +275,7 @@ public final class ConflictPage {
     if (form != Form.PREVIEW && isConflict) {
       addWhole(past.keepsMoves ? "move" : "key", run, null, trace.causeOfKey());
     } else if (form == Form.PREVIEW
-        && (!isConflict || past.scope.policy() == UndoScope.Policy.RESTORE)
+        && (!isConflict || past.scope.policy() == Policy.RESTORE)
         && !isSame(now(), old)) {
       addPreview("key", run, ShownValue.of(old));
     }
@@ -474,6 +474,8 @@ public final class ConflictPage {
 
   private void addUnit(UnitType type, byte[] id, WriteRun run) {
     Slice slice = Slice.unlimited();
+    UndoSums.Values values =
+        revision -> shown(type, past.unitsAt(revision, type).get(id, slice), revision);
     Unit before = past.unitsAt(run.before(), type).get(id, slice);
     Unit now = past.unitsAt(top, type).get(id, slice);
     Verdict verdict = Verdict.ofUnit(past, type, id, run, before, now, slice);
@@ -492,28 +494,20 @@ public final class ConflictPage {
             revision ->
                 revision == run.before()
                     ? shown(type, repaired, renewed == null ? 0 : revision)
-                    : shown(type, past.unitsAt(revision, type).get(id, slice), revision));
+                    : values.at(revision));
       }
     } else if (verdict == Verdict.CONFLICT && form == Form.PREVIEW && past.fallback != 0) {
       Unit was = past.unitsAt(past.fallback, type).get(id, slice);
       if (!Unit.isSame(was, now)) {
         Unit any = was != null ? was : requireNonNull(now);
-        addFallback(
-            any.kind(),
-            any.name(),
-            run,
-            revision -> shown(type, past.unitsAt(revision, type).get(id, slice), revision));
+        addFallback(any.kind(), any.name(), run, values);
       }
     } else if (verdict == listed) {
       Unit any = now;
       for (long revision : run.knownRevisions()) {
         any = any != null ? any : past.unitsAt(revision, type).get(id, 0, slice);
       }
-      add(
-          any == null ? "doubt" : any.kind(),
-          any == null ? null : any.name(),
-          run,
-          revision -> shown(type, past.unitsAt(revision, type).get(id, slice), revision));
+      add(any == null ? "doubt" : any.kind(), any == null ? null : any.name(), run, values);
     }
   }
 

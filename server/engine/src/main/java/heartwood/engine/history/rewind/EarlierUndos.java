@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
+import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.author.WriteMark;
@@ -137,8 +138,7 @@ public final class EarlierUndos {
 
     // An older record does not say. Only RESTORE replaces a whole key despite a conflict.
     return undo.openKeys() == null
-        ? past.recorded.markOf(revision).replacesKey()
-            && undo.scope().policy() != UndoScope.Policy.RESTORE
+        ? past.recorded.markOf(revision).replacesKey() && undo.scope().policy() != Policy.RESTORE
         : undo.startOf(past.key) == null;
   }
 
@@ -203,7 +203,7 @@ public final class EarlierUndos {
    * undos. False for RESTORE, which also drops good writes.
    */
   private boolean isPartOf(UndoScope whole, UndoScope other) {
-    for (int depth = 0; depth < MAX_DEPTH && other.policy() != UndoScope.Policy.RESTORE; depth++) {
+    for (int depth = 0; depth < MAX_DEPTH && other.policy() != Policy.RESTORE; depth++) {
       if (whole.contains(other)) {
         return true;
       }

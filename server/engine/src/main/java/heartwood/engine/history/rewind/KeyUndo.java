@@ -7,6 +7,8 @@ import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.QueueType;
 import heartwood.engine.history.ScalarType;
 import heartwood.engine.history.TreeType;
+import heartwood.engine.history.rewind.ValueRestorer.Outcome;
+import heartwood.engine.history.rewind.ValueRestorer.Result;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
@@ -414,9 +416,7 @@ final class KeyUndo {
 
   /** Whether all bad writes to the key are taken back, with no conflict and no expired value. */
   boolean restoresAllUnits() {
-    if (facts == null || phase == Phase.UNDAMAGED) {
-      return true;
-    } else if (facts.isRenewed()) {
+    if (facts == null || phase == Phase.UNDAMAGED || facts.isRenewed()) {
       return true;
     } else if (phase == Phase.UNMERGED || merge instanceof QueueMerge) {
       return false; // What was popped from a requeued list does not come back.
@@ -427,23 +427,23 @@ final class KeyUndo {
   }
 
   /** Adds the conflict, if any, to the result of restoring or keeping the whole key. */
-  ValueRestorer.Result ofWhole(ValueRestorer.Result result) {
-    ValueRestorer.Outcome outcome = result.outcome();
+  Result ofWhole(Result result) {
+    Outcome outcome = result.outcome();
     Facts known = requireNonNull(facts);
     KeyEntry before = known.before().entry();
     long elements = before.type() instanceof ScalarType ? 1 : Math.max(1, before.size());
     boolean isEqualByChance =
-        outcome == ValueRestorer.Outcome.UNCHANGED
+        outcome == Outcome.UNCHANGED
             && Verdict.needsProof(past, trace.key)
             && !known.isRenewed()
             && !known.hasEnded();
-    if (outcome == ValueRestorer.Outcome.EXPIRED && past.rules.treatsExpiredValues()) {
+    if (outcome == Outcome.EXPIRED && past.rules.treatsExpiredValues()) {
       return ofExpiredValue(known, elements);
     }
-    outcome = isEqualByChance && staysInConflict() ? ValueRestorer.Outcome.SKIPPED : outcome;
+    outcome = isEqualByChance && staysInConflict() ? Outcome.SKIPPED : outcome;
     boolean isSkipped =
-        outcome == ValueRestorer.Outcome.SKIPPED
-            || (outcome == ValueRestorer.Outcome.EXPIRED && trace.outlivesOldValue(known.now()));
+        outcome == Outcome.SKIPPED
+            || (outcome == Outcome.EXPIRED && trace.outlivesOldValue(known.now()));
     boolean isConflict =
         isSkipped || isEqualByChance || (outcome.isWrite() && hasConflictingWrite());
     return result(
@@ -457,14 +457,14 @@ final class KeyUndo {
    * The result for a key whose old value has expired. It has a loss only if the key still holds bad
    * data, which ONEXPIRED could remove.
    */
-  private ValueRestorer.Result ofExpiredValue(Facts known, long elements) {
+  private Result ofExpiredValue(Facts known, long elements) {
     Cause cause = trace.key.isWrittenLater() ? known.causeOfKey() : Cause.NONE;
     RenewalTrace renewal = trace.renewal();
     if (known.now().exists() && renewal != null && renewal.isConflict()) {
-      return result(ValueRestorer.Outcome.SKIPPED, 1, elements, cause);
+      return result(Outcome.SKIPPED, 1, elements, cause);
     }
     return result(
-        ValueRestorer.Outcome.EXPIRED,
+        Outcome.EXPIRED,
         trace.outlivesOldValue(known.now()) ? 1 : 0,
         known.now().exists() && cause != Cause.OVERWRITTEN ? elements : 0,
         cause);
@@ -474,14 +474,14 @@ final class KeyUndo {
    * Writes the merged value, if any, and returns the result for a key that is not restored as a
    * whole. Returns null if the key has no bad write.
    */
-  ValueRestorer.@Nullable Result finish() {
+  @Nullable Result finish() {
     Facts known = facts;
     Merge merged = merge;
     if (known == null) {
       return null;
     } else if (phase == Phase.UNMERGED) {
       return result(
-          ValueRestorer.Outcome.SKIPPED,
+          Outcome.SKIPPED,
           1,
           past.scope.hasParts() ? 1 : Math.max(1, known.before().entry().size()),
           unmerged);
@@ -489,7 +489,7 @@ final class KeyUndo {
       close();
       return null;
     } else if (merged == null) {
-      return result(ValueRestorer.Outcome.UNCHANGED, 0, 0, Cause.NONE);
+      return result(Outcome.UNCHANGED, 0, 0, Cause.NONE);
     }
     long conflicts = merged.conflicts() + (known.ofExpiry() == Verdict.CONFLICT ? 1 : 0);
     if (merged instanceof StringMerge) {
@@ -499,16 +499,16 @@ final class KeyUndo {
     boolean isInDoubt = judgesExpiry() && trace.isInDoubt();
     // A doubt counts only if there is no other conflict.
     conflicts = Math.max(conflicts, isInDoubt ? 1 : 0);
-    ValueRestorer.Outcome outcome = ValueRestorer.Outcome.MERGED;
+    Outcome outcome = Outcome.MERGED;
     boolean restoresExpiry =
         known.ofExpiry() == Verdict.RESTORED
             || (past.fallback != 0
                 && known.now().exists()
                 && known.expiry() != known.now().expiry());
     if (!merged.hasRestored() && !restoresExpiry) {
-      outcome = conflicts > 0 ? ValueRestorer.Outcome.SKIPPED : ValueRestorer.Outcome.UNCHANGED;
+      outcome = conflicts > 0 ? Outcome.SKIPPED : Outcome.UNCHANGED;
     } else if (past.keyspace.clock().isDue(known.expiry())) {
-      outcome = ValueRestorer.Outcome.EXPIRED;
+      outcome = Outcome.EXPIRED;
     } else if (!place.isDryRun()) {
       applyMerge(merged, known);
     }
@@ -519,7 +519,7 @@ final class KeyUndo {
             .and(known.ofExpiry() == Verdict.CONFLICT ? trace.causeOfExpiry() : Cause.NONE)
             .and(isInDoubt ? Cause.DOUBT : Cause.NONE)
             .and(past.keepsMoves ? Cause.MOVE : Cause.NONE);
-    return outcome == ValueRestorer.Outcome.EXPIRED && past.rules.treatsExpiredValues()
+    return outcome == Outcome.EXPIRED && past.rules.treatsExpiredValues()
         ? ofExpiredMerge(known.now().exists(), conflicts, cause)
         : result(outcome, conflicts, conflicts, cause);
   }
@@ -528,11 +528,11 @@ final class KeyUndo {
    * The result for a key whose merged value would have expired by now. ONEXPIRED DELETE reports a
    * conflict and does not delete it, because a merged key has good writes.
    */
-  private ValueRestorer.Result ofExpiredMerge(boolean exists, long conflicts, Cause cause) {
+  private Result ofExpiredMerge(boolean exists, long conflicts, Cause cause) {
     long loss = exists ? Math.max(1, conflicts) : 0;
     return past.scope.onExpired() == OnExpired.DELETE && exists
-        ? result(ValueRestorer.Outcome.SKIPPED, loss, loss, cause.and(Cause.AMENDED))
-        : result(ValueRestorer.Outcome.EXPIRED, conflicts, loss, cause);
+        ? result(Outcome.SKIPPED, loss, loss, cause.and(Cause.AMENDED))
+        : result(Outcome.EXPIRED, conflicts, loss, cause);
   }
 
   /** Whether the undo has written the key and left a conflict in it. Known once it has a result. */
@@ -565,13 +565,12 @@ final class KeyUndo {
     keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
   }
 
-  private ValueRestorer.Result result(
-      ValueRestorer.Outcome outcome, long conflicts, long loss, Cause cause) {
+  private Result result(Outcome outcome, long conflicts, long loss, Cause cause) {
     Facts known = requireNonNull(facts);
     KeyEntry before = known.before().entry();
     isLeftOpen = outcome.isWrite() && conflicts > 0;
     KeyType type = before.exists() ? before.type() : known.now().type();
-    return new ValueRestorer.Result(
+    return new Result(
         outcome,
         before.version(),
         type,

@@ -1,6 +1,8 @@
 package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.LaterWrites;
+import heartwood.engine.history.rewind.ValueRestorer.Outcome;
+import heartwood.engine.history.rewind.ValueRestorer.Result;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.job.Job;
@@ -70,13 +72,13 @@ final class RestoreJob extends RewindJob {
   }
 
   @Override
-  Supplier<ValueRestorer.@Nullable Result> lastStepOf(RewindTarget target) {
+  Supplier<@Nullable Result> lastStepOf(RewindTarget target) {
     boolean isKept = isKept(target);
     boolean isAmended = isKept && head.rules().needsProof() && isDamageAmended(target);
     return () -> {
-      ValueRestorer.Result result = restoreWhole(target, isKept);
-      return isAmended && result.outcome() == ValueRestorer.Outcome.UNCHANGED
-          ? new ValueRestorer.Result(ValueRestorer.Outcome.SKIPPED, result.origin())
+      Result result = restoreWhole(target, isKept);
+      return isAmended && result.outcome() == Outcome.UNCHANGED
+          ? new Result(Outcome.SKIPPED, result.origin())
           : result;
     };
   }

@@ -2,6 +2,8 @@ package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.MissingKeys;
 import heartwood.engine.history.rewind.RewindTarget.Phase;
+import heartwood.engine.history.rewind.ValueRestorer.Outcome;
+import heartwood.engine.history.rewind.ValueRestorer.Result;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.KeyCopy;
@@ -113,8 +115,8 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
    *
    * @param isInPlace whether only a few of its members are written
    */
-  public record KeyResult(byte[] key, ValueRestorer.Result result, boolean isInPlace) {
-    public KeyResult(byte[] key, ValueRestorer.Result result) {
+  public record KeyResult(byte[] key, Result result, boolean isInPlace) {
+    public KeyResult(byte[] key, Result result) {
       this(key, result, false);
     }
   }
@@ -303,7 +305,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
    * Reads all history that a key still needs, and returns the step that writes the key. That step
    * returns null if the key has no result to report.
    */
-  abstract Supplier<ValueRestorer.@Nullable Result> lastStepOf(RewindTarget target);
+  abstract Supplier<@Nullable Result> lastStepOf(RewindTarget target);
 
   abstract void savePart(RewindTarget target, int number);
 
@@ -366,7 +368,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
 
   /** Writes all keys and ends the job. {@link #advance} must have just returned true. */
   public List<KeyResult> finish() {
-    List<Supplier<ValueRestorer.@Nullable Result>> lastSteps = new ArrayList<>();
+    List<Supplier<@Nullable Result>> lastSteps = new ArrayList<>();
     for (int i = 0; i < targets.length; i++) {
       lastSteps.add(lastStepOf(target(i))); // History is read before any key is written.
     }
@@ -374,13 +376,11 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = target(i);
       boolean isInPlace = target.edits != null || (target.undo != null && target.undo.isInPlace());
-      ValueRestorer.Result result = lastSteps.get(i).get();
+      Result result = lastSteps.get(i).get();
       if (result != null) {
         results.add(new KeyResult(target.key, result, isInPlace));
       } else if (mode.cursor() == NONE) {
-        results.add(
-            new KeyResult(
-                target.key, new ValueRestorer.Result(ValueRestorer.Outcome.UNCHANGED, 0)));
+        results.add(new KeyResult(target.key, new Result(Outcome.UNCHANGED, 0)));
       }
       if (target.objectId() != KeyEntry.NO_OBJECT) {
         job.drop(target.objectId()); // The key was skipped, or its old value has expired.
@@ -410,7 +410,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   final boolean staysDamaged(KeyResult key) {
     UndoScope scope = mode.scope();
     return scope != null
-        && (scope.isSelective() || key.result().outcome() != ValueRestorer.Outcome.EXPIRED)
+        && (scope.isSelective() || key.result().outcome() != Outcome.EXPIRED)
         && scope.policy() != UndoScope.Policy.RESTORE
         && key.result().loss() > 0
         && key.result().cause() != Cause.OVERWRITTEN;
@@ -429,19 +429,18 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         || mode.cursor() != 0) {
       return List.of();
     }
-    ValueRestorer.Outcome outcome =
-        head.restoresIndexes() ? ValueRestorer.Outcome.REINDEXED : ValueRestorer.Outcome.DROPPED;
+    Outcome outcome = head.restoresIndexes() ? Outcome.REINDEXED : Outcome.DROPPED;
     return keyspace
         .indexes()
         .lost(keyspace.at(scope.toRevision(), 0), keyspace.at(scope.untilRevision(), 0))
         .stream()
-        .map(name -> new KeyResult(name, new ValueRestorer.Result(outcome, 0)))
+        .map(name -> new KeyResult(name, new Result(outcome, 0)))
         .toList();
   }
 
-  final ValueRestorer.Result restoreWhole(RewindTarget target, boolean isKept) {
+  final Result restoreWhole(RewindTarget target, boolean isKept) {
     if (target.isMissing()) {
-      return new ValueRestorer.Result(ValueRestorer.Outcome.valueOf(target.phase().name()), 0);
+      return new Result(Outcome.valueOf(target.phase().name()), 0);
     }
     Keyspace then = momentOf(target);
     Substitute substitute = substituteOf(target);

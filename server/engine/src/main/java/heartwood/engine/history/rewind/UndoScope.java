@@ -150,41 +150,22 @@ public record UndoScope(
 
   /** The same scope, with a later start. */
   UndoScope after(long revision) {
-    return new UndoScope(
-        revision,
-        toStampMillis,
-        untilRevision,
-        policy,
-        onExpired,
-        selector,
-        isOnlyRewound,
-        rules,
-        patterns,
-        keys,
-        parts,
-        requeues);
+    return copy(revision, policy, patterns, requeues);
   }
 
   UndoScope with(List<GlobPattern> otherPatterns) {
-    return new UndoScope(
-        toRevision,
-        toStampMillis,
-        untilRevision,
-        policy,
-        onExpired,
-        selector,
-        isOnlyRewound,
-        rules,
-        otherPatterns,
-        keys,
-        parts,
-        requeues);
+    return copy(toRevision, policy, otherPatterns, requeues);
   }
 
   /** The same scope, with another treatment of conflicts. */
   UndoScope with(Policy otherPolicy, boolean withRequeue) {
+    return copy(toRevision, otherPolicy, patterns, withRequeue);
+  }
+
+  private UndoScope copy(
+      long otherTo, Policy otherPolicy, List<GlobPattern> otherPatterns, boolean withRequeue) {
     return new UndoScope(
-        toRevision,
+        otherTo,
         toStampMillis,
         untilRevision,
         otherPolicy,
@@ -192,7 +173,7 @@ public record UndoScope(
         selector,
         isOnlyRewound,
         rules,
-        patterns,
+        otherPatterns,
         keys,
         parts,
         withRequeue);

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.QueueType;
+import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.ValueComparison;
@@ -189,7 +190,7 @@ final class WholeTrace {
 
   /** RESTORE restores the source of every move, so it needs no check. */
   private boolean checksMoves() {
-    return rules.checksMoves() && past.scope.policy() != UndoScope.Policy.RESTORE;
+    return rules.checksMoves() && past.scope.policy() != Policy.RESTORE;
   }
 
   /** Returns false if the slice is used up before the trace is complete. */
@@ -290,7 +291,7 @@ final class WholeTrace {
     if (!past.scope.renews()) {
       return hasExpired ? Substitute.ABSENCE : null;
     }
-    boolean restores = past.scope.policy() == UndoScope.Policy.RESTORE && hasExpired && renews();
+    boolean restores = past.scope.policy() == Policy.RESTORE && hasExpired && renews();
     if (!restores && !renewsWithoutConflict()) {
       return null;
     }
@@ -350,7 +351,7 @@ final class WholeTrace {
     boolean isTreated =
         past.scope.onExpired() != OnExpired.KEEP
             && RenewalTrace.expires(past.at(damage.start()).entry());
-    fallback = past.scope.policy() == UndoScope.Policy.RESTORE || isTreated ? 0 : damage.fallback();
+    fallback = past.scope.policy() == Policy.RESTORE || isTreated ? 0 : damage.fallback();
     updateFallback();
     if (past.undos.haveOthers() && damage.isAllSinceStart()) {
       key.onDamage(damage.lastDamage());
@@ -584,7 +585,7 @@ final class WholeTrace {
             || (scope.isOnlyRewound()
                 && rules.selectsParts()
                 && !scope.hasParts()
-                && scope.policy() != UndoScope.Policy.RESTORE);
+                && scope.policy() != Policy.RESTORE);
     if (!mayRequeue || !key.exists() || key.isUndone()) {
       return null;
     }
