@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a key is possibly wrong after an undo, and why. A <i>good write</i> is one that
- * the undo keeps. The tool and the dashboard both show this verdict. It only reads. Confined to the
- * thread of its keyspace, for one command.
+ * Decides whether a key is possibly wrong after an undo, and why. The undo takes back the
+ * <i>bad</i> writes, and keeps the <i>good</i> ones. The tool and the dashboard both show this
+ * verdict. It only reads. Confined to the thread of its keyspace, for one command.
  *
  * <p>A key's result does not say which other choice would repair it. And {@code KEEP} judges a key
  * as a whole, so it cannot tell whether the good writes touched the damaged fields. This class

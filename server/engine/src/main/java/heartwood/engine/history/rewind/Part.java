@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 record Part(List<byte[]> names, boolean isPath) {
   private static final int ID_HEAD = 1 + Long.BYTES;
 
-  /** Null if the unit is no field or member, or if its name is so long that the id holds a hash. */
+  /**
+   * The part for the id of an element. Null if that is no field or member, or if its name is so
+   * long that the id holds a hash.
+   */
   static @Nullable Part ofUnit(UnitType type, byte[] id) {
     return type instanceof MemberType && !KeyLayout.isHashed(id.length, ID_HEAD)
         ? new Part(List.of(KeyLayout.tail(ByteBuffer.wrap(id), ID_HEAD)), false)

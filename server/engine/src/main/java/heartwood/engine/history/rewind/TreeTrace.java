@@ -17,10 +17,11 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * Finds the {@link WriteRun}, the writes to undo, for each member of a tree such as a JSON
- * document. It works in slices, and compares each version of the key with the one before, from the
- * newest to the oldest. So a member counts as written only if its value has changed, or the whole
- * key was replaced. Then it catches up with the writes since it began. Confined to one thread.
+ * Finds the {@link WriteRun}, the <i>bad</i> writes that an undo takes back, for each member of a
+ * tree such as a JSON document. It works in slices, and compares each version of the key with the
+ * one before, from the newest to the oldest. So a member counts as written only if its value has
+ * changed, or the whole key was replaced. Then it catches up with the writes since it began.
+ * Confined to one thread.
  */
 final class TreeTrace {
   /** Each slice stores all members, so their memory is limited. */

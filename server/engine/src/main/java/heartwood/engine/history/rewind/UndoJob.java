@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an undo: takes back the writes that an {@link UndoScope} selects. Each key has a {@link
- * KeyUndo}, which merges it or chooses the moment to restore. Confined to the thread of its
- * keyspace, valid within one revision.
+ * Runs an undo: takes back the <i>bad</i> writes, which an {@link UndoScope} selects. Each key has
+ * a {@link KeyUndo}, which merges it or chooses the moment to restore. Confined to the thread of
+ * its keyspace, valid within one revision.
  *
  * <pre>
  *   end of the head   credit 8 │ {@link UndoScope} │ from cluster version 5: {@link KnownMoves}
