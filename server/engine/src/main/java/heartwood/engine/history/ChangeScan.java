@@ -29,10 +29,16 @@ import org.jspecify.annotations.Nullable;
  * #state}, and for names that the list holds in truncated form.
  */
 public final class ChangeScan implements AutoCloseable {
-  /** The least that is left of a truncated name. A zero byte takes the space of two. */
+  /**
+   * A truncated name has at least this many bytes. It is half of what is stored, because a zero
+   * byte is stored as two.
+   */
   public static final int MIN_TRUNCATED_BYTES = KeyLayout.MAX_WHOLE_BYTES / 2;
 
-  /** Stands for the unknown rest of a truncated name. */
+  /**
+   * {@link #isKeyAccepted} appends this many zero bytes in place of a truncated name's unknown
+   * rest.
+   */
   private static final int UNKNOWN_REST_BYTES = 64;
 
   private final Keyspace present;
@@ -41,7 +47,7 @@ public final class ChangeScan implements AutoCloseable {
   private final Past.Changes changes;
   private final RevisionAuthors authors;
 
-  /** The namespaces at the end of the current revision. */
+  /** The key prefix of each database at the end of the current revision. */
   private Namespaces namespaces;
 
   private long revision;
@@ -54,16 +60,18 @@ public final class ChangeScan implements AutoCloseable {
 
   private boolean isTruncated;
 
-  /** The last time that was looked up, and the last revision that is known to have it. */
+  /** The last timestamp that was looked up. It applies up to {@link #stampedRevision}. */
   private long stampMillis = -1;
 
   private long stampedRevision = -1;
 
-  /** Null until it is needed. */
+  /** Whether the current key was purged after this change; null until it is needed. */
   private @Nullable Boolean isPurged;
 
   /**
-   * @param after must be kept, and not later than {@code toRevision}
+   * Scans the changes after a position, up to the end of {@code toRevision}.
+   *
+   * @param after must still be in the history, and not later than {@code toRevision}
    */
   public ChangeScan(Keyspace present, ChangeId after, long toRevision) {
     this.present = present;
@@ -87,7 +95,7 @@ public final class ChangeScan implements AutoCloseable {
     key = null;
     isTruncated = false;
     isPurged = null;
-    // Both forms of a key have its namespace in the same place.
+    // The list may hold a shortened form of the key, which has its namespace in the same place.
     ByteBuffer rawKey = changes.listedKey();
     isReset = rawKey.get(rawKey.position()) == KeyLayout.META;
     if (isReset) {
@@ -107,7 +115,7 @@ public final class ChangeScan implements AutoCloseable {
   public long stampMillis() {
     if (revision > stampedRevision) {
       long found = present.stampOf(revision);
-      // A second search pays only if the time has begun to repeat.
+      // Search for the last revision with this time only once the time has repeated.
       stampedRevision =
           found == stampMillis ? Math.max(revision, past.revisionAt(found)) : revision;
       stampMillis = found;
@@ -120,7 +128,7 @@ public final class ChangeScan implements AutoCloseable {
     return AmendingMark.removeFrom(changes.operation());
   }
 
-  /** The same with its mark for an undo. */
+  /** Like {@link #operation}, but with the mark that tells an undo how the command used the key. */
   public int markedOperation() {
     return changes.operation();
   }
@@ -149,7 +157,7 @@ public final class ChangeScan implements AutoCloseable {
     return isPurged;
   }
 
-  /** Whether the change replaced all keys of its database. Such a change has no key. */
+  /** Whether the change is a flush or a swap of its database. Such a change has no key. */
   public boolean isReset() {
     return isReset;
   }
@@ -187,13 +195,19 @@ public final class ChangeScan implements AutoCloseable {
     return key;
   }
 
-  /** Whether the name is long, and its full form is in a row that history must not show. */
+  /**
+   * Whether {@link #key} is only the beginning of the name. A long name is stored whole only in the
+   * key's row, and history may have to hide that row.
+   */
   public boolean isTruncated() {
     key();
     return isTruncated;
   }
 
-  /** Tests the name. A truncated one must also pass with a longer rest. */
+  /**
+   * Tests the key's name. A truncated name must pass both as it is and with bytes appended, because
+   * its real end is unknown.
+   */
   public boolean isKeyAccepted(Predicate<byte[]> test) {
     return test.test(key())
         && (!isTruncated || test.test(Arrays.copyOf(key(), key().length + UNKNOWN_REST_BYTES)));
@@ -203,7 +217,10 @@ public final class ChangeScan implements AutoCloseable {
     return KeyLayout.bytes(changes.key());
   }
 
-  /** A long name is in the key's row. After a deletion, that is the row of the revision before. */
+  /**
+   * Reads a long name from the key's row; null if that is hidden. After a deletion, it reads the
+   * row of the revision before.
+   */
   private byte @Nullable [] longKey() {
     byte[] rawKey = KeyLayout.bytes(changes.key());
     for (long at = revision; at >= revision - 1; at--) {

@@ -10,11 +10,18 @@ import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the {@link CommandRecord} of a write. Stateless. */
+/**
+ * Finds the {@link CommandRecord} of a write, which lists the commands that a transaction or script
+ * ran on one key. Stateless.
+ */
 public final class CommandRecords {
   private CommandRecords() {}
 
-  /** Returns null if the revision has no record for a key's metadata row. */
+  /**
+   * The record of a revision's write of a key, or null if it has none.
+   *
+   * @param rawKey the key of its metadata row
+   */
   public static @Nullable CommandRecord find(Keyspace present, long revision, byte[] rawKey) {
     if (!present.has(Feature.UNDO_PARTS)) {
       return null;

@@ -8,7 +8,7 @@ import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 
 /**
- * How many written bytes history may span, so that it fits on the disk of every voter. The leader
+ * How many written bytes history may cover, so that it fits on the disk of every voter. The leader
  * logs it, since cluster version 8. Since version 10, history must also fit into max-data-bytes.
  * Immutable.
  *
@@ -16,16 +16,16 @@ import java.nio.ByteBuffer;
  *   42 │ 34   →   value 8
  * </pre>
  *
- * @param value the bytes, unless this is one of the constants or a cut
+ * @param value the limit in bytes, unless this is one of the constants or comes from {@link #cutAt}
  */
 public record DiskLimit(long value) {
-  /** The state has no row yet. */
+  /** No limit has been logged yet. */
   public static final DiskLimit UNSET = new DiskLimit(0);
 
   /** An operator has set history-max-bytes, and so prefers refused writes to a shorter history. */
   public static final DiskLimit FORBIDDEN = new DiskLimit(-1);
 
-  /** An operator has taken that setting back. */
+  /** An operator has set history-max-bytes back to {@code auto}. */
   public static final DiskLimit ALLOWED = new DiskLimit(Long.MAX_VALUE);
 
   /**
@@ -34,7 +34,9 @@ public record DiskLimit(long value) {
    */
   public static final DiskLimit FULL = new DiskLimit(-2);
 
-  /** Logged from cluster version 12 on, and never stored: the horizon moves to this revision. */
+  /**
+   * Logged from cluster version 12 on, and never stored: history before this revision is dropped.
+   */
   public static DiskLimit cutAt(long revision) {
     return new DiskLimit(FULL.value - revision);
   }
@@ -49,7 +51,7 @@ public record DiskLimit(long value) {
 
   public static DiskLimit read(ReadTxn txn) {
     if (HistorySettings.read(txn).maxBytes() != HistorySettings.DEFAULT.maxBytes()) {
-      return FORBIDDEN; // Before version 8, only the value shows that it was set.
+      return FORBIDDEN; // Before version 8, setting history-max-bytes did not write this row.
     }
     Row row = txn.get(KeyLayout.diskLimitKey());
     return row == null ? UNSET : new DiskLimit(row.value().slice().getLong());
@@ -63,7 +65,7 @@ public record DiskLimit(long value) {
     return equals(FORBIDDEN);
   }
 
-  /** Long.MAX_VALUE if there is no limit. */
+  /** The limit in written bytes, or Long.MAX_VALUE if there is none. */
   public long spanBytes() {
     return value > 0 ? value : Long.MAX_VALUE;
   }

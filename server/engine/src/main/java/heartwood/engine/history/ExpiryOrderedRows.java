@@ -13,7 +13,8 @@ import java.nio.ByteBuffer;
 
 /**
  * The keys of a database at one moment, in the order of an {@link ExpiryIndex}: from a given time
- * up to the moment's own time. Confined to the thread of its keyspace, valid until the next write.
+ * up to the moment's own time. It skips hidden keys: those whose history does not reach back to the
+ * moment. Confined to the thread of its keyspace, valid until the next write.
  */
 final class ExpiryOrderedRows implements AutoCloseable {
   private final Keyspace keyspace;
@@ -46,7 +47,10 @@ final class ExpiryOrderedRows implements AutoCloseable {
     return false;
   }
 
-  /** A checkpoint may have dropped a hidden key's row, its place in the index, or both. */
+  /**
+   * Whether the current key is hidden. A checkpoint may have dropped such a key's row, its entry in
+   * the index, or both.
+   */
   private boolean isHidden() {
     MomentGuard guard = keyspace.guard();
     if (guard == null || !keyspace.has(Feature.SKIPPED_HIDDEN_VERSIONS)) {
@@ -57,7 +61,7 @@ final class ExpiryOrderedRows implements AutoCloseable {
     return row == null || guard.hides(ByteBuffer.wrap(rawKey), row.value());
   }
 
-  /** The key's time in the index. */
+  /** The current key's expiry in the index. */
   long millis() {
     return millis;
   }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FieldHistory {
   /**
-   * A read ends a stretch after so many events of the key, so that it can stop at the field's last
-   * events. A write does not, because old entries must keep their results.
+   * A read ends a stretch after this many events of the key, so that it can stop once it has the
+   * field's newest events. A logged write does not, because old log entries must replay alike.
    */
   private static final int STRETCH_EVENTS = 256;
 
@@ -44,14 +44,14 @@ public final class FieldHistory {
   private final Predicate<HistoryEvent> visitor;
   private @Nullable HistoryEvent base;
 
-  /** The oldest event found so far in the current stretch. */
+  /** The key's oldest event so far in the current stretch. The walk goes back in time. */
   private @Nullable HistoryEvent stretch;
 
   /** The last revision of the current stretch. */
   private long stretchLast;
 
   private long keyEventCount;
-  private boolean goesOn = true;
+  private boolean continues = true;
 
   /**
    * The history of a field under a key of the selected database.
@@ -80,10 +80,10 @@ public final class FieldHistory {
       return false;
     }
     HistoryEvent before = keyHistory.base();
-    if (goesOn) {
+    if (continues) {
       endStretch(before);
     }
-    if (goesOn && before != null && before.hasFields()) {
+    if (continues && before != null && before.hasFields()) {
       long seen = Math.max(keyHistory.horizon(), from - 1);
       base = fieldOf(before, seen, hasValues);
     }
@@ -103,10 +103,14 @@ public final class FieldHistory {
       stretchLast = younger.revision() - 1;
     }
     stretch = event;
-    return goesOn;
+    return continues;
   }
 
-  /** Visits the events of the stretch. */
+  /**
+   * Visits the field's events in the current stretch.
+   *
+   * @param before the key's event before the stretch, or null
+   */
   private void endStretch(@Nullable HistoryEvent before) {
     HistoryEvent begin = stretch;
     if (begin == null) {
@@ -120,8 +124,10 @@ public final class FieldHistory {
       return;
     }
     HistoryEvent atBegin =
-        begin.packed() != null ? fieldOf(begin, begin.revision(), hasValues) : endHash(begin);
-    if (goesOn) {
+        begin.packed() != null
+            ? fieldOf(begin, begin.revision(), hasValues)
+            : visitRowVersions(begin);
+    if (continues) {
       visitBegin(begin.revision(), hashBefore, begin, atBegin);
     }
   }
@@ -152,7 +158,7 @@ public final class FieldHistory {
     long stampMillis = keyspace.stampOf(revision);
     if (atBegin != null && atBegin.isThereAt(stampMillis)) {
       visit(atBegin.in(revision));
-    } else if (wasField != null && !tellsItsEnd(wasField, stampMillis)) {
+    } else if (wasField != null && !hasFieldExpired(wasField, stampMillis)) {
       visit(HistoryEvent.absence(revision));
     }
   }
@@ -171,29 +177,29 @@ public final class FieldHistory {
     return requireNonNull(fieldOf(hash, revision, true)).value();
   }
 
-  /** Whether the field's row at a revision comes from the conversion of a packed value. */
+  /** Whether a revision wrote the field's row only because it converted a packed value to rows. */
   private boolean isCarried(HistoryEvent hash, long revision) {
     Row row = past.at(revision).get(rawKey(hash));
     return row != null && PackedLayout.isCarried(row.value());
   }
 
   /**
-   * Whether the field's own expiry had passed at the stamp. A field's event shows that expiry, but
-   * not the key's.
+   * Whether the field's own expiry had passed at this time. Its end then needs no event, because
+   * the field's last event shows that expiry. It does not show the key's expiry.
    */
-  private static boolean tellsItsEnd(HistoryEvent field, long stampMillis) {
+  private static boolean hasFieldExpired(HistoryEvent field, long stampMillis) {
     return field.expiry() != KeyEntry.NO_EXPIRY && field.expiry() <= stampMillis;
   }
 
   /**
-   * Visits the events after the first revision of a stretch, and returns the field at that
-   * revision.
+   * Visits the field's events after the first revision of a stretch. Returns the field at that
+   * revision, or null if it was absent.
    */
-  private @Nullable HistoryEvent endHash(HistoryEvent begin) {
+  private @Nullable HistoryEvent visitRowVersions(HistoryEvent begin) {
     long first = begin.revision();
     long youngerBorn = Past.Versions.ALIVE;
     try (Past.Versions versions = past.versions(rawKey(begin), first, stretchLast)) {
-      while (goesOn && versions.next()) {
+      while (continues && versions.next()) {
         long died = versions.died();
         if (died <= stretchLast && died != youngerBorn) {
           visit(HistoryEvent.absence(died));
@@ -203,7 +209,7 @@ public final class FieldHistory {
         if (versions.born() <= first) {
           return event;
         }
-        if (goesOn) {
+        if (continues) {
           visit(event);
         }
       }
@@ -212,7 +218,7 @@ public final class FieldHistory {
   }
 
   private void visit(HistoryEvent event) {
-    goesOn = visitor.test(event);
+    continues = visitor.test(event);
   }
 
   private HistoryEvent event(HistoryEvent hash, long revision, ByteBuffer row, boolean withValue) {
@@ -230,7 +236,7 @@ public final class FieldHistory {
         null);
   }
 
-  /** The field at a revision, expired or not; or null. */
+  /** The field at a revision, even if it has expired; null if it is not stored. */
   private @Nullable HistoryEvent fieldOf(HistoryEvent hash, long revision, boolean withValue) {
     PackedElements packed = hash.packed();
     if (packed != null) {

@@ -22,29 +22,36 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends a purge to the names that a value had before RENAME or MOVE. Confined to the thread of
- * its keyspace, valid within one command.
+ * Extends a purge to the names that a value had before RENAME or MOVE. After {@code RENAME a b},
+ * purging {@code b} also purges {@code a} up to the rename. Confined to the thread of its keyspace,
+ * valid within one command.
  *
- * <p>The floor of an object removes its rows for every name that held it. That is not enough. The
- * metadata rows of a former name hold short strings, packed elements and the ends of lists, and
- * they may refer to earlier objects of the value. A floor cannot remove single versions, so that
- * name is purged up to the rename. Cluster version 3 does this only for hashes that were packed.
+ * <p>A purge raises floors. A floor is the oldest readable revision of a name, or of an object,
+ * which holds the element rows of a value. The floor of an object removes those rows for every name
+ * that held it. That is not enough. The metadata rows of a former name hold short strings, packed
+ * elements and the ends of lists, and they may refer to earlier objects of the value. A floor
+ * cannot remove single versions, so that name is purged up to the rename. Cluster version 3 does
+ * this only for hashes that were packed.
  *
  * <p>A value is recognized by its object id. A short string has none: it came from a name that held
  * the same bytes until a renaming command wrote it.
  */
 final class FormerNames {
-  /** The most changes to search for renaming commands. They are much cheaper than versions. */
+  /**
+   * The most changes to search for renaming commands. A change is much cheaper to read than a
+   * version.
+   */
   private static final int MAX_CHANGES = 32 * HistoryPurge.MAX_VERSIONS;
 
   /** A seek in the list of changes costs about as much as reading this many. */
   private static final int SEEK_CHANGES = 128;
 
   /**
-   * Successive versions of a name that held the same value.
+   * The time that a value has spent under one name: successive versions with the same object.
    *
-   * @param born the revision of the oldest one
-   * @param isCreated whether that revision is known to have created the value
+   * @param born the revision of the oldest version, in which the value came to the name
+   * @param isCreated whether that revision is known to have created the value, so that it had no
+   *     former name
    */
   private record Stay(
       byte[] rawKey, long objectId, long born, boolean wasPacked, boolean isCreated) {}
@@ -66,14 +73,17 @@ final class FormerNames {
     this.followsEveryValue = keyspace.has(Feature.PURGE_FOLLOWS_EVERY_VALUE);
   }
 
-  /** Remembers the values that came to a name in revisions that are being purged. */
+  /**
+   * Remembers the values that a name held in the revisions {@code from <= r < floor}, which are
+   * being purged.
+   */
   void add(byte[] rawKey, long from, long floor) {
     arrivals.addAll(stays(rawKey, from, floor));
   }
 
   /** Raises the floors of the former names. Returns false if there were too many rows to read. */
   boolean purge() {
-    while (!arrivals.isEmpty() && hasRoom()) {
+    while (!arrivals.isEmpty() && isWithinLimits()) {
       Stay arrival = arrivals.remove();
       byte[] former = arrival.isCreated ? null : nameBefore(arrival);
       if (former == null) {
@@ -89,19 +99,22 @@ final class FormerNames {
         arrivals.add(stays.get(0)); // It may have been packed under an even earlier name.
       }
     }
-    return hasRoom();
+    return isWithinLimits();
   }
 
-  private boolean hasRoom() {
+  private boolean isWithinLimits() {
     return rowCount <= HistoryPurge.MAX_VERSIONS && changeCount <= MAX_CHANGES;
   }
 
-  /** The stays under a name that may have begun with a rename. Objects come newest first. */
+  /**
+   * The stays under a name in the revisions {@code from <= r < floor} that may have begun with a
+   * rename. Those of objects come first, the newest first, and then those of short strings.
+   */
   private List<Stay> stays(byte[] rawKey, long from, long floor) {
     List<Stay> stays = new ArrayList<>();
     LongStream.Builder shortStrings = LongStream.builder();
     try (Past.Versions versions = past.versions(rawKey, from, floor - 1)) {
-      while (hasRoom() && versions.next()) {
+      while (isWithinLimits() && versions.next()) {
         rowCount++;
         ByteBuffer row = versions.value();
         if (!followsEveryValue
@@ -117,7 +130,8 @@ final class FormerNames {
         if (younger != null && younger.objectId == objectId && younger.born == versions.died()) {
           stays.remove(stays.size() - 1);
         }
-        // A value is never packed again, so the oldest version shows whether any was packed.
+        // A value that was converted to rows is never packed again, so the oldest version shows
+        // whether any was packed.
         boolean isPacked = MetadataRow.isPacked(row);
         boolean isCreated =
             isPacked && MetadataRow.packedOf(row).firstRevision() == versions.born();
@@ -132,18 +146,20 @@ final class FormerNames {
   }
 
   /**
-   * Those of some ascending revisions in which a renaming command ran. One walk covers revisions
-   * that are close together, because a counter has a version in almost each.
+   * The revisions among these in which a renaming command ran. One scan covers revisions that are
+   * close together, because a counter may have a version in almost every revision.
+   *
+   * @param revisions in ascending order
    */
   private Set<Long> withRename(long[] revisions) {
     Set<Long> found = new TreeSet<>();
-    for (int first = 0, end = 1; first < revisions.length && hasRoom(); first = end++) {
+    for (int first = 0, end = 1; first < revisions.length && isWithinLimits(); first = end++) {
       while (end < revisions.length && revisions[end] - revisions[end - 1] <= SEEK_CHANGES) {
         end++;
       }
       changeCount += SEEK_CHANGES;
       try (Past.Changes changes = past.changes(revisions[first] - 1, revisions[end - 1])) {
-        while (hasRoom() && changes.next()) {
+        while (isWithinLimits() && changes.next()) {
           changeCount++;
           if (isRename.test(AmendingMark.removeFrom(changes.operation()))
               && Arrays.binarySearch(revisions, first, end, changes.revision()) >= 0) {
@@ -155,21 +171,24 @@ final class FormerNames {
     return found;
   }
 
-  /** The raw key that held a value just before a stay, if that can still be read. */
+  /**
+   * The raw key from which a value came at the start of a stay. Null if there is none, or if its
+   * history cannot be read.
+   */
   private byte @Nullable [] nameBefore(Stay stay) {
     long before = stay.born - 1;
     if (before < past.horizon()) {
       return null;
     }
     try (Past.Changes changes = past.changes(before, stay.born)) {
-      while (hasRoom() && changes.next()) {
+      while (isWithinLimits() && changes.next()) {
         rowCount++;
         byte[] rawKey = KeyLayout.bytes(changes.key());
         if (rawKey[0] == KeyLayout.DIRECTORY
             && firstReadable(rawKey) <= before
             && (stay.objectId != KeyEntry.NO_OBJECT
                 || isRename.test(AmendingMark.removeFrom(changes.operation())))
-            && held(rawKey, stay)) {
+            && isSourceOf(rawKey, stay)) {
           return rawKey;
         }
       }
@@ -177,13 +196,16 @@ final class FormerNames {
     return null;
   }
 
-  /** Older rows may exist on some nodes only. */
+  /** The oldest readable revision of a name. Older rows may exist on some nodes only. */
   private long firstReadable(byte[] rawKey) {
     return Math.max(past.horizon(), floors.floorOf(rawKey));
   }
 
-  /** Whether a name held the value of a stay just before it. */
-  private boolean held(byte[] rawKey, Stay stay) {
+  /**
+   * Whether the value came from this key: one revision before the stay began, the key held the same
+   * object, or for a short string the same bytes.
+   */
+  private boolean isSourceOf(byte[] rawKey, Stay stay) {
     try (Past.Versions before = past.versions(rawKey, stay.born - 1, stay.born - 1)) {
       if (!before.next() || MetadataRow.objectIdOf(before.value()) != stay.objectId) {
         return false;

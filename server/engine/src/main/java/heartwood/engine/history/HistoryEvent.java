@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * One event in the history of a key or a field: its value from a revision on. Immutable.
  *
  * @param type the type from the revision on; null if the key or field was deleted
- * @param objectId where the elements are, if any
+ * @param objectId the id under which its element rows are stored, or {@link KeyEntry#NO_OBJECT}
  * @param size bytes of a string or of a field, elements of any other type
  * @param expiry milliseconds since 1970, or {@link KeyEntry#NO_EXPIRY}
  * @param goneAt when it disappears if it is not written again, or {@link KeyEntry#NO_EXPIRY}. A
  *     hash may disappear with its last field, and a field with its key
- * @param value of a field or a short string; null for other types, and if the caller did not
- *     request values
- * @param packed the elements of a packed value, or null
+ * @param value the bytes of a field or a short string; null for other types, and if the caller did
+ *     not request values
+ * @param packed the elements of a small collection that is stored in one row, or null
  */
 public record HistoryEvent(
     long revision,
@@ -61,22 +61,27 @@ public record HistoryEvent(
         entry.isPacked() ? entry.packed() : null);
   }
 
-  /** Returns a copy of this event with the given revision. */
   HistoryEvent in(long laterRevision) {
     return new HistoryEvent(laterRevision, type, objectId, size, expiry, goneAt, value, packed);
   }
 
-  /** Returns a copy of this event with another value, such as that of a long string. */
+  /**
+   * A copy with other bytes as its value, such as those of a long string, which are read
+   * separately.
+   */
   HistoryEvent withValue(byte @Nullable [] string) {
     return new HistoryEvent(revision, type, objectId, size, expiry, goneAt, string, packed);
   }
 
-  /** Whether both events belong to the same object. Its fields or members may differ. */
+  /**
+   * Whether both events are versions of the same hash, set or sorted set, which was not replaced in
+   * between.
+   */
   boolean isSameObject(HistoryEvent other) {
     return hasFields() && other.hasFields() && objectId == other.objectId;
   }
 
-  /** Whether the value has parts that are found by their bytes: fields or members. */
+  /** Whether the value is a hash, a set or a sorted set. */
   boolean hasFields() {
     return type instanceof MemberType;
   }
@@ -86,7 +91,9 @@ public record HistoryEvent(
     return (MemberType) requireNonNull(type);
   }
 
-  /** Whether the key or field still exists at a stamp if it was not written since. */
+  /**
+   * Whether the key or field has not expired by this time. It is true for the event of a deletion.
+   */
   public boolean isThereAt(long stampMillis) {
     return goneAt == KeyEntry.NO_EXPIRY || goneAt > stampMillis;
   }

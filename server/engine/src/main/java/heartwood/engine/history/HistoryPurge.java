@@ -23,9 +23,10 @@ import java.util.stream.IntStream;
  * Permanently removes the history of a key before a revision. Confined to the thread of its
  * keyspace, valid within one command.
  *
- * <p>To do so, it raises the floors of the name in each namespace that its database had: see {@link
- * RaisedFloors}. If SWAPDB gave a namespace to several databases, all of them lose the key's
- * history.
+ * <p>To do so, it raises the key's floor, which is its oldest readable revision: see {@link
+ * RaisedFloors}. Each flush or swap gives a database another namespace, the prefix of its rows, and
+ * the key has a floor in each of them. If SWAPDB gave a namespace to several databases, all of them
+ * lose the key's history.
  */
 public final class HistoryPurge {
   public static final int MAX_VERSIONS = 1_000_000;
@@ -48,7 +49,7 @@ public final class HistoryPurge {
    * Purges the history of a key of the selected database before a revision, which may be the
    * present one.
    *
-   * @param isRename whether an operation is a command that gives a value another name
+   * @param isRename whether the command with this id renames or moves a key
    * @return false, without any change, if there were more than {@link #MAX_VERSIONS} versions or
    *     {@link #MAX_OBJECTS} objects
    */
@@ -94,7 +95,10 @@ public final class HistoryPurge {
     return true;
   }
 
-  /** The revision of the flush may have written the row. Then no earlier version has its object. */
+  /**
+   * Marks the key's row in a flushed namespace for deletion, and raises the floor of its elements.
+   * The flush's own revision may have written the row, and then no earlier version leads to them.
+   */
   private void addFlushed(byte[] rawKey, long floor) {
     flushed.add(rawKey);
     Row row = keyspace.has(Feature.PURGED_ORPHANS) ? keyspace.reads().get(rawKey) : null;
@@ -105,8 +109,8 @@ public final class HistoryPurge {
   }
 
   /**
-   * Deletes the key if it has expired but was not swept. Its value is history then, and not a
-   * present value.
+   * Deletes the key if it has expired but is still stored. Its value counts as history then, and
+   * must go too.
    */
   private void removeExpired(byte[] key, long revision) {
     KeyEntry present = keyspace.find(key);
@@ -115,7 +119,11 @@ public final class HistoryPurge {
     }
   }
 
-  /** The old versions of these rows end in this revision, so only a floor there covers them. */
+  /**
+   * Overwrites what the current value's rows still hold of removed elements and expired fields. The
+   * old versions of those rows end in this revision, so it helps only if the purge reaches up to
+   * it.
+   */
   private void clearRemains(byte[] key, long revision) {
     if (keyspace.has(Feature.PURGED_REMAINS) && revision > keyspace.lastRevision()) {
       KeyEntry present = keyspace.find(key);
@@ -130,7 +138,10 @@ public final class HistoryPurge {
     }
   }
 
-  /** Deletes a row that would otherwise stay until the sweep reaches its namespace. */
+  /**
+   * Deletes the row of a flushed key, which would otherwise stay until the background sweep reaches
+   * it.
+   */
   private void forget(byte[] rawKey) {
     Row row = keyspace.reads().get(rawKey);
     if (row != null) {

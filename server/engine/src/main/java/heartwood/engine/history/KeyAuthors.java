@@ -13,7 +13,7 @@ public final class KeyAuthors {
 
   /**
    * The authors of the revisions {@code after < r <= until} that wrote, deleted or flushed a key of
-   * the selected database. Null stands for revisions without an author. Expiry does not count.
+   * the selected database. The set has null if a revision has no author. Expiry does not count.
    */
   public static Set<@Nullable Author> of(
       Keyspace keyspace, RevisionAuthors authors, byte[] key, long after, long until) {

@@ -98,7 +98,7 @@ public final class KeyDiff {
   private final long secondRevision;
   private final boolean isOneNamespace;
 
-  /** The first position of hashes that have expired fields at the second moment. */
+  /** The position at which the last step of the first way begins: the search for expired fields. */
   private final long firstHashPosition;
 
   /** Whether to skip keys and fields that have expired but were not written. */
@@ -111,7 +111,10 @@ public final class KeyDiff {
   private @Nullable Predicate<byte[]> transients;
   private List<Namespaces.Span> spans = List.of();
 
-  /** The last writes of hot keys. Empty before cluster version 5, so old entries cost the same. */
+  /**
+   * The revision of the last write of keys that were written repeatedly, which saves lookups. Empty
+   * before cluster version 5, so that old log entries use the same budget as they did.
+   */
   private final Map<ByteBuffer, Long> laterWrites = new HashMap<>();
 
   private boolean skipsComparisons;
@@ -165,14 +168,18 @@ public final class KeyDiff {
     return 0;
   }
 
-  /** Makes the next page also visit the keys that it leaves out. For a comparison of REWIND. */
+  /**
+   * Makes the next page also report the keys that it leaves out for lack of history, as REWIND
+   * needs.
+   */
   public void visitMissing(MissingKeys.Visitor missingVisitor) {
     missing = new MissingKeys(present, first, second, missingVisitor);
   }
 
   /**
    * Makes the pages also visit the keys that were written in between, but exist at neither moment.
-   * Such a key comes once for each flush that it has outlived or followed.
+   * If the database was flushed or swapped in between, a key can come several times: once for each
+   * namespace in which it was written.
    *
    * @param transientVisitor returning false ends the page as soon as possible
    */
@@ -197,14 +204,14 @@ public final class KeyDiff {
   }
 
   /**
-   * Whether a cursor is valid for this comparison. A cursor from the other of the two search
-   * methods is not.
+   * Whether a cursor is valid for this comparison. A cursor of the wrong one of the two ways is
+   * not.
    */
   public boolean accepts(long cursor) {
     return cursor == 0 || (cursor > 0 && (cursor & 1) == (readsChanges(cursor) ? 0 : 1));
   }
 
-  /** Whether the page at a cursor takes the first way. */
+  /** Whether the page at a cursor reads the list of changes (the first way), and not all keys. */
   private boolean readsChanges(long cursor) {
     return isOneNamespace
         || (transients != null && (cursor & 1) == 0)
@@ -283,13 +290,19 @@ public final class KeyDiff {
     }
   }
 
-  /** Where a checkpoint has dropped the versions, each such change would look like the last. */
+  /**
+   * Whether a change is older than the key's readable history. A checkpoint may have dropped those
+   * versions, and then each such change would look like the key's last.
+   */
   private boolean isBelowFloor(byte[] rawKey, long revision) {
     Floor floor = present.has(Feature.SKIPPED_HIDDEN_VERSIONS) ? present.floor(rawKey) : null;
     return floor != null && revision < floor.revision();
   }
 
-  /** The name in a change; null if it is long, and history must not show its row. */
+  /**
+   * The name of the key that a revision changed. Null if it is so long that only its row has it,
+   * and history must hide that row.
+   */
   private byte @Nullable [] nameOf(byte[] rawKey, long revision) {
     if (!KeyLayout.isHashed(rawKey.length, KeyLayout.DIRECTORY_HEAD)) {
       return KeyLayout.tail(ByteBuffer.wrap(rawKey), KeyLayout.DIRECTORY_HEAD);
@@ -309,7 +322,10 @@ public final class KeyDiff {
     return !isHidden(moment, rawKey, key) && visible(moment, rawKey) == null;
   }
 
-  /** A page may far exceed its count, because all changes of a revision have one position. */
+  /**
+   * Counts a row against the budget. A page may far exceed its count, because all changes of a
+   * revision have one position.
+   */
   private void onRow() {
     present.budget().requireShort(++visitedRows);
   }
@@ -323,7 +339,8 @@ public final class KeyDiff {
   }
 
   /**
-   * Returns the next position to visit. At the end, this is a revision after the second moment.
+   * Reads a page of the list of changes, and returns the next position. At the end, that is the
+   * revision after the second moment.
    *
    * @param skipped how many changes of the revision {@code from} earlier pages have visited
    */
@@ -367,7 +384,10 @@ public final class KeyDiff {
         && skipped < INSIDE_REVISION >>> REVISION_BITS;
   }
 
-  /** Whether one of the moments must hide a key. The comparison then leaves it out. */
+  /**
+   * Whether the key's history does not reach back to one of the moments. The comparison then leaves
+   * it out.
+   */
   private boolean isHidden(byte[] rawKey) {
     if (first.guard() == null && second.guard() == null) {
       return false;
@@ -486,7 +506,10 @@ public final class KeyDiff {
     return end == Long.MAX_VALUE ? -1 : end;
   }
 
-  /** Returns the position of the next key, or -1. Visits no key from {@code end} on. */
+  /**
+   * Compares a page of the keys of both moments (the second way). Returns the position of the next
+   * key, or -1 after the last. Visits no key from the position {@code end} on.
+   */
   private long mergedPage(long position, long count, long end) {
     long flushed = lastNamespaceChange();
     long last = -1;

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The history of a key: one event for each revision that wrote or deleted its metadata row, which
- * every change of the key does. The history follows the name, not the value. Where FLUSHDB or
- * SWAPDB gave the database another namespace, the walk continues in the previous namespace. Such a
- * revision is an event if the name had a value before or after it. Confined to the thread of its
- * keyspace, valid until the next write.
+ * every change of the key does. The history follows the name, not the value. FLUSHDB and SWAPDB
+ * give a database another namespace, which is the prefix of its rows. There the walk continues in
+ * the previous namespace. Such a revision is an event if the name had a value before or after it.
+ * Confined to the thread of its keyspace, valid until the next write.
  */
 public final class KeyHistory {
-  /** The most versions that one walk may read, including those of the database's mapping. */
+  /** The most versions that one walk may read. Each namespace counts as one more. */
   public static final int MAX_VERSIONS = 100_000;
 
   public static final int TOO_MANY_CHANGES = -1;
@@ -35,7 +35,10 @@ public final class KeyHistory {
   private final Past past;
   private final byte[] key;
 
-  /** The key's row in any namespace. A long name is too costly to hash again for each flush. */
+  /**
+   * The key of its row in one of the namespaces. The others are derived from it, because a long
+   * name is too costly to hash again for each flush.
+   */
   private byte @Nullable [] anyRawKey;
 
   private long maxVersions = MAX_VERSIONS;
@@ -43,7 +46,7 @@ public final class KeyHistory {
   private @Nullable HistoryEvent base;
   private long horizon = UNKNOWN;
 
-  /** The floor of the name; null if its history goes back to the common horizon. */
+  /** Where and why this key's history begins; null if it goes back as far as that of all keys. */
   private @Nullable Floor floor;
 
   /** The history of a key of the selected database. */
@@ -54,8 +57,9 @@ public final class KeyHistory {
   }
 
   /**
-   * The same for the history of a part, whose events may lie behind any number of the key's. Only a
-   * write keeps {@link #MAX_VERSIONS}, because all nodes run it, and nothing else would end it.
+   * The history of a key, for a caller that follows one field or path. Any number of the key's
+   * versions may lie between that part's events, so a read has no limit on them. A logged write
+   * keeps {@link #MAX_VERSIONS}, because no timeout can end it.
    */
   static KeyHistory forPart(Keyspace keyspace, byte[] key) {
     KeyHistory history = new KeyHistory(keyspace, key);
@@ -107,7 +111,9 @@ public final class KeyHistory {
   }
 
   /**
-   * @throws BelowFloorException if the history of the name begins later
+   * Checks that this key's own history has not been cut after a revision.
+   *
+   * @throws BelowFloorException if the key was purged, trimmed or excluded since
    */
   public void requireAskable(long revision) {
     if (revision < horizon() && floor != null) {
@@ -123,7 +129,7 @@ public final class KeyHistory {
     return excluded == null ? highest : excluded;
   }
 
-  /** The floor of the name in the last namespace that has one. */
+  /** The stored floor of the key in the newest namespace that has one. */
   private @Nullable Floor floorOfRows() {
     for (Namespaces.Span span :
         Namespaces.spans(
@@ -136,7 +142,7 @@ public final class KeyHistory {
     return null;
   }
 
-  /** Throws if the object was purged under another name that also referred to it. */
+  /** Throws if the value's element rows were purged under another name that also held the value. */
   private void requireObjectAskable(long objectId, long from, long died) {
     Floor found =
         objectId == KeyEntry.NO_OBJECT ? null : keyspace.floor(KeyLayout.objectPosition(objectId));
@@ -151,14 +157,17 @@ public final class KeyHistory {
     return new Floor(found.reason(), first, keyspace.stampOf(first));
   }
 
-  /** After a complete walk: the value before the first event, with the revision that wrote it. */
+  /**
+   * After a complete walk: the value before its oldest event, with the revision that wrote it. Null
+   * if the key was absent then.
+   */
   public @Nullable HistoryEvent base() {
     return base;
   }
 
   /**
-   * Visits the events after the first revision of a span, and keeps the value at that revision as
-   * {@link #base}. Returns false if the walk must end.
+   * Visits the events in one namespace, after its first revision, and keeps the value at that
+   * revision as {@link #base}. Returns false if the walk must end.
    */
   private boolean walkSpan(Namespaces.Span span, Predicate<HistoryEvent> visitor) {
     byte[] rawKey = rawKey(span);
@@ -168,7 +177,7 @@ public final class KeyHistory {
         if (++versionCount > maxVersions) {
           return false;
         } else if (versionCount > MAX_VERSIONS) {
-          keyspace.budget().onRow(); // The read ends when it has taken too long.
+          keyspace.budget().onRow(); // Beyond the limit, only the read's budget ends the walk.
         }
         long died = versions.died();
         requireObjectAskable(
@@ -193,8 +202,8 @@ public final class KeyHistory {
   }
 
   /**
-   * The event of the first revision of a span. Null if the name had no value either before or after
-   * it.
+   * The event of the flush or swap between two namespaces. Null if the key existed neither before
+   * nor after it.
    */
   private @Nullable HistoryEvent atBorder(Namespaces.Span older, Namespaces.Span younger) {
     long revision = younger.first();
@@ -216,16 +225,16 @@ public final class KeyHistory {
   }
 
   /**
-   * The operation of a revision that changed this key. A transaction or a script has several in one
-   * revision.
+   * The id of the command with which a revision changed this key. In a transaction or script, each
+   * key can have another one.
    */
   public int operationOf(long revision) {
     return AmendingMark.removeFrom(markedOperationOf(revision, Long.MAX_VALUE));
   }
 
   /**
-   * The same with its {@link AmendingMark}, or {@link #TOO_MANY_CHANGES} if the key is not among
-   * the revision's first changes.
+   * Like {@link #operationOf}, but with the mark for an undo ({@link AmendingMark}). Returns {@link
+   * #TOO_MANY_CHANGES} if the key is not among the revision's first {@code maxChanges} changes.
    */
   public int markedOperationOf(long revision, long maxChanges) {
     int first;
@@ -249,10 +258,13 @@ public final class KeyHistory {
         }
       }
     }
-    return first; // The database was emptied or swapped: its row comes before those of keys.
+    // The key has no change of its own, so this is a flush or a swap, which is listed first.
+    return first;
   }
 
-  /** The operation of a revision's first change; 0 if it has none. */
+  /**
+   * The id of the command that made a revision's first change; 0 if the revision changed nothing.
+   */
   public static int firstOperationOf(Keyspace keyspace, long revision) {
     try (Past.Changes changes = keyspace.past().changes(revision - 1, revision)) {
       return changes.next() ? AmendingMark.removeFrom(changes.operation()) : 0;
@@ -269,8 +281,7 @@ public final class KeyHistory {
     byte[] other = null;
     try (Past.Changes changes = past.changes(revision - 1, revision)) {
       while (changes.next()) {
-        byte[] changed = new byte[changes.key().remaining()];
-        changes.key().get(changes.key().position(), changed);
+        byte[] changed = KeyLayout.bytes(changes.key());
         if (changed[0] != KeyLayout.DIRECTORY
             || AmendingMark.removeFrom(changes.operation()) != operation
             || Arrays.equals(changed, rawKey)) {

@@ -16,7 +16,8 @@ public final class KeyPatterns {
    * a star if it looks like an id, or if its node has seen too many different parts. In the second
    * case the node forgets its literal edges, and learns their keys again below the star.
    *
-   * Parts are counted separately for each way in which they end. So random names without a
+   * A part's ending is what follows it: a strong separator such as ':', a weak one such as '-', or
+   * the end of the name. Parts are counted separately for each ending. So random names without a
    * separator do not hide the prefixes beside them.
    *
    * An id may contain weak separators, as a UUID or an e-mail address does. So a star reaches to
@@ -41,7 +42,7 @@ public final class KeyPatterns {
   private static final int WEAK = 16;
   private static final int STRONG = 32;
 
-  /** The kind of ending, and the separator, of a name's last part. */
+  /** Stands for the end of the name, both as an ending and as a separator. */
   private static final int END = 0;
 
   private static final byte[] NO_STEM = {};
@@ -61,14 +62,15 @@ public final class KeyPatterns {
   public static final class Pattern {
     private final byte[] glob;
 
-    // These two identify the edge from the parent. The edge is negative for a star.
+    // The edge from the parent. The number encodes the separator, and is negative for a star. The
+    // stem is the literal text without its trailing digits.
     private final int edge;
     private final byte[] stem;
 
     private final int ending;
     private final List<Pattern> children = new ArrayList<>(0);
 
-    /** A bit for each ending whose parts are all stars. */
+    /** A bit for each ending. If it is set, every child part with that ending becomes a star. */
     private int varyingEndings;
 
     private byte @Nullable [] example;
@@ -104,14 +106,17 @@ public final class KeyPatterns {
     }
   }
 
-  /** Stands for all names. No name has it as its own pattern. */
+  /**
+   * The pattern {@code *}. {@link #of} never returns this object, so it can stand for "all other
+   * keys".
+   */
   public final Pattern any = new Pattern(new byte[] {'*'}, -1, NO_STEM, END);
 
   private final Pattern root = new Pattern(new byte[0], 0, NO_STEM, STRONG);
   private int nodeCount;
-  private boolean isFixed;
+  private boolean isFrozen;
 
-  /** The pattern that matches only this text. */
+  /** Escapes a text, so that as a glob it matches only itself. */
   public static byte[] globOf(byte[] text) {
     ByteArrayOutputStream glob = new ByteArrayOutputStream();
     for (byte each : text) {
@@ -123,12 +128,12 @@ public final class KeyPatterns {
     return glob.toByteArray();
   }
 
-  /** From now on, a name always gets the same pattern. */
-  public void fix() {
-    isFixed = true;
+  /** Stops the patterns from widening, so that from now on a name always gets the same one. */
+  public void freeze() {
+    isFrozen = true;
   }
 
-  /** Finds the pattern of a name, and learns from the name unless the patterns are fixed. */
+  /** Finds the pattern of a name. Unless the patterns are frozen, it may also widen them. */
   public Pattern of(byte[] name) {
     int length = Math.min(name.length, MAX_NAME_BYTES);
     Pattern node = root;
@@ -191,7 +196,10 @@ public final class KeyPatterns {
     return add(parent, new byte[] {'*'}, NO_STEM, separator, -1 - separator);
   }
 
-  /** Returns null if the part must be a star after all. */
+  /**
+   * Finds or adds the child for a literal part. Returns null if the node has too many literals, or
+   * the trie is full, so that the part must be a star.
+   */
   private @Nullable Pattern literal(Pattern parent, byte[] name, int start, int end, int ending) {
     // A number at the end varies, as in user17. A version such as v2 does not.
     int stem = end;
@@ -215,7 +223,7 @@ public final class KeyPatterns {
     long siblings =
         parent.children.stream().filter(each -> each.edge >= 0 && each.ending == ending).count();
     if (siblings >= (parent == root ? MAX_FIRST_LITERALS : MAX_LITERALS)) {
-      if (!isFixed) {
+      if (!isFrozen) {
         replaceLiterals(parent, ending);
       }
       return null;
@@ -242,7 +250,7 @@ public final class KeyPatterns {
   }
 
   private void replaceLiterals(Pattern node, int ending) {
-    // Where ids vary, a few of them may contain a weak separator.
+    // Below the root, parts with a weak separator become stars too: they may be the start of an id.
     node.varyingEndings |= bitOf(ending) | (node == root ? 0 : bitOf(WEAK));
     List<Pattern> replaced =
         node.children.stream()

@@ -14,8 +14,8 @@ import heartwood.storage.Row;
 import java.util.List;
 
 /**
- * Decides whether a key has changed, for conditions. Confined to the thread of its keyspace, valid
- * within one command.
+ * Decides whether a key has changed, for WATCH and other conditional writes. Confined to the thread
+ * of its keyspace, valid within one command.
  *
  * <p>WATCH takes a <i>mark</i> of the key. EXEC carries it into the log, where every node checks
  * it.
@@ -28,14 +28,16 @@ import java.util.List;
  * </pre>
  */
 public final class KeyWatch {
-  /** The mark of a key that has changed already. It never holds. */
+  /** The mark of a key that has changed already. {@link #holds} is always false for it. */
   public static final long CHANGED = -1;
 
   private static final long ABSENT = -2;
   private static final long EXPIRED_FIELDS = 1L << 62;
 
-  /** The cost of a key's history in rows, for each namespace that its database had. */
-  private static final int ROWS_A_NAMESPACE = 5;
+  /**
+   * What a look at a key's history costs the budget, in rows, for each flush or swap in between.
+   */
+  private static final int ROWS_PER_NAMESPACE = 5;
 
   private final Keyspace keyspace;
   private final int database;
@@ -52,14 +54,17 @@ public final class KeyWatch {
     this.entry = keyspace.find(database, key);
   }
 
-  /** One mark for a key that was watched twice. */
+  /**
+   * Combines the marks of a key that was watched twice. It is {@link #CHANGED} if the key has
+   * changed in between.
+   */
   public static long combine(long earlier, long later) {
     return earlier == later || (earlier <= ABSENT && later <= ABSENT) ? earlier : CHANGED;
   }
 
   /**
-   * The revision of the key's last change, or 0 if it is absent. The expiry of a field has no
-   * revision before its sweep, so the current one stands in for it.
+   * The revision of the key's last change, or 0 if it is absent. If a field has expired but is
+   * still stored, that change has no revision yet, so this returns the current one.
    */
   public long revision() {
     long state = state();
@@ -109,7 +114,7 @@ public final class KeyWatch {
       return false;
     }
     List<Namespaces.Span> spans = Namespaces.spans(keyspace.past(), database, revision, last);
-    keyspace.budget().willVisit((long) ROWS_A_NAMESPACE * spans.size());
+    keyspace.budget().willVisit((long) ROWS_PER_NAMESPACE * spans.size());
     byte[] anyRawKey = keyspace.layout().metadataKey(0, entry.key); // Hashes a long name only once.
     return spans.stream().allMatch(span -> isUnwrittenIn(span, anyRawKey, revision));
   }
@@ -120,7 +125,7 @@ public final class KeyWatch {
     if (floor != null && floor.revision() > since) {
       return false;
     }
-    // The revision that ends a span may have written the key first.
+    // The revision of a flush or swap may have written the key before it flushed.
     long to = Math.min(span.last() + 1, keyspace.lastRevision());
     long firstMillis = keyspace.stampOf(span.first());
     try (Past.Versions newest = keyspace.past().versions(rawKey, span.first(), to)) {

@@ -19,7 +19,8 @@ public final class LaterWrites {
   public static boolean exist(Keyspace keyspace, byte[] key, long revision) {
     KeyHistory history = new KeyHistory(keyspace, key);
     if (history.horizon() > revision) {
-      // Its history is unknown.
+      // History does not reach back that far, so only the current row can show that it is
+      // unchanged.
       return !keyspace.has(Feature.ONLY_CLIENTS_WRITE) || !isUntouched(keyspace, key, revision);
     }
     List<HistoryEvent> events = new ArrayList<>();
@@ -67,7 +68,7 @@ public final class LaterWrites {
         && KeyHistory.firstOperationOf(keyspace, event.revision()) == ExpirySweep.OPERATION;
   }
 
-  /** Whether a key still has the row that it had at a revision. */
+  /** Whether the key exists, and was neither written, flushed nor swapped after a revision. */
   private static boolean isUntouched(Keyspace keyspace, byte[] key, long revision) {
     KeyEntry entry = keyspace.find(key);
     return entry.exists()

@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * history. Confined to the thread of its keyspaces, valid until the next write.
  *
  * <p>The old rows of these keys exist on some nodes only. So the result depends only on what all
- * nodes share: the list of changes, the floors, the exclusions, and the latest rows. Those include
- * the rows of a flushed namespace. Of those that a sweep has freed, {@link FreedKeys} has a few
- * names, and the patterns of the rest.
+ * nodes share: the list of changes, each key's oldest readable revision (its floor), the patterns
+ * of keys without history, and the latest rows. Those include the rows of flushed keys. Of those
+ * that the background sweep has freed, {@link FreedKeys} has a few names, and the patterns of the
+ * rest.
  *
  * <p>A deleted key's name of over 400 bytes is truncated, and always listed. If a flush removed
  * keys without history, a page may list only a few of them, and their pattern for the rest.
@@ -44,11 +45,13 @@ public final class MissingKeys {
    *
    * @param name only the first 400 bytes, if a longer key no longer exists
    * @param isWhole whether the name is complete
-   * @param rest null for a key. Otherwise this stands for flushed keys that match this pattern, and
-   *     whose names are gone
+   * @param rest null for a single key. Otherwise the record stands for all flushed keys that match
+   *     this pattern and whose names are gone
    */
   public record Key(byte[] name, boolean isWhole, FloorReason reason, @Nullable GlobPattern rest) {
-    /** Follows the pattern in the name that stands for its keys. */
+    /**
+     * Is appended to the pattern in the name of such a record, as in {@code page:* (more keys)}.
+     */
     public static final String REST_SUFFIX = " (more keys)";
 
     public Key(byte[] name, boolean isWhole, FloorReason reason) {
@@ -65,7 +68,7 @@ public final class MissingKeys {
   @FunctionalInterface
   public interface Visitor {
     /**
-     * @param revision one that changed the key; 0 if a flush or swap did
+     * @param revision a revision that changed the key; 0 if a flush or swap did
      */
     boolean key(Key key, long revision);
   }
@@ -87,7 +90,10 @@ public final class MissingKeys {
     return moments.get(0).guard() != null || moments.get(1).guard() != null;
   }
 
-  /** Visits the key of a metadata row, if it lacks history. Returns whether the page has room. */
+  /**
+   * Visits the key with this metadata row, if it lacks history. Returns false if the page should
+   * end.
+   */
   boolean offer(byte[] rawKey, long revision) {
     Key key = mayExist() ? find(rawKey) : null;
     return key == null || visitor.key(key, revision);
@@ -101,7 +107,8 @@ public final class MissingKeys {
     int firstNamespace = KeyDiff.namespaceOf(moments.get(0));
     int secondNamespace = KeyDiff.namespaceOf(moments.get(1));
     long end = scan(firstNamespace, position, count);
-    // A flush begins a namespace, so the list of changes has all its keys. A swap does not.
+    // A flush gives the database a new, empty namespace, so the list of changes has all keys of the
+    // second moment. After a swap, it does not.
     Databases before = moments.get(0).databases();
     boolean isSwapped =
         IntStream.range(0, before.count())
@@ -133,7 +140,10 @@ public final class MissingKeys {
     }
   }
 
-  /** A purge may have deleted a key's row, but its floor has the name too. */
+  /**
+   * Scans the rows of a namespace, and also its floors: a purge may have deleted a key's row, but
+   * the floor still has its name.
+   */
   private long scan(int namespace, long position, long count) {
     addFreed(namespace, position);
     byte[] from = KeyScan.rawPosition(namespace, position);
@@ -189,7 +199,10 @@ public final class MissingKeys {
     return null;
   }
 
-  /** A long name is only in its row. Null if all nodes share no such row. */
+  /**
+   * The key's name. A long name is stored only in the key's row, so this is null unless every node
+   * has that row.
+   */
   private byte @Nullable [] nameOf(byte[] rawKey) {
     if (!KeyLayout.isHashed(rawKey.length, KeyLayout.DIRECTORY_HEAD)) {
       return KeyLayout.tail(ByteBuffer.wrap(rawKey), KeyLayout.DIRECTORY_HEAD);

@@ -29,7 +29,10 @@ final class MomentRows implements AutoCloseable {
     advance();
   }
 
-  /** Moves to the next row that is not hidden: other nodes may have deleted hidden rows. */
+  /**
+   * Moves to the next key whose history reaches back to the moment. Other nodes may have deleted
+   * the rows of the other keys.
+   */
   void advance() {
     MomentGuard guard = keyspace.guard();
     do {
@@ -37,7 +40,7 @@ final class MomentRows implements AutoCloseable {
     } while (isOnRow && guard != null && guard.hides(cursor.key(), cursor.value()));
   }
 
-  /** Whether the walk has not ended. */
+  /** False after the last row. */
   boolean isOnRow() {
     return isOnRow;
   }

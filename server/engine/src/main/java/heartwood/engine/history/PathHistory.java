@@ -20,10 +20,12 @@ public final class PathHistory {
   private final boolean hasValues;
   private final Predicate<HistoryEvent> visitor;
 
-  /** The part in the oldest version that was read so far. */
+  /**
+   * The path's value in the oldest version so far. It is an event if the next older one differs.
+   */
   private @Nullable HistoryEvent newer;
 
-  private boolean goesOn = true;
+  private boolean continues = true;
 
   /**
    * @param hasValues whether events include values, which may be large
@@ -51,7 +53,7 @@ public final class PathHistory {
       return false;
     }
     HistoryEvent base = keyHistory.base();
-    if (goesOn) {
+    if (continues) {
       long seen = Math.max(keyHistory.horizon(), from - 1);
       take(base == null ? HistoryEvent.absence(seen) : partOf(base, seen));
     }
@@ -60,23 +62,28 @@ public final class PathHistory {
 
   /** Like {@link KeyHistory#base}, but with the value of the path. */
   public @Nullable HistoryEvent base() {
-    return goesOn && newer != null && newer.type() != null ? newer : null;
+    return continues && newer != null && newer.type() != null ? newer : null;
   }
 
   private boolean take(HistoryEvent older) {
     if (newer != null) {
       boolean wasThere = older.isThereAt(keyspace.stampOf(newer.revision()));
       boolean isSame = Arrays.equals(newer.value(), wasThere ? older.value() : null);
-      // The expiry of a key may have been set after the path's last event, so its end is an event.
+      // A key's end is an event even if it had expired, because its expiry may have been set after
+      // the path's last event.
       if (!isSame || (newer.value() == null && older.value() != null)) {
-        goesOn = visitor.test(hasValues ? newer : newer.withValue(null));
+        continues = visitor.test(hasValues ? newer : newer.withValue(null));
       }
     }
     newer = older;
-    return goesOn;
+    return continues;
   }
 
-  /** An event of the key as one of the path. The key is read at a revision that still has it. */
+  /**
+   * Turns an event of the key into one of the path.
+   *
+   * @param revision a readable revision at which the key has the event's value
+   */
   private HistoryEvent partOf(HistoryEvent event, long revision) {
     byte[] part = null;
     if (event.type() == type) {

@@ -34,7 +34,10 @@ public final class Pins {
 
   private static final long NO_JOB = 0;
 
-  /** How long after its retention a moment is kept for a user that is no administrator. */
+  /**
+   * The pin of a user who is not an administrator keeps its moment at most this long beyond
+   * history-retention.
+   */
   public static final long MAX_EXTRA_MILLIS = 7 * 86_400_000L;
 
   private static final byte FORMAT = 1;
@@ -46,7 +49,10 @@ public final class Pins {
    * @param isAdmin whether the user was an administrator when it made the pin
    */
   public record Owner(int user, boolean isAdmin) {
-    /** No user has this number. Its pin gives way to the disks, and also to max-data-bytes. */
+    /**
+     * The owner of {@code #restored-history}, with a number that no user has. Its pin is ignored
+     * when a disk or max-data-bytes needs the space.
+     */
     public static final Owner RESTORE = new Owner(-2, false);
   }
 
@@ -59,7 +65,7 @@ public final class Pins {
    */
   public record Pin(
       String name, long revision, long stampMillis, long expiry, @Nullable Owner owner, long job) {
-    /** A pin that is no hold. */
+    /** A user's pin, which is not the hold of an undo. */
     public Pin(String name, long revision, long stampMillis, long expiry, @Nullable Owner owner) {
       this(name, revision, stampMillis, expiry, owner, NO_JOB);
     }
@@ -77,7 +83,7 @@ public final class Pins {
       return Owner.RESTORE.equals(owner);
     }
 
-    /** Whether the pin keeps its moment whatever the settings of history say. */
+    /** Whether the pin keeps its moment regardless of history-retention and history-max-bytes. */
     public boolean isUnbounded() {
       return owner == null || owner.isAdmin() || isHold();
     }
@@ -89,12 +95,12 @@ public final class Pins {
     this.keyspace = keyspace;
   }
 
-  /** The pins that have not expired, by name. */
+  /** The pins and holds that have not expired, ordered by name. */
   public List<Pin> all() {
     return all(keyspace.reads(), keyspace.context().stampMillis());
   }
 
-  /** The same without the holds. */
+  /** Like {@link #all()}, but without the holds. */
   public List<Pin> ofUsers() {
     return all().stream().filter(pin -> !pin.isHold()).toList();
   }
@@ -150,7 +156,7 @@ public final class Pins {
     }
   }
 
-  /** The pins that have not expired at a stamp. */
+  /** The pins and holds that have not expired at this time. */
   public static List<Pin> all(ReadTxn txn, long stampMillis) {
     List<Pin> pins = new ArrayList<>();
     byte[] from = KeyLayout.metaKey(KeyLayout.META_PIN);
@@ -165,7 +171,7 @@ public final class Pins {
     return pins;
   }
 
-  /** The holds that have not expired at a stamp, the oldest moment first. */
+  /** The holds that have not expired at this time, the oldest moment first. */
   public static List<Pin> holds(ReadTxn txn, long stampMillis) {
     return all(txn, stampMillis).stream()
         .filter(Pin::isHold)

@@ -9,11 +9,12 @@ import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 
 /**
- * The revision of the last purge in each hash slot. Older stored replies and entries of the slow
- * log may hold a purged value. Slots keep the table small, and free of the purged names. Stateless.
+ * Stores the revision of the last purge in each hash slot. A reply that ONCE stored before that, or
+ * an entry of the slow log, may hold a purged value. Slots keep the table small, and free of the
+ * purged names. Stateless.
  */
 public final class PurgedSlots {
-  /** Stands for all slots. */
+  /** The slot number under which the last purge of any slot is stored. */
   public static final int ANY = Slots.COUNT;
 
   private PurgedSlots() {}
@@ -31,7 +32,7 @@ public final class PurgedSlots {
     return lastPurge(txn, slot) > revision;
   }
 
-  /** Its revision, or 0. */
+  /** The revision of the slot's last purge, or 0 if it had none. */
   public static long lastPurge(ReadTxn txn, int slot) {
     Row row = txn.get(KeyLayout.purgedSlotKey(slot));
     return row == null ? 0 : row.value().slice().getLong();

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A type whose values are sequences, which an undo can join: see {@code QueueMerge}. */
+/**
+ * A type whose values are sequences, as lists are. REQUEUE can put a deleted value's elements back
+ * beside newer ones: see {@code QueueMerge}.
+ */
 public interface QueueType extends KeyType {
   /**
    * Visits the elements from an index on, while the visitor returns true. Each is valid during its
@@ -15,7 +18,10 @@ public interface QueueType extends KeyType {
    */
   void forEachFrom(Keyspace keyspace, KeyEntry entry, long index, Predicate<ByteBuffer> visitor);
 
-  /** Adds elements at an end, one after the other. The entry may be absent, or a draft. */
+  /**
+   * Adds elements at one end, one after the other. The entry may be that of an absent key, or a
+   * copy that an undo is still building.
+   */
   void push(Keyspace keyspace, KeyEntry entry, boolean isLeft, List<ByteBuffer> elements);
 
   /** Removes elements at an end. */

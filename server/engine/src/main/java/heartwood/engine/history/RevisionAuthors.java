@@ -18,7 +18,7 @@ public final class RevisionAuthors {
   private final Keyspace present;
   private final Map<Integer, Author> known = new HashMap<>();
 
-  // Most changes have the author of the one before.
+  // Caches the last lookup, because most changes have the author of the one before.
   private int lastNumber = Past.NO_AUTHOR;
   private @Nullable Author last;
 

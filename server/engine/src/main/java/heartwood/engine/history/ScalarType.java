@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * and about that of what history shows.
  */
 public interface ScalarType extends KeyType {
-  /** A copy of the value, if that needs no further row; otherwise null. */
+  /** A copy of the value if it is stored in the key's own row; otherwise null. */
   byte @Nullable [] inlineBytesOf(KeyEntry entry);
 
   /** A copy of the value. It is empty if the key does not exist. */

@@ -66,7 +66,7 @@ public final class StoredNames {
     int visited = 0;
 
     for (byte[] rawKey : rawKeys) {
-      // A cursor must not show a name that the user may not read.
+      // The cursor ends before the name, which the user may have no right to read.
       byte[] position = Arrays.copyOf(rawKey, KeyLayout.DIRECTORY_HEAD);
       if (visited++ >= count && Arrays.compareUnsigned(position, from) > 0) {
         return position;
@@ -77,7 +77,10 @@ public final class StoredNames {
     return end;
   }
 
-  /** A long name is only in the row. */
+  /**
+   * Visits the name of a raw key. A long name must be read from a current or an old version of the
+   * row.
+   */
   private void visit(byte[] rawKey, Consumer<byte[]> visitor) {
     Row row = keyspace.reads().get(rawKey);
     if (row != null) {

@@ -14,38 +14,48 @@ public interface TreeType extends ScalarType {
   /** Opens a key that has this type or is absent. */
   Tree tree(Keyspace keyspace, KeyEntry entry);
 
-  /** Parses a client's path. The keyspace pays for all work of the result. */
+  /** Parses a client's path. All work of the selector counts against this keyspace's budget. */
   Selector selector(Keyspace keyspace, byte[] path);
 
   /**
-   * A pattern for each name in a client's path. Empty for the root, and for a path that has other
-   * steps than names and stars.
+   * A pattern for each step of a client's path, such as {@code items}, {@code *} and {@code price}
+   * for {@code $.items.*.price}. Empty for the root, and for a path that has other steps than names
+   * and stars.
    */
   List<GlobPattern> stepsOf(Keyspace keyspace, byte[] path);
 
   /** A path that leads through these members, as a report of conflicts shows it. */
   byte[] pathOf(List<byte[]> names);
 
-  /** Reads a part of values. */
+  /** Reads one path from the values of this type. */
   @FunctionalInterface
   interface Selector {
-    /** The part as HISTORY shows it; null if the value has none. The key has this type. */
+    /**
+     * The value at the path as HISTORY shows it, or null if nothing matches. The key must have this
+     * type.
+     */
     byte @Nullable [] select(Keyspace then, KeyEntry entry);
   }
 
-  /** What a value has at a path. A branch has members, and a leaf is merged as a whole. */
+  /**
+   * What a value has at a path. A branch has named members, as a JSON object does. Anything else is
+   * a leaf, and is merged as a whole.
+   */
   enum Shape {
     ABSENT,
     LEAF,
     BRANCH
   }
 
-  /** Hears of each path whose shape or leaf differs, but not of the members of a lost branch. */
+  /**
+   * Receives each path whose shape or leaf differs, but not the members of a branch that is gone.
+   */
   @FunctionalInterface
   interface Changes {
     /**
-     * @param path valid during the call
-     * @param mayAmend whether any command may have built the new leaf from the old one
+     * @param path valid only during the call
+     * @param mayAmend whether the new leaf may contain parts of the old one, whatever the command
+     *     was, as an array does when one of its elements is set
      */
     void onChange(List<byte[]> path, Shape older, boolean mayAmend);
   }
@@ -60,19 +70,24 @@ public interface TreeType extends ScalarType {
     /** Null if the path has no integer of up to 18 digits. */
     @Nullable Long integerAt(List<byte[]> path);
 
-    /** Compares two leaves. */
+    /** Whether both trees have equal leaves at a path. */
     boolean isSameLeaf(List<byte[]> path, Tree other);
 
-    /** What exists at a path, as a report of conflicts shows it. */
+    /** The value at a path, as a report of conflicts shows it. It must exist. */
     byte[] shown(List<byte[]> path);
 
-    /** Returns about how many bytes it has read. */
+    /**
+     * Reports the differences from an older value, and returns about how many bytes it has read.
+     */
     long changesSince(Tree older, Changes changes);
 
-    /** Gives a path what the source has there, or removes it. Its parent must be a branch. */
+    /**
+     * Sets a path to the source's value there, or removes it if the source has none. Its parent
+     * must be a branch.
+     */
     void copy(List<byte[]> path, Tree source);
 
-    /** Gives a path a branch without members. Its parent must be a branch. */
+    /** Sets a path to an empty branch. Its parent must be a branch. */
     void putBranch(List<byte[]> path);
 
     /** Replaces a leaf with an integer. */

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pin of an unfinished undo, as messages describe it. Immutable.
  *
- * <p>An undo writes as much as it reads, so near max-data-bytes its own pages would push its moment
- * out of the history. A hold prevents that. It never gives way to the quota, because raising the
- * quota loses nothing. It does give way to a full disk: see {@link DiskLimit#FULL}.
+ * <p>An undo writes as much as it reads, so near max-data-bytes its own writes would push the old
+ * values that it needs out of the history. A hold prevents that. It stays even if the data exceeds
+ * max-data-bytes, because raising that limit loses nothing. It does end on a full disk: see {@link
+ * DiskLimit#FULL}.
  *
  * <p>If there are more than 64 holds, those of the oldest moments stay.
  *
@@ -40,10 +41,12 @@ public record UndoHold(String name, long expiry) {
   private static final String PART = "-part-";
 
   /**
-   * The name of the hold for the pages of a pattern. The first and the last page share it. An undo
-   * of fewer keys or writes has another name, or its end would remove the hold of the whole.
+   * The name of an undo's hold, such as {@code undo-48213-db0}. All pages of the undo get the same
+   * one. An undo of fewer keys or writes gets another name, or its end would remove the hold of the
+   * wider undo.
    *
-   * @param options the words after the moment. Only the restrictions matter, in any order
+   * @param options the command's arguments after the moment. Only the restrictions matter, in any
+   *     order
    */
   public static String nameOf(long revision, int database, byte[] pattern, List<byte[]> options) {
     int part = 0;
@@ -78,7 +81,10 @@ public record UndoHold(String name, long expiry) {
         .toList();
   }
 
-  /** Leaves out the holds that have expired. Log time stands still while nothing is written. */
+  /**
+   * Leaves out the holds that have expired by the node's clock. The log's own time stands still
+   * while nothing is written.
+   */
   public static List<UndoHold> liveAt(List<UndoHold> holds, long nowMillis) {
     return holds.stream().filter(hold -> hold.expiry > nowMillis).toList();
   }
@@ -88,12 +94,15 @@ public record UndoHold(String name, long expiry) {
     return OVER_QUOTA + (holds.isEmpty() ? "" : ". " + describe(holds) + " " + quotaRemedy(holds));
   }
 
-  /** What to do if at least one hold keeps the data above max-data-bytes. */
+  /**
+   * The advice for an operator whose holds keep the data above max-data-bytes. There must be a
+   * hold.
+   */
   public static String quotaRemedy(List<UndoHold> holds) {
     return "Raise max-data-bytes and finish the undo, or " + howToRelease(holds);
   }
 
-  /** A sentence about at least one hold. */
+  /** A sentence that says until when the holds last. There must be a hold. */
   public static String describe(List<UndoHold> holds) {
     long expiry = holds.stream().mapToLong(UndoHold::expiry).max().orElseThrow();
     return "An unfinished undo holds its history until "
@@ -101,7 +110,7 @@ public record UndoHold(String name, long expiry) {
         + ".";
   }
 
-  /** The end of a sentence about at least one hold. */
+  /** The end of a sentence that says how to release the holds. There must be a hold. */
   public static String howToRelease(List<UndoHold> holds) {
     return "give it up with TIMELINE UNPIN "
         + holds.get(0).name

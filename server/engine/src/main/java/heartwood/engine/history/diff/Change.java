@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One step from a key's old value to its new one. The steps of a diff apply in order. Immutable.
  *
+ * @param kind what has changed, such as {@code field} or {@code expiry}
  * @param name which field, member, index or the like; null if the key has only one of this kind
- * @param part which part of what is named, such as a field of a stream's entry
+ * @param part a part of what is named, such as a field of a stream's entry
  * @param before null if it was added
  * @param after null if it was removed
- * @param isCut whether one of the four has only its first bytes
+ * @param isCut whether the name, the part or a value has only its first bytes
  */
 public record Change(
     String kind,

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  *   in hexadecimal:   checksum 4 │ varint 2 × number, + 1 if single │ each position: varint length │ bytes
  * </pre>
  *
- * @param number of the change in the revision, as in the ids of the feed
+ * @param number the number of the change within its revision, as in the ids of the feed
  * @param isSingle whether the pages end with that change
- * @param positions within that change: see {@link DiffPage}
+ * @param positions where the page begins within that change: see {@link DiffPage}
  */
 public record DiffCursor(long number, boolean isSingle, List<byte[]> positions) {
-  /** The text before the first page and after the last. */
+  /** The cursor that requests the first page, and that follows the last. */
   public static final String NONE = "0";
 
   private static final int MAX_LENGTH = 16 << 10;

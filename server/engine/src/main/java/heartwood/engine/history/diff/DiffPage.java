@@ -23,19 +23,22 @@ public final class DiffPage {
   /** The length at which TIMELINE SHOW and the feed cut a name or a value. */
   public static final int MAX_VALUE_BYTES = 1 << 20;
 
-  /** The work of reading a row. Comparing a short element in memory is 1. */
+  /**
+   * The cost of reading a row, in the units of {@link #spend}. Comparing a short element in memory
+   * costs 1.
+   */
   public static final int ROW_WORK = 10;
 
   private static final int MAX_BYTES = 1 << 20;
   private static final int MIN_WORK = 10_000;
-  private static final int WORK_A_CHANGE = 50;
-  private static final int BYTES_A_WORK = 256;
+  private static final int WORK_PER_CHANGE = 50;
+  private static final int BYTES_PER_WORK = 256;
 
   private final int maxChanges;
   private final int maxValueBytes;
   private final LongConsumer onWork;
 
-  /** The positions of the loops, the outermost first: where this page begins, and where it ends. */
+  /** The positions of the loops at which this page begins, the outermost loop first. */
   private final Deque<byte[]> start;
 
   private final Deque<byte[]> end = new ArrayDeque<>();
@@ -45,14 +48,14 @@ public final class DiffPage {
   private long bytes;
   private long work;
 
-  /** A first page. It may get a few more changes than {@code maxChanges}. */
+  /** Creates a first page. It may get a few more changes than {@code maxChanges}. */
   public DiffPage(int maxChanges, int maxValueBytes) {
     this(maxChanges, maxValueBytes, List.of(), work -> {});
   }
 
   /**
-   * @param start the {@link #end} of the page before
-   * @param onWork gets the work so far, and may throw
+   * @param start the {@link #end} of the previous page
+   * @param onWork is called with the total work after each step, and may throw
    */
   public DiffPage(int maxChanges, int maxValueBytes, List<byte[]> start, LongConsumer onWork) {
     this.maxChanges = maxChanges;
@@ -76,7 +79,9 @@ public final class DiffPage {
     return work;
   }
 
-  /** Adds a change unless both values are equal. Returns true, as a complete step does. */
+  /**
+   * Adds a change unless both values are equal. Always returns true, so that a call can end a step.
+   */
   public boolean add(
       String kind,
       @Nullable ByteBuffer name,
@@ -124,16 +129,19 @@ public final class DiffPage {
   }
 
   public void spendOnBytes(long compared) {
-    spend(1 + compared / BYTES_A_WORK);
+    spend(1 + compared / BYTES_PER_WORK);
   }
 
   boolean isFull() {
     return count >= maxChanges
         || bytes >= MAX_BYTES
-        || work >= Math.max(MIN_WORK, (long) WORK_A_CHANGE * maxChanges);
+        || work >= Math.max(MIN_WORK, (long) WORK_PER_CHANGE * maxChanges);
   }
 
-  /** Runs steps, from the one that the page before did not complete. */
+  /**
+   * Runs the steps in order, beginning with the one that the previous page did not complete.
+   * Returns whether all are complete.
+   */
   public boolean inOrder(BooleanSupplier... steps) {
     for (long i = resumeNumber(); i < steps.length; i++) {
       if (!steps[(int) i].getAsBoolean()) {
@@ -143,7 +151,10 @@ public final class DiffPage {
     return true;
   }
 
-  /** Runs a step for each {@code from <= i < to}, while the page is not full. */
+  /**
+   * Runs a step for each {@code from <= i < to}, beginning where the previous page stopped. Returns
+   * false if the page was full before the end.
+   */
   public boolean forEach(long from, long to, LongPredicate step) {
     for (long i = Math.max(from, resumeNumber()); i < to; i++) {
       if (isFull() || !step.test(i)) {
@@ -154,7 +165,10 @@ public final class DiffPage {
     return true;
   }
 
-  /** The position of the loop that begins now; empty if it begins at its start. */
+  /**
+   * Takes the position at which the calling loop stopped on the previous page. It is empty if the
+   * loop begins at its start.
+   */
   byte[] resume() {
     return start.isEmpty() ? new byte[0] : start.removeFirst();
   }
@@ -167,12 +181,17 @@ public final class DiffPage {
     return Math.max(0, number);
   }
 
-  /** Drops the inner positions, because the key that they belong to can no longer be read. */
+  /**
+   * Drops the remaining positions of the previous page. A loop calls it when it moves on from the
+   * element where that page stopped, because they do not apply to other elements.
+   */
   void forgetStart() {
     start.clear();
   }
 
-  /** Returns false, as an incomplete step does. */
+  /**
+   * Records where the calling loop must continue. Always returns false, which means "incomplete".
+   */
   boolean stopAt(byte[] position) {
     end.addFirst(position);
     return false;

@@ -9,10 +9,10 @@ public interface DiffType extends KeyType {
   boolean diff(ValuePair values, DiffPage page);
 
   /**
-   * Whether a revision has replaced a value within its object: see {@link
-   * heartwood.engine.keyspace.Rewrites}.
+   * Whether a revision has replaced the whole value but kept its object id, so that it is not an
+   * edit: see {@link heartwood.engine.keyspace.Rewrites}.
    *
-   * @param entry the value at that revision, which has an object
+   * @param entry the value at that revision, which must have an object id
    */
   default boolean isRewrittenIn(KeyEntry entry, long revision) {
     return false;

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * deletes or overwrites it, and the changes of successive revisions fit together.
  */
 public final class KeyChange {
-  /** A key's metadata row in a view of history, in which nothing has expired. */
+  /**
+   * Where to read one side of the comparison: a key's metadata row, in a view of the past in which
+   * nothing counts as expired.
+   */
   record Place(Keyspace view, byte[] rawKey) {
     @Nullable Row row() {
       return view.reads().get(rawKey);
@@ -37,7 +40,8 @@ public final class KeyChange {
       if (reason != null) {
         return reason;
       } else if (isTruncated(key)) {
-        return FloorReason.EXCLUDED; // The pattern matches only the whole name.
+        // Without the whole name, the patterns of keys without history cannot be tested.
+        return FloorReason.EXCLUDED;
       }
       return guard != null && guard.hasPurgedRemains(open(key)) ? FloorReason.PURGED : null;
     }
@@ -67,7 +71,7 @@ public final class KeyChange {
   private final @Nullable List<byte[]> marks;
 
   /**
-   * @param revision above the horizon
+   * @param revision must be above the horizon, so that the state before it can be read
    */
   public KeyChange(Keyspace present, long revision, byte[] key, byte[] rawKey) {
     this(
@@ -96,14 +100,20 @@ public final class KeyChange {
     marks = hasMarks ? Footprints.read(after.view.present(), requireNonNull(after.row())) : null;
   }
 
-  /** The page bounds the work in this view. */
+  /**
+   * A view of a revision, without a limit on its rows, because the {@link DiffPage} bounds the
+   * work.
+   */
   static Keyspace viewAt(Keyspace present, long revision) {
     Keyspace view = present.at(revision, 0);
     view.budget().limitRows(Long.MAX_VALUE);
     return view;
   }
 
-  /** Why history does not have both values; null if it does. Without them there are no changes. */
+  /**
+   * Why history lacks the old or the new value; null if it has both. If one is missing, the diff is
+   * empty.
+   */
   public @Nullable FloorReason unknown() {
     return unknown;
   }
@@ -124,8 +134,8 @@ public final class KeyChange {
   }
 
   /**
-   * Whether a page may be too slow for the apply thread. A scan steps over the members of other
-   * revisions, which the page cannot count. The answer differs between nodes.
+   * Whether a page may be too slow for the apply thread. A scan of the past also steps over the
+   * rows of other revisions, which the page cannot count. The answer differs between nodes.
    */
   public boolean mayScanLong() {
     return unknown == null && marks == null && (hasManyRows(was) || hasManyRows(is));
@@ -155,7 +165,10 @@ public final class KeyChange {
         () -> diff(absent, is, page));
   }
 
-  /** A reader may have dropped such a value, so the changes must not build on it. */
+  /**
+   * Whether the old value had expired when the revision ran. A reader may have dropped such a
+   * value, so the changes must not build on it.
+   */
   private boolean hadExpired() {
     return was.goneAt() != KeyEntry.NO_EXPIRY
         && was.goneAt() <= after.view.present().stampOf(revision);

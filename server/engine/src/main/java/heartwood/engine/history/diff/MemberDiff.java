@@ -13,11 +13,17 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Compares two hashes, sets or sorted sets, each of which may be packed or in rows. */
+/**
+ * Compares two hashes, sets or sorted sets. Each may be packed into its key's row, or have a row
+ * for each member.
+ */
 public final class MemberDiff {
   private record Member(byte[] name, ByteBuffer value, long expiry) {}
 
-  /** The members of one value, by the ids that their rows have or would have. */
+  /**
+   * The members of one value, by id. An id is the end of the key that a member's row has, or would
+   * have if the value were not packed.
+   */
   private static final class Members {
     private final MemberType type;
     private final RowRange rows;
@@ -47,7 +53,10 @@ public final class MemberDiff {
           : packed.get(ByteBuffer.wrap(id));
     }
 
-    /** Has the packed members visited, unless the other value has packed the same. */
+    /**
+     * Adds the ids of the packed members, except those that are packed and equal in the other
+     * value.
+     */
     void includeIn(RowPairs pairs, Members other) {
       packed.forEach(
           (id, member) -> {

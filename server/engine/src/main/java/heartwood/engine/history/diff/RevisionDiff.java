@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One page of what a revision changed, in all databases.
  *
- * <p>A flush or a swap gives a database another namespace. Its changes lead from the old namespace
- * to the new one, as both were before the revision. The keys that the revision wrote follow.
+ * <p>A flush or a swap gives a database another namespace, which is the prefix of its keys' rows.
+ * Such a change is shown as the difference between the old namespace and the new one, as both were
+ * before the revision. The keys that the revision wrote follow.
  */
 public final class RevisionDiff {
   /**
@@ -45,7 +46,10 @@ public final class RevisionDiff {
     boolean shows(int database, byte[] key);
   }
 
-  /** A key's slot and hash. A cursor must not reveal a name that its user may not read. */
+  /**
+   * A cursor has only this much of a row's id: the key's slot and hash. It must not reveal a name
+   * that its user may not read.
+   */
   private static final int KEY_POSITION_BYTES = 10;
 
   private final Keyspace present;
@@ -59,7 +63,7 @@ public final class RevisionDiff {
   private Sender sender = Sender.UNKNOWN;
 
   /**
-   * @param revision above the horizon
+   * @param revision must be above the horizon, so that the state before it can be read
    */
   public RevisionDiff(Keyspace present, long revision, Filter filter, DiffPage page) {
     this.present = present;
@@ -74,18 +78,24 @@ public final class RevisionDiff {
     return items;
   }
 
-  /** Null if there is none, or if the page has no key whose author may be shown. */
+  /**
+   * The revision's author. Null if it has none, or if the page has no key whose author may be
+   * shown.
+   */
   public @Nullable Author author() {
     return author;
   }
 
-  /** Unknown if there is none, or if the page has no key whose author may be shown. */
+  /**
+   * The revision's connection and address. Unknown if it has none, or if the page has no key whose
+   * author may be shown.
+   */
   public Sender sender() {
     return sender;
   }
 
   /**
-   * Fills the page, and returns the next cursor or null.
+   * Fills the page, and returns the next cursor, or null after the last page.
    *
    * @param onlyKey the one name that the filter accepts, or null. It saves a scan after a flush
    */
@@ -126,7 +136,8 @@ public final class RevisionDiff {
   }
 
   private boolean addReset(ChangeScan change, byte @Nullable [] onlyKey) {
-    leaveApplyThread(); // The scan also steps over all keys that were deleted earlier.
+    // The scan may be long: it also steps over all keys that were deleted earlier.
+    leaveApplyThread();
     RowRange older = keysOf(before, change.database(), onlyKey);
     RowRange newer = keysOf(after, change.database(), onlyKey);
     return page.inOrder(
@@ -146,7 +157,10 @@ public final class RevisionDiff {
                 .forEach(page, KEY_POSITION_BYTES, id -> addReplaced(change, older, newer, id)));
   }
 
-  /** The keys before the revision, in the namespace that a database has in a view. */
+  /**
+   * The keys that existed before the revision, in the namespace that the database has in {@code
+   * view}.
+   */
   private RowRange keysOf(Keyspace view, int database, byte @Nullable [] onlyKey) {
     byte[] rawKey = view.rowKey(database, onlyKey == null ? new byte[0] : onlyKey);
     int namespace = ByteBuffer.wrap(rawKey).getInt(1);
@@ -171,7 +185,7 @@ public final class RevisionDiff {
   }
 
   private boolean addReplaced(ChangeScan change, RowRange older, RowRange newer, byte[] id) {
-    // Only some nodes have the row of a hidden key, so it must not decide what is listed.
+    // A key whose history is hidden has its old row only on some nodes, so it must not be listed.
     for (RowRange keys : List.of(older, newer)) {
       byte[] key = keys.get(id, MetadataRow::keyOf);
       if (key != null

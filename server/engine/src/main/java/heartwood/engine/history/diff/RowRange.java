@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The rows of a view whose keys have a prefix. A row's id is the rest of its key.
  *
  * @param view null if there are no rows
- * @param low no raw key is below it
- * @param high all raw keys are below it
+ * @param low the lowest raw key, inclusive
+ * @param high the highest raw key, exclusive
  */
 public record RowRange(@Nullable ReadTxn view, byte[] prefix, byte[] low, byte[] high) {
   public static final RowRange NONE =
@@ -37,7 +37,10 @@ public record RowRange(@Nullable ReadTxn view, byte[] prefix, byte[] low, byte[]
         : NONE;
   }
 
-  /** Sets the first and last raw key. A scan of history steps over all other rows in its range. */
+  /**
+   * Narrows the range to the raw keys from {@code first} to {@code last}. That saves work, because
+   * a scan of the past also steps over the rows of other revisions in its range.
+   */
   public RowRange between(byte[] first, byte[] last) {
     return new RowRange(view, prefix, first, KeyLayout.after(last));
   }
@@ -55,12 +58,12 @@ public record RowRange(@Nullable ReadTxn view, byte[] prefix, byte[] low, byte[]
     return row == null ? null : decoder.apply(ByteBuffer.wrap(rawKey), row.value());
   }
 
-  /** The first ids that have a beginning and are not below {@code from}. */
-  List<byte[]> ids(byte[] beginning, byte[] from, int max) {
+  /** Up to {@code max} ids that have the given prefix and are not below {@code from}, in order. */
+  List<byte[]> ids(byte[] idPrefix, byte[] from, int max) {
     byte[] start =
-        Collections.max(List.of(low, rawKey(beginning), rawKey(from)), Arrays::compareUnsigned);
+        Collections.max(List.of(low, rawKey(idPrefix), rawKey(from)), Arrays::compareUnsigned);
     byte[] end =
-        Collections.min(List.of(high, KeyLayout.after(rawKey(beginning))), Arrays::compareUnsigned);
+        Collections.min(List.of(high, KeyLayout.after(rawKey(idPrefix))), Arrays::compareUnsigned);
     List<byte[]> ids = new ArrayList<>();
     if (view != null && Arrays.compareUnsigned(start, end) < 0) {
       try (Cursor rows = view.scan(start, end)) {
@@ -72,7 +75,7 @@ public record RowRange(@Nullable ReadTxn view, byte[] prefix, byte[] low, byte[]
     return ids;
   }
 
-  /** The beginnings of the ids that a footprint marks. */
+  /** The id prefixes of this range's rows that a revision wrote, according to its footprint. */
   List<byte[]> marked(NavigableSet<byte[]> marks) {
     if (view == null) {
       return List.of();

@@ -3,10 +3,10 @@ package heartwood.engine.history.diff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a range of an old sequence with the range that took its place, in one pass. Where the
- * elements differ, it takes one from the longer rest. That finds the fewest changes if elements
- * were only removed, only inserted or only replaced. Otherwise the changes are correct, but may be
- * more.
+ * Compares a range of an old sequence with the range that took its place, in one pass. Where two
+ * elements differ, it counts one as removed or inserted on the side that has more left, or as
+ * replaced if both have equally many. That finds the fewest changes if elements were only removed,
+ * only inserted or only replaced. Otherwise the changes are correct, but may be more.
  */
 public record SequenceDiff(long oldFrom, long oldTo, long newFrom, long newTo) {
   /** The elements of both sequences. */

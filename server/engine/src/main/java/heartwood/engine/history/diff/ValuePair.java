@@ -9,10 +9,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two values of one type, each with the view that has its rows. One of them may be absent.
+ * Two values of one type, each with the view of the past that has its rows. One of them may be
+ * absent.
  *
- * @param isEdit whether the old value was changed in its object, and not replaced
- * @param marks the footprint of the change; null if the values may differ anywhere
+ * @param isEdit whether the old value was changed in place, and not replaced
+ * @param marks the footprint of the change: the beginnings of the keys of the rows that it wrote.
+ *     Null if the values may differ anywhere
  */
 public record ValuePair(
     Keyspace before,

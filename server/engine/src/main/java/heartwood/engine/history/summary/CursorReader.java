@@ -6,7 +6,10 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link CursorWriter} has written. A cursor comes from a client, so all is checked. */
+/**
+ * Reads the cursor of TIMELINE SUMMARY that {@link CursorWriter} has written. A cursor comes from a
+ * client, so every value is checked.
+ */
 public final class CursorReader {
   /** The cursor does not come from an earlier page of this request. */
   public static final class InvalidException extends RuntimeException {
@@ -46,7 +49,7 @@ public final class CursorReader {
     }
   }
 
-  /** A number from 0 to a limit. */
+  /** Reads a number, which must be from 0 to {@code max}. */
   int upTo(int max) {
     long number = number();
     require(number >= 0 && number <= max);
@@ -94,7 +97,7 @@ public final class CursorReader {
     }
   }
 
-  /** Reads a count, and then as many items. */
+  /** Reads a count, and then calls {@code reader} that many times. */
   void repeat(int maxCount, Runnable reader) {
     for (int left = upTo(maxCount); left > 0; left--) {
       reader.run();

@@ -7,12 +7,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the state of a summary as a cursor, for {@link CursorReader}. A number has seven bits in
- * each byte, the lowest first. Bytes follow their length plus one, and 0 stands for null. The whole
- * is in Base64. It has only what the user may read.
+ * Writes the state of a summary as a cursor, for {@link CursorReader}. A number is a varint: seven
+ * bits in each byte, the lowest first. A byte string follows its length plus one, and 0 stands for
+ * null. The whole cursor is in Base64. It is not encrypted, so it must have only what the user may
+ * read.
  */
 public final class CursorWriter {
-  /** Changes with the layout, because a node of another release may serve the next page. */
+  /**
+   * Raise this when the layout changes, because a node of another release may serve the next page.
+   */
   static final int FORMAT = 1;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

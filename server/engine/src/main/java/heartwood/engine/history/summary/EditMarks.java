@@ -12,14 +12,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the {@link Footprints} of several writes, so that a few changes in a large value do not
- * cost a comparison of all its members. Stateless.
+ * cost a comparison of all its members. A footprint is a list of marks, which are the key prefixes
+ * of the rows that a revision wrote. Stateless.
  */
 final class EditMarks {
   private static final int MAX_MARKS = 100_000;
 
   private EditMarks() {}
 
-  /** Where two versions may differ; null if that is unknown, or if comparing all is as quick. */
+  /**
+   * The marks of all writes between two versions. Null if a write has no footprint, or if comparing
+   * all members is as quick.
+   */
   static @Nullable List<byte[]> between(Keyspace present, KeyVersion older, KeyVersion newer) {
     KeyEntry was = older.entry();
     KeyEntry is = newer.entry();
@@ -35,7 +39,8 @@ final class EditMarks {
     try (Past.Versions versions = present.past().versions(rawKey, first, last)) {
       while (versions.next() && left-- > 0) {
         if (versions.died() <= last && versions.died() != youngerBorn) {
-          return null; // Meanwhile the object may have been edited under another name.
+          // The key was absent for a while, so its value may have been edited under another name.
+          return null;
         } else if (versions.born() <= first) {
           return marks;
         }

@@ -46,7 +46,9 @@ final class JsonText {
     return Arrays.equals(text, from, to, other.text, other.from, other.to);
   }
 
-  /** The members by their names, of which each character is a byte. Null if it is no object. */
+  /**
+   * The members by name, with each byte of a name as one character. Null unless this is an object.
+   */
   @Nullable Map<String, JsonText> members() {
     if (to - from < 2 || text[from] != '{' || text[to - 1] != '}') {
       return null;
@@ -66,7 +68,10 @@ final class JsonText {
     return members;
   }
 
-  /** The position of a byte outside of strings and brackets, or else the end. */
+  /**
+   * The first position of a byte outside strings and brackets. Without one, it is the end of the
+   * text, or {@link #BROKEN} if a string or bracket is unbalanced.
+   */
   private int find(char wanted, int start) {
     int depth = 0;
     boolean isInString = false;

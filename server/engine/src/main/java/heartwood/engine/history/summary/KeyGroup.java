@@ -5,7 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The written keys of one database that have one pattern, with their rows. */
+/**
+ * The written keys of one database that have one pattern, such as {@code user:*}, and their rows in
+ * the summary.
+ */
 final class KeyGroup {
   final int database;
   String glob;
@@ -13,15 +16,18 @@ final class KeyGroup {
   /** The name of one of its keys. */
   final String example;
 
-  /** Also counts the keys that have no net change. */
+  /** The number of its written keys, including those that have no net change. */
   long keyCount;
 
-  /** Whether some changes of its keys may be in no row. */
+  /** Whether some changes of its keys may be missing from the rows. */
   boolean isIncomplete;
 
   final Map<SummaryRow.Id, SummaryRow> rows = new LinkedHashMap<>();
 
-  /** One for each step of a path. The first also folds fields. */
+  /**
+   * Learn the patterns of the names at each depth of a JSON path. The first also takes fields and
+   * members.
+   */
   private final List<NameFolder> folders = new ArrayList<>();
 
   KeyGroup(int database, String glob, String example) {
@@ -30,7 +36,10 @@ final class KeyGroup {
     this.example = NameFolder.cut(example);
   }
 
-  /** A part with the patterns of its names. */
+  /**
+   * Replaces each name of a part with its pattern, such as the field {@code item:17} with {@code
+   * item:*}.
+   */
   Part fold(Part part) {
     List<String> globs = new ArrayList<>(part.names().size());
     for (String name : part.names()) {
@@ -46,16 +55,17 @@ final class KeyGroup {
     return folders.get(step);
   }
 
-  int lessonCount() {
+  int sampleCount() {
     int count = 0;
     for (NameFolder each : folders) {
-      count += each.lessons().size();
+      count += each.samples().size();
     }
     return count;
   }
 
   /**
-   * Whether another group has the same sort of keys: its names fit, and it has one of these rows.
+   * Whether this group should absorb another: its pattern covers the other's, their names have
+   * equally many separators, and they have a row in common.
    */
   boolean isPatternOf(KeyGroup other) {
     return other.database == database
@@ -69,17 +79,17 @@ final class KeyGroup {
     return name.chars().filter(each -> ":/|#".indexOf(each) >= 0).count();
   }
 
-  /** Takes in a group that has got the same pattern. */
+  /** Absorbs a group whose keys now have this group's pattern. */
   void addAll(KeyGroup other) {
     keyCount += other.keyCount;
     isIncomplete |= other.isIncomplete;
     for (int step = 0; step < other.folders.size(); step++) {
-      other.folders.get(step).lessons().forEach(folder(step)::globOf);
+      other.folders.get(step).samples().forEach(folder(step)::globOf);
     }
     other.rows.values().forEach(row -> put(row, row.id, false));
   }
 
-  /** Joins the rows whose names have turned out to vary. */
+  /** Gives each row the current patterns of its names, and merges the rows that then are equal. */
   void refold() {
     List<SummaryRow> all = List.copyOf(rows.values());
     rows.clear();
@@ -104,7 +114,7 @@ final class KeyGroup {
 
   void save(CursorWriter out) {
     out.number(database).text(glob).text(example).number(keyCount).flag(isIncomplete);
-    out.each(folders, each -> out.texts(each.lessons()));
+    out.each(folders, each -> out.texts(each.samples()));
     out.each(rows.values(), row -> row.save(out));
   }
 

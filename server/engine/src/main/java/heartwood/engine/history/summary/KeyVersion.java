@@ -11,8 +11,8 @@ import heartwood.engine.keyspace.PackedElements;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key at a revision. Most values are in their event, so it opens a view of the past only for the
- * others. Valid within one command.
+ * A key's value at a revision. A short value is in the {@link HistoryEvent} itself, so a view of
+ * the past is opened only for other values. Valid within one command.
  */
 final class KeyVersion {
   /** A longer string or document is compared as a whole, and shown by its size. */
@@ -27,7 +27,7 @@ final class KeyVersion {
   private @Nullable KeyEntry entry;
 
   /**
-   * @param revision one that can be read, and at which the key is as the event has left it
+   * @param revision a readable revision at which the key has the value of the event
    */
   KeyVersion(Keyspace present, byte[] key, long revision, HistoryEvent event) {
     this.present = present;
@@ -40,7 +40,7 @@ final class KeyVersion {
     return new KeyVersion(present, key, revision, HistoryEvent.absence(revision));
   }
 
-  /** The same, or its absence if it has expired by a time. */
+  /** This version, or the key's absence if it has expired by the given time. */
   KeyVersion at(long stampMillis) {
     return event.isThereAt(stampMillis) ? this : absent();
   }
@@ -60,7 +60,7 @@ final class KeyVersion {
     return new KeyVersion(present, key, revision, renewed);
   }
 
-  /** Null if it is absent. */
+  /** Null if the key is absent. */
   @Nullable KeyType type() {
     return event.type();
   }
@@ -84,7 +84,7 @@ final class KeyVersion {
     return entry;
   }
 
-  /** The bytes of a string or document; null for other values, and if they are too many. */
+  /** The bytes of a string or JSON document. Null for other types, and if it is too long. */
   byte @Nullable [] text() {
     if (!(type() instanceof ScalarType scalar) || event.size() > MAX_TEXT_BYTES) {
       return null;
@@ -98,7 +98,10 @@ final class KeyVersion {
     return text;
   }
 
-  /** The whole value as a summary shows it; null if it is absent. */
+  /**
+   * The value as a summary shows it: its text, or its size as in {@code 3 elements}. Null if the
+   * key is absent.
+   */
   byte @Nullable [] shown() {
     KeyType type = type();
     byte[] text = text();

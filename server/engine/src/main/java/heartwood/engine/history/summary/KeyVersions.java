@@ -19,10 +19,10 @@ final class KeyVersions {
   private final long floor;
   private final Deque<KeyVersion> batch = new ArrayDeque<>();
 
-  /** The versions up to this revision are not read yet. It is below the floor at the end. */
+  /** The newest revision that has not been read yet. */
   private long top;
 
-  /** The last version that it gives is the one at {@code floor}. */
+  /** Reads from the version at the revision {@code top} back to the one at {@code floor}. */
   KeyVersions(Keyspace present, byte[] key, long floor, long top) {
     this.present = present;
     this.key = key;
@@ -34,7 +34,7 @@ final class KeyVersions {
     return new KeyVersions(present, key, revision, revision).next();
   }
 
-  /** Must not be called after it has returned the version at the floor. */
+  /** Returns the next older version. Do not call it after it has returned the one at the floor. */
   KeyVersion next() {
     while (batch.isEmpty()) {
       read();
@@ -56,7 +56,7 @@ final class KeyVersions {
               return batch.size() < BATCH_VERSIONS;
             });
     if (!isWhole && batch.isEmpty()) {
-      top = floor; // So many flushes came without a write of the key.
+      top = floor; // The walk reached its limit on flushes alone, without a write of the key.
     } else if (isWhole && batch.size() < BATCH_VERSIONS) {
       @Nullable HistoryEvent base = history.base();
       batch.add(

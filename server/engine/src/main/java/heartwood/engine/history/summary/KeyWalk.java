@@ -16,10 +16,10 @@ import java.util.function.Consumer;
 
 /** Visits the keys that were written in an interval, database by database, in pages. */
 public final class KeyWalk {
-  /** After so many changes, the search for databases with writes gives up, and takes all. */
+  /** After this many changes, the search for databases with writes gives up, and takes all. */
   private static final int MAX_SURVEYED_CHANGES = 5_000_000;
 
-  /** It asks whether the page is full after so many rows at the latest. */
+  /** The most rows that it reads before it checks whether the page is full. */
   private static final int STEP_ROWS = 5000;
 
   /** The databases that are not finished. The walk is in the first one. */
@@ -33,7 +33,7 @@ public final class KeyWalk {
     this.position = position;
   }
 
-  /** A new walk, over all databases or the selected one. */
+  /** Begins a walk over the databases with writes, or over only the selected database. */
   public static KeyWalk begin(Keyspace present, UndoScope scope, boolean hasAllDatabases) {
     BitSet databases = new BitSet();
     if (!hasAllDatabases) {
@@ -54,7 +54,10 @@ public final class KeyWalk {
     return new KeyWalk(databases, 0);
   }
 
-  /** Continues a walk. The cursor may come from a user who has other rights. */
+  /**
+   * Continues a walk from a cursor. The cursor is checked again, because it may have been made for
+   * a user with other rights.
+   */
   public static KeyWalk resume(Keyspace present, CursorReader in, boolean hasAllDatabases) {
     BitSet databases = BitSet.valueOf(in.bytes());
     int selected = present.databases().selected();
@@ -88,9 +91,9 @@ public final class KeyWalk {
   }
 
   /**
-   * Visits these keys in each database, written or not, and no others.
+   * Visits exactly these keys in each database, whether they were written or not.
    *
-   * @param hasMore whether the walk goes on with further keys
+   * @param hasMore whether the next request brings further keys
    */
   public void visitListed(
       Keyspace present, List<byte[]> keys, Consumer<byte[]> visitor, boolean hasMore) {
@@ -112,7 +115,8 @@ public final class KeyWalk {
       Keyspace present, UndoScope scope, Consumer<byte[]> visitor, BooleanSupplier isFull) {
     long from = scope.toRevision();
     long until = scope.untilRevision();
-    // Both views have the first time, so that a key that was written and has expired is visited.
+    // Both views use the interval's start as their clock, so that a key that was written and has
+    // expired since is still visited.
     KeyDiff diff =
         new KeyDiff(
             present,
@@ -126,7 +130,7 @@ public final class KeyWalk {
     Set<ByteBuffer> transients = new HashSet<>();
     diff.visitWritten(
         key -> {
-          // A key that exists at neither moment comes again after each flush.
+          // The diff reports a key that exists at neither moment once more for each flush.
           if (!isFlushed || transients.add(ByteBuffer.wrap(key))) {
             visitor.accept(key);
           }

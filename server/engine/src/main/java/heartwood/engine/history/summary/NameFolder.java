@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives names their {@link KeyPatterns}, and remembers the names from which it has learnt them. The
- * next page learns the same patterns from those. In names and globs, each character is a byte.
+ * Gives names their {@link KeyPatterns}, and remembers one sample name for each pattern. The cursor
+ * carries the samples, so the next page learns the same patterns from them. In names and globs,
+ * each character is a byte.
  */
 final class NameFolder {
   /** Only the beginning of a longer name decides its pattern. */
@@ -17,7 +18,7 @@ final class NameFolder {
 
   private final KeyPatterns patterns = new KeyPatterns();
   private final Map<KeyPatterns.Pattern, String> globs = new HashMap<>(4);
-  private final List<String> lessons = new ArrayList<>();
+  private final List<String> samples = new ArrayList<>();
 
   static String cut(String name) {
     return name.length() <= MAX_NAME_BYTES ? name : name.substring(0, MAX_NAME_BYTES);
@@ -29,18 +30,24 @@ final class NameFolder {
     if (glob == null) {
       glob = Part.text(pattern.glob());
       globs.put(pattern, glob);
-      lessons.add(cut(name));
+      samples.add(cut(name));
     }
     return glob;
   }
 
-  /** The present pattern of names that once had a glob. It never becomes narrower. */
+  /**
+   * The current pattern of the example, if it covers the example's earlier glob. Otherwise that
+   * glob, so a pattern never becomes narrower.
+   */
   String refold(String glob, String example) {
     String newer = globOf(example);
     return newer.equals(glob) || covers(newer, glob) ? newer : glob;
   }
 
-  /** Whether a glob matches all that another one matches, which has no wildcards but stars. */
+  /**
+   * Whether {@code glob} matches every name that {@code other} matches. The only wildcards in
+   * {@code other} must be stars.
+   */
   static boolean covers(String glob, String other) {
     return matches(glob, other.replaceAll("(?s)\\\\(.)", "$1"));
   }
@@ -53,7 +60,7 @@ final class NameFolder {
     return Part.text(KeyPatterns.globOf(Part.bytes(name)));
   }
 
-  List<String> lessons() {
-    return lessons;
+  List<String> samples() {
+    return samples;
   }
 }

@@ -17,21 +17,29 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The net changes that the selected writes of an interval have made. Valid within one command. */
+/**
+ * Finds the net change that the selected writes of an interval have made to each part of a key,
+ * such as a field or its expiry. Valid within one command.
+ */
 public final class NetChanges implements ChangeSource {
   /*
    * A key's selected writes form runs, with other writes between them. Without a selector there is
-   * one run, so the values at both moments are compared. Several runs are compared one by one, and
-   * the changes of each part are joined.
+   * one run, so the values at both moments are compared. Several runs are compared one by one,
+   * newest first, and the changes of each part are joined.
    */
 
-  /** A page cannot end within a key, so older writes of a key are left out. */
+  /**
+   * The most writes that are read of one key. It needs a limit, because a page cannot end within a
+   * key.
+   */
   private static final int MAX_WRITES = 500_000;
 
-  /** The memory for the changes of one key that wait for older runs. */
+  /**
+   * The most memory for one key's changes, while they wait to be joined with those of older runs.
+   */
   private static final int MAX_JOINED_BYTES = 16 << 20;
 
-  private static final int BYTES_A_CHANGE = 200;
+  private static final int BYTES_PER_CHANGE = 200;
 
   private final Keyspace present;
   private final UndoScope scope;
@@ -85,8 +93,8 @@ public final class NetChanges implements ChangeSource {
     private long joinedBytes;
     private boolean isComplete = true;
 
-    /** The newest run, while no other has followed it. */
-    private @Nullable Run only;
+    /** The newest run, while it is the only one. Its changes then need no joining. */
+    private @Nullable WriteRun only;
 
     private boolean hasSeveralRuns = beginsAtFirstValues;
 
@@ -101,12 +109,13 @@ public final class NetChanges implements ChangeSource {
       KeyVersion last = versions.next();
       boolean needsAllWrites = hasSelector || beginsAtFirstValues;
       boolean wasList = false;
-      Run run = null;
+      WriteRun run = null;
       KeyVersion newer = last;
       KeyVersion following = last;
       for (int count = 0; newer.revision > floor; count++) {
         wasList |= newer.type() instanceof QueueType;
-        boolean skipsRest = count == (needsAllWrites || wasList ? MAX_WRITES : Run.MAX_VERSIONS);
+        boolean skipsRest =
+            count == (needsAllWrites || wasList ? MAX_WRITES : WriteRun.MAX_VERSIONS);
         isComplete &= count < MAX_WRITES;
         if (skipsRest && needsAllWrites) {
           break;
@@ -114,11 +123,11 @@ public final class NetChanges implements ChangeSource {
         KeyVersion older = skipsRest ? KeyVersions.at(present, key, floor) : versions.next();
         if (!isSelected(newer, older)) {
           run = end(run);
-        } else if (isDeletionOfList(newer, older) && !isSettled(newer, following, last)) {
+        } else if (isDeletionOfList(newer, older) && !isWrittenByUndo(newer, following, last)) {
           visitDeletedList(older, newer, last.at(untilStampMillis));
           return;
         } else {
-          run = run == null ? new Run(present, newer) : run;
+          run = run == null ? new WriteRun(present, newer) : run;
           run.extendTo(needsAllWrites ? seenBy(newer, older) : older);
           run = beginsAtFirstValues ? end(run) : run;
         }
@@ -137,7 +146,7 @@ public final class NetChanges implements ChangeSource {
       return !hasSelector || facts.isSelected(scope, newer.revision, key, isRemoval);
     }
 
-    /** A version, or its absence if it had expired when the next one was written. */
+    /** The older version, or the key's absence if it had expired when the newer one was written. */
     private KeyVersion seenBy(KeyVersion newer, KeyVersion older) {
       boolean mayExpire = older.event.goneAt() != KeyEntry.NO_EXPIRY;
       return mayExpire ? older.at(present.stampOf(newer.revision)) : older;
@@ -149,14 +158,20 @@ public final class NetChanges implements ChangeSource {
           && kindOfRemoval(newer.revision) == Kind.DELETED;
     }
 
-    /** Whether an undo has deleted the list, or has written it since. Then only the net counts. */
-    private boolean isSettled(KeyVersion... versions) {
+    /**
+     * Whether an undo wrote one of these versions of a list. The list then shows its net change,
+     * and not its last deletion. Always false with a selector.
+     */
+    private boolean isWrittenByUndo(KeyVersion... versions) {
       return !hasSelector
           && Arrays.stream(versions)
               .anyMatch(each -> operations.isRewind(facts.commandOf(each.revision, key)));
     }
 
-    /** A queue changes all the time, so only its last deletion is shown. Its undo takes all. */
+    /**
+     * Shows only the last deletion of a list, because a queue changes all the time. The undo of
+     * this change covers the whole interval.
+     */
     private void visitDeletedList(KeyVersion list, KeyVersion deletion, KeyVersion last) {
       if (isWanted(Part.KEY)) {
         visitor.accept(
@@ -180,8 +195,8 @@ public final class NetChanges implements ChangeSource {
       return facts.removalBy(revision, key) == Removal.DELETED ? Kind.DELETED : Kind.EMPTIED;
     }
 
-    /** Takes a complete run, and returns null. */
-    private @Nullable Run end(@Nullable Run run) {
+    /** Finishes a run, if there is one. Returns null, for the caller's current run. */
+    private @Nullable WriteRun end(@Nullable WriteRun run) {
       if (run != null && only == null && !hasSeveralRuns) {
         only = run;
       } else if (run != null) {
@@ -195,11 +210,11 @@ public final class NetChanges implements ChangeSource {
       return null;
     }
 
-    private void join(Run run) {
+    private void join(WriteRun run) {
       compare(run, each -> join(each, facts.isIncrement(run.after.revision, key)));
     }
 
-    private void compare(Run run, Consumer<PartChange> consumer) {
+    private void compare(WriteRun run, Consumer<PartChange> consumer) {
       boolean isNet = !hasSelector && !beginsAtFirstValues;
       KeyVersion before = isNet ? run.before.at(scope.toStampMillis()) : run.before;
       KeyVersion after = isNet ? run.after.at(untilStampMillis) : run.after;
@@ -212,7 +227,7 @@ public final class NetChanges implements ChangeSource {
               command = kind == Kind.EXPIRED ? 0 : facts.commandOf(after.revision, key);
             }
             if (kind == Kind.EXPIRED && run.after.type() == null && run.hasOneWrite()) {
-              return; // Only the sweep has touched it.
+              return; // No client wrote the key: it has only expired.
             }
             long revision = run.lastWriteOf(part);
             String address = facts.addressOf(revision);
@@ -234,19 +249,19 @@ public final class NetChanges implements ChangeSource {
       isComplete &= diff.isComplete();
     }
 
-    private boolean hasExpired(Run run, KeyVersion after) {
+    private boolean hasExpired(WriteRun run, KeyVersion after) {
       return after.type() == null
           && (run.after.type() != null || kindOfRemoval(after.revision) == Kind.EXPIRED);
     }
 
-    /** Puts an older change of a part before the newer ones. */
+    /** Joins an older change of a part with the newer changes of that part. */
     private void join(PartChange older, boolean isIncrement) {
       PartChange newer = joined.get(older.part());
       if (beginsAtFirstValues && older.before() == null && newer != null) {
         return;
       } else if (newer == null) {
         joinedBytes +=
-            BYTES_A_CHANGE + Listing.lengthOf(older.before()) + Listing.lengthOf(older.after());
+            BYTES_PER_CHANGE + Listing.lengthOf(older.before()) + Listing.lengthOf(older.after());
         if (joinedBytes <= MAX_JOINED_BYTES) {
           joined.put(older.part(), older);
         }
@@ -255,7 +270,8 @@ public final class NetChanges implements ChangeSource {
       }
       byte[] after = newer.after();
       if (hasValues(older) && !Arrays.equals(older.after(), newer.before())) {
-        // Another write came between them. An undo goes back to its value, unless both have added.
+        // An unselected write came between them. An undo goes back only to that write's value,
+        // unless it can subtract the older change too.
         after = isIncrement ? plus(older, newer) : null;
         if (after == null) {
           return;
@@ -278,7 +294,9 @@ public final class NetChanges implements ChangeSource {
               older.startRevision()));
     }
 
-    /** Whether the change has the values, and not only their sizes. */
+    /**
+     * Whether the change has real values. A whole collection or document may show only its size.
+     */
     private boolean hasValues(PartChange change) {
       return change.part().kind() != Part.Kind.KEY || change.type().equals("string");
     }
@@ -289,7 +307,10 @@ public final class NetChanges implements ChangeSource {
     }
   }
 
-  /** The number after an older change, plus what a newer one has added. Null without numbers. */
+  /**
+   * The older change's result plus the newer change's difference: 10 to 15 and 20 to 23 give 18.
+   * Null unless these values are numbers.
+   */
   private static byte @Nullable [] plus(PartChange older, PartChange newer) {
     BigDecimal start = NumberRules.decimalOf(older.after());
     BigDecimal before = NumberRules.decimalOf(newer.before());

@@ -10,19 +10,23 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Looks for one factor or difference that explains the numbers of a row, in bounded memory. */
+/**
+ * Looks for one rule, such as "× 100" or "- 50", that turns the old numbers of a summary's row into
+ * the new ones. Its memory is bounded.
+ */
 public final class NumberRules {
   /*
-   * Each pair of numbers votes for its factor, its difference, and the power of ten near its
-   * factor. When there are too many candidates, the one with the fewest votes goes. Powers of ten
-   * are the usual slips of a unit, and never go, so their counts are always exact.
+   * Each pair of an old and a new number votes for its factor, its difference, and the power of ten
+   * near its factor. When there are too many candidates, the one with the fewest votes is dropped.
+   * Powers of ten are the usual result of a wrong unit, such as cents for euros. They are never
+   * dropped, so their counts are exact.
    */
   private static final int MAX_OTHER_CANDIDATES = 24;
   private static final int MAX_EXPONENT = 9;
   private static final int MAX_NUMBER_BYTES = 40;
   private static final int MIN_JUMP = 5;
 
-  /** A rule that explains less than half of a row needs so many values as evidence. */
+  /** A rule that explains at most half of a row must explain at least this many values. */
   private static final int MIN_EVIDENCE = 5;
 
   /** How a new number follows from the old one. Of equally good rules, the first kind wins. */
@@ -37,7 +41,7 @@ public final class NumberRules {
     }
   }
 
-  /** A rule, and the values that it explains. */
+  /** A rule, and how many values it explains, in all and for each client address. */
   public static final class Rule {
     public final Kind kind;
     private final double amount;
@@ -45,7 +49,7 @@ public final class NumberRules {
     private final Map<String, Long> countsByAddress = new HashMap<>(2);
     private long count;
 
-    /** Whether it may have lost votes. */
+    /** Whether its count may be too low, because it may have been dropped as a candidate before. */
     private boolean isEstimate;
 
     private Rule(Kind kind, double amount) {
@@ -112,7 +116,9 @@ public final class NumberRules {
         : (first == 1 ? -digits : digits) / Math.max(1, scale);
   }
 
-  /** Whether a number has grown or shrunk so much that it may be in the wrong unit. */
+  /**
+   * Whether a number has grown or shrunk at least fivefold, so that it may be in the wrong unit.
+   */
   static boolean isJump(double before, double after) {
     return Math.max(after / before, before / after) >= MIN_JUMP && before * after > 0;
   }
@@ -121,7 +127,10 @@ public final class NumberRules {
     return isJump(numberOf(before), numberOf(after));
   }
 
-  /** NaN if no rule of this kind leads from one number to the other. */
+  /**
+   * The difference, factor or power of ten that leads from one number to the other; NaN if there is
+   * none of this kind.
+   */
   private static double amountOf(Kind kind, double before, double after) {
     if (kind == Kind.DIFFERENCE) {
       double difference = after - before;
@@ -140,7 +149,7 @@ public final class NumberRules {
     return factor >= power / 2 && factor <= power * 2 ? power : Double.NaN;
   }
 
-  /** NaN if that is 1, or far from it. */
+  /** The power of ten that is nearest to a factor. NaN if that is 1, or beyond 10^±9. */
   private static double powerOfTenNear(double factor) {
     double exponent = Math.rint(Math.log10(factor));
     if (exponent == 0 || !(Math.abs(exponent) <= MAX_EXPONENT)) {
@@ -202,7 +211,7 @@ public final class NumberRules {
     candidates.forEach(each -> each.isEstimate |= hasDropped && !each.isPowerOfTen);
   }
 
-  /** The candidate with the best support; null if there is none. */
+  /** The candidate with the highest {@link #weightOf weight}; null if there is none. */
   @Nullable Rule leader() {
     Rule best = null;
     for (Rule each : candidates) {
@@ -211,14 +220,18 @@ public final class NumberRules {
     return best;
   }
 
-  /** A rough rule must explain clearly more than an exact one. A power of ten wins a tie. */
+  /**
+   * The votes of a rule. An ABOUT must explain clearly more than an exact rule, and a power of ten
+   * wins a tie.
+   */
   private static double weightOf(Rule rule) {
     return rule.kind == Kind.ABOUT ? 0.8 * rule.count : rule.count + (rule.isPowerOfTen ? 0.5 : 0);
   }
 
   /**
-   * The rule that explains most values of a row, or most of those of one writer; or null. A power
-   * of ten is hardly chance, so a quarter of the values is enough for it.
+   * The leading rule, if it explains most values of the row, or most of those from one address;
+   * otherwise null. A power of ten is rarely a coincidence, so a quarter of the values is enough
+   * for it.
    */
   @Nullable Rule best(long valueCount, Map<String, Long> countsByAddress) {
     Rule rule = leader();

@@ -8,15 +8,16 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a key's value. Immutable.
+ * What a change applies to: a whole key, its expiry, a field, a member of a JSON document and so
+ * on. Immutable.
  *
- * @param names one for a field or member, and the steps of a path. Each character is a byte
+ * @param names the name of a field or member, or one name for each step of a path. Each character
+ *     is a byte
  */
 public record Part(Kind kind, List<String> names) {
   static final Part KEY = new Part(Kind.KEY, List.of());
   static final Part EXPIRY = new Part(Kind.EXPIRY, List.of());
 
-  /** What a part is. */
   public enum Kind {
     KEY,
     EXPIRY,
@@ -29,7 +30,7 @@ public record Part(Kind kind, List<String> names) {
     ENTRY,
     GROUP;
 
-    /** The kind that a diff or a report of conflicts means by a word. */
+    /** Parses a kind as a diff or a report of conflicts writes it, such as {@code field-expiry}. */
     static Kind of(String word) {
       return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
@@ -60,7 +61,7 @@ public record Part(Kind kind, List<String> names) {
     return text.getBytes(ISO_8859_1);
   }
 
-  /** The field, or the path as PATH takes it. Null if the part has no name. */
+  /** The field's name, or the path as in {@code $.offer.price}. Null if the part has no name. */
   public byte @Nullable [] name() {
     if (kind.isPath()) {
       return path(step -> false);
@@ -68,7 +69,7 @@ public record Part(Kind kind, List<String> names) {
     return names.isEmpty() ? null : bytes(names.get(0));
   }
 
-  /** The path, with a star for each step that varies. */
+  /** The path, with a star for each step whose index passes the test. */
   byte[] path(IntPredicate varies) {
     StringBuilder path = new StringBuilder("$");
     for (int i = 0; i < names.size(); i++) {

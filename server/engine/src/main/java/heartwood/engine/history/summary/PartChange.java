@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
  * The net change of one part of a key. Immutable.
  *
  * @param type the name of the key's type
- * @param before null if the part was absent. A whole value that is no string has only its size
- * @param address that of the last writer; null if it is unknown, or the user may not see it
+ * @param before the old value, or null if the part was absent. A whole collection shows only its
+ *     size
+ * @param address the address of the last writer; null if it is unknown, or the user may not see it
  * @param command the id of the command that removed the key; otherwise 0
- * @param writes the last write, or all since the one that made a number jump
+ * @param writes the part's last write. If a number has changed at least fivefold, the span begins
+ *     with the write that did so
  * @param startRevision an undo of the change must go back to this revision
  */
 public record PartChange(
@@ -54,7 +56,7 @@ public record PartChange(
     }
   }
 
-  /** The same, with only the first bytes of its values and names. */
+  /** A copy whose values and names are cut to this length. */
   public PartChange cut(int maxBytes) {
     Part shown =
         new Part(

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of an undo that takes back a row, in addition to the selectors of its summary. It
- * never changes a field of another row. Immutable.
+ * The options of an undo that takes back one row of a summary, in addition to the summary's own
+ * selectors. It never changes a field of another row. Immutable.
  *
- * @param commands the ids of those that have removed the keys
- * @param needsCommands whether it must select those
+ * @param commands the ids of the commands that have removed the row's keys
+ * @param needsCommands whether the undo must select those commands
  * @param isOfExpiries whether it must select the commands that only set an expiry
  * @param isWider whether it restores whole keys, and so takes back other rows of the pattern too
  */
@@ -34,18 +34,20 @@ public record RowUndo(
     boolean requeues,
     boolean subtracts,
     boolean isWider) {
-  /** As many as REWIND takes. */
+  /** The most EXCLUDE patterns that REWIND accepts. */
   private static final int MAX_EXCLUDED = 100;
 
-  /** The most question marks in a pattern for fields. */
+  /** The most question marks with which a field's pattern demands a minimum length. */
   private static final int MAX_DEMANDED_BYTES = 16;
 
   /** Finds the undos of a complete summary. Confined to one thread. */
   public static final class Finder {
-    /** Each undo is checked against all other rows, so the rows after these get none. */
+    /** Only this many rows get an undo, because each undo is checked against all other rows. */
     private static final int MAX_ROWS = 1000;
 
     /**
+     * The MATCH and EXCLUDE patterns for the keys of a group.
+     *
      * @param excluded null if no patterns tell its keys from those of other groups
      */
     private record Keys(byte[] match, @Nullable List<byte[]> excluded) {}
@@ -56,7 +58,7 @@ public record RowUndo(
     private int rowCount;
 
     /**
-     * @param scope that of the summary, with its patterns
+     * @param scope the summary's request, with its MATCH and EXCLUDE patterns
      */
     public Finder(Summary summary, UndoScope scope) {
       this.summary = summary;
@@ -131,7 +133,11 @@ public record RowUndo(
     return part.isField() || part == Part.Kind.PATH;
   }
 
-  /** The first choice of patterns that matches no field of another row; or null. */
+  /**
+   * FIELD patterns that match the row's fields, and no field of another row; or null. It tries the
+   * row's own pattern, its literal names, and then narrower forms such as {@code item:[0-9]*} and
+   * {@code item:???*}.
+   */
   private static @Nullable List<byte[]> fieldsOf(SummaryRow row, List<SummaryRow> others) {
     String glob = row.id.globs().names().get(0);
     List<String> literals =
@@ -164,7 +170,9 @@ public record RowUndo(
     return null;
   }
 
-  /** The paths, unless one of them contains a member of another row; then null. */
+  /**
+   * PATH options that select the row's members; null if they would include those of another row.
+   */
   private static @Nullable List<byte[]> pathsOf(SummaryRow row, List<SummaryRow> others) {
     List<List<String>> foreign =
         namesOfOthers(row, others.stream().filter(each -> each.id.globs().kind() == Part.Kind.PATH))
@@ -191,7 +199,10 @@ public record RowUndo(
         .anyMatch(each -> each.size() <= path.size() && each.equals(path.subList(0, each.size())));
   }
 
-  /** A field that was changed in some keys and added in others has two rows, and one undo. */
+  /**
+   * The names in the other rows, except in rows with the same pattern of names. A field that was
+   * changed in some keys and added in others has two such rows, which share one undo.
+   */
   private static Stream<List<String>> namesOfOthers(SummaryRow row, Stream<SummaryRow> others) {
     return others
         .filter(each -> !each.id.globs().names().equals(row.id.globs().names()))

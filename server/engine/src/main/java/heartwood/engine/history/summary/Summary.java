@@ -12,16 +12,16 @@ import java.util.Map;
 /** Adds changes up to rows, by database, key pattern, part and kind. Its memory is bounded. */
 public final class Summary {
   /*
-   * Patterns are learnt on the way, so the first keys of user:NAME get a group each. From time to
-   * time, all groups and rows get their present patterns, and equal ones are joined.
+   * Patterns are learned as the keys come, so the first keys of user:NAME get a group each. A
+   * refold gives all groups and rows their current patterns, and merges those that then are equal.
    */
 
   /** The most groups, rows and remembered names together. Further changes are only counted. */
   private static final int MAX_ITEMS = 30_000;
 
-  private static final int KEYS_A_REFOLD = 1000;
+  private static final int KEYS_PER_REFOLD = 1000;
 
-  /** So many of the largest groups may take in others. */
+  /** Only this many of the largest groups may absorb others in {@link #joinOddNames}. */
   private static final int MAX_HOSTS = 200;
 
   private record GroupId(int database, String glob) {}
@@ -34,19 +34,19 @@ public final class Summary {
   private long changedKeyCount;
   private long incompleteKeyCount;
 
-  // What the current key has shown so far.
+  // Whether the current key has a change, and whether one of its changes was left out.
   private boolean hasChange;
   private boolean hasOmission;
 
   /** Adds the changes of a key. Each key must come only once. */
   public void add(int database, byte[] key, ChangeSource source) {
-    if (++visitedKeyCount % KEYS_A_REFOLD == 0 && itemCount != itemCountAtRefold) {
+    if (++visitedKeyCount % KEYS_PER_REFOLD == 0 && itemCount != itemCountAtRefold) {
       refold();
     }
     String name = Part.text(key);
-    int lessonCount = keyPatterns.lessons().size();
+    int sampleCount = keyPatterns.samples().size();
     GroupId id = new GroupId(database, keyPatterns.globOf(name));
-    itemCount += keyPatterns.lessons().size() - lessonCount;
+    itemCount += keyPatterns.samples().size() - sampleCount;
     KeyGroup group = groups.get(id);
     if (group == null && itemCount >= MAX_ITEMS) {
       incompleteKeyCount++;
@@ -66,7 +66,7 @@ public final class Summary {
     changedKeyCount += hasChange ? 1 : 0;
   }
 
-  /** Only counts a key, for a {@link Listing}. */
+  /** Counts a key without adding rows, for a request that gets a {@link Listing} instead. */
   public void count(byte[] key, ChangeSource source) {
     visitedKeyCount++;
     hasChange = false;
@@ -77,10 +77,10 @@ public final class Summary {
   private void add(KeyGroup group, String key, PartChange change) {
     hasChange = true;
     boolean isFull = itemCount >= MAX_ITEMS;
-    int lessonCount = group.lessonCount();
+    int sampleCount = group.sampleCount();
     // A full summary learns no more patterns, but still finds the rows of plain names.
     Part globs = isFull ? change.part() : group.fold(change.part());
-    itemCount += group.lessonCount() - lessonCount;
+    itemCount += group.sampleCount() - sampleCount;
     SummaryRow.Id id = new SummaryRow.Id(change.type(), globs, change.kind());
     SummaryRow row = group.rows.get(id);
     if (row == null && isFull) {
@@ -105,13 +105,13 @@ public final class Summary {
       }
     }
     groups.values().forEach(KeyGroup::refold);
-    itemCount = keyPatterns.lessons().size();
+    itemCount = keyPatterns.samples().size();
     groups.values().forEach(group -> itemCount += itemCountOf(group));
     itemCountAtRefold = itemCount;
   }
 
   private static int itemCountOf(KeyGroup group) {
-    return 1 + group.rows.size() + group.lessonCount();
+    return 1 + group.rows.size() + group.sampleCount();
   }
 
   /** The rows. Those of one pattern are together, and the larger ones come first. */
@@ -136,7 +136,8 @@ public final class Summary {
   }
 
   /**
-   * A few names that look like no id, such as room:lobby beside room:17, must not miss its undo.
+   * Merges groups such as {@code room:lobby} into {@code room:*}. Such names look like no id, so
+   * they get their own group at first, and the undo of {@code room:*} would leave them out.
    */
   private void joinOddNames() {
     List<KeyGroup> hosts =
@@ -159,7 +160,7 @@ public final class Summary {
     return groups.values();
   }
 
-  /** The written keys that it has looked at. */
+  /** The number of written keys that it has looked at. */
   public long visitedKeyCount() {
     return visitedKeyCount;
   }
@@ -168,7 +169,7 @@ public final class Summary {
     return changedKeyCount;
   }
 
-  /** The keys that may have changes which are in no row. */
+  /** The number of keys whose changes may be missing from the rows. */
   public long incompleteKeyCount() {
     return incompleteKeyCount;
   }
@@ -176,7 +177,7 @@ public final class Summary {
   public void save(CursorWriter out) {
     refold();
     out.number(visitedKeyCount).number(changedKeyCount).number(incompleteKeyCount);
-    out.texts(keyPatterns.lessons()).each(groups.values(), group -> group.save(out));
+    out.texts(keyPatterns.samples()).each(groups.values(), group -> group.save(out));
   }
 
   public static Summary load(CursorReader in) {
@@ -188,7 +189,7 @@ public final class Summary {
     summary.incompleteKeyCount = in.number();
     CursorReader.require(summary.visitedKeyCount >= 0);
     in.texts(maxItems).forEach(summary.keyPatterns::globOf);
-    summary.itemCount = summary.keyPatterns.lessons().size();
+    summary.itemCount = summary.keyPatterns.samples().size();
     in.repeat(
         maxItems,
         () -> {

@@ -9,7 +9,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of one kind to one part, in the keys of one pattern. */
+/**
+ * One row of TIMELINE SUMMARY: the changes of one kind to one part, in the keys of one pattern. An
+ * example is "the field {@code price} of {@code product:*} has changed". Its rule is the factor or
+ * difference that explains its numbers, if there is one.
+ */
 public final class SummaryRow {
   /** An example has only the beginning of a longer name or value. */
   static final int MAX_EXAMPLE_BYTES = NameFolder.MAX_NAME_BYTES;
@@ -19,7 +23,10 @@ public final class SummaryRow {
   private static final int MAX_NAMES = 16;
   private static final int MAX_ADDRESSES = WriteSelector.MAX_VALUES;
 
-  /** An address is a suspect if the rule explains at least one in so many of its values. */
+  /**
+   * The rule must explain one in this many values from an address to make it a suspect. For an
+   * exact factor, one value is enough.
+   */
   private static final int SUSPECT_SHARE = 20;
 
   /**
@@ -32,19 +39,20 @@ public final class SummaryRow {
   KeyGroup group;
   Id id;
 
-  /** The first few names of its parts. */
+  /** The first 16 distinct names of its parts, each as the steps of a path. */
   final Set<List<String>> names = new LinkedHashSet<>();
 
   boolean hasMoreNames;
 
-  // What a pattern for its fields may demand, so that it leaves those of other rows out.
+  // What all its field names have in common: a minimum length, and perhaps a digit where the first
+  // star of their pattern begins. An undo uses that to leave out the fields of other rows.
   int shortestNameBytes = Integer.MAX_VALUE;
   boolean hasDigitAtStar = true;
 
   boolean hasOnlyIntegers = true;
   long startRevision;
 
-  /** Those that have removed its keys. */
+  /** The ids of the commands that have removed its keys. */
   final Set<Integer> commands = new TreeSet<>();
 
   private WriteSpan span = WriteSpan.EMPTY;
@@ -53,7 +61,7 @@ public final class SummaryRow {
   private long valueCount;
   private boolean isEstimate;
 
-  /** The number that the summary gave to the last key of this row. */
+  /** The serial number of the key that was added last, so that each key counts once. */
   private long lastKeyNumber;
 
   private String exampleKey;
@@ -130,7 +138,7 @@ public final class SummaryRow {
     }
   }
 
-  /** Gives it wider patterns. */
+  /** Moves the row to a group, under an id that may have wider patterns. */
   void moveTo(KeyGroup otherGroup, Id otherId) {
     group = otherGroup;
     hasDigitAtStar &= otherId.equals(id);
@@ -138,7 +146,7 @@ public final class SummaryRow {
   }
 
   /**
-   * Takes in a row that has got the same patterns.
+   * Absorbs a row that now has the same id.
    *
    * @param mayShareKeys whether a key may be counted in both
    */
@@ -192,7 +200,7 @@ public final class SummaryRow {
     return keyCount;
   }
 
-  /** More than the keys if several parts of a key are in the row. */
+  /** The number of changed values. It exceeds the keys if the row has several parts of one key. */
   public long valueCount() {
     return valueCount;
   }
@@ -220,7 +228,7 @@ public final class SummaryRow {
     return countsByAddress;
   }
 
-  /** The addresses whose values the rule explains, unless that is true of all. */
+  /** The addresses whose values the rule explains. Empty if that is true of all addresses. */
   public List<String> suspects() {
     NumberRules.Rule rule = rule();
     List<String> suspects =
@@ -240,8 +248,9 @@ public final class SummaryRow {
   }
 
   /**
-   * The time in which numbers jumped, if a power of ten explains them and other values lie outside
-   * it; or null. Every jump counts, because a value may have got the factor twice.
+   * The revisions in which numbers changed at least fivefold, if a power of ten explains the row
+   * and other values were written outside them; otherwise null. It covers every such change, not
+   * only those that fit the rule, because a value may have got the factor twice.
    */
   public @Nullable WriteSpan spanOfFactor() {
     NumberRules.Rule rule = rule();

@@ -21,15 +21,18 @@ import org.jspecify.annotations.Nullable;
 public final class UndoPreview implements ChangeSource {
   private static final int PAGE_UNITS = 1000;
 
-  /** A page of the summary cannot end within a key. */
+  /**
+   * The most pages of changes that are read of one key. It needs a limit, because a page of the
+   * summary cannot end within a key.
+   */
   private static final int MAX_PAGES = 500;
 
-  /** What the changes of one key have shown so far. */
+  /** Notes what the changes of one key were, to see whether they create or empty it. */
   private static final class Tally {
     @Nullable KeyType type;
     boolean hasKey;
 
-    /** The added members, less the removed ones. */
+    /** The number of added fields or members, minus the removed ones. */
     long growth;
 
     void add(KeyType keyType, Part part, PartChange.Kind kind) {
@@ -77,7 +80,10 @@ public final class UndoPreview implements ChangeSource {
     return cursor.length == 0 && diff.isComplete();
   }
 
-  /** A merge lists only members, also if it thereby creates the key or removes its last one. */
+  /**
+   * Reports the creation or deletion of the key, if a merge adds its first member or removes its
+   * last. The merge itself lists only the members.
+   */
   private void visitExistence(byte[] key, Tally tally, ValueDiff.Visitor parts) {
     KeyType type = tally.type;
     if (type == null || tally.hasKey || tally.growth == 0) {

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the parts in which two values of a key differ. Valid within one command. */
 final class ValueDiff {
-  /** A page cannot end within a key, so a comparison ends after so many pages of members. */
+  /**
+   * A comparison gives up after this many pages of members, because a page of the summary cannot
+   * end within a key.
+   */
   private static final int MAX_MEMBER_PAGES = 1000;
 
   private static final int PAGE_CHANGES = 1000;
@@ -49,12 +52,14 @@ final class ValueDiff {
     this.visitor = visitor;
   }
 
-  /** Whether it has compared all parts. */
+  /** False if a value was too large to compare all its parts. */
   boolean isComplete() {
     return isComplete;
   }
 
-  /** A key that comes, goes or changes its type is one change. */
+  /**
+   * Visits the parts that differ. A key that is created, deleted or changes its type is one change.
+   */
   void compare(KeyVersion older, KeyVersion newer) {
     KeyType type = newer.type() == null ? older.type() : newer.type();
     if (type == null) {
@@ -71,7 +76,10 @@ final class ValueDiff {
     compareExpiries(type, Part.EXPIRY, older.event.expiry(), newer.event.expiry());
   }
 
-  /** The same, but such a key is also shown by its parts. */
+  /**
+   * Like {@link #compare}, but also visits each part of a key that is created, deleted or changes
+   * its type.
+   */
   void compareAllParts(KeyVersion older, KeyVersion newer) {
     compare(older, newer);
     if (older.type() != newer.type()) {
@@ -110,7 +118,10 @@ final class ValueDiff {
     return ValueComparison.isSame(newer.view(), newer.entry(), older.view(), older.entry());
   }
 
-  /** Compares two strings or documents. Null is an absent one. */
+  /**
+   * Compares two strings or documents, by their members if both are JSON objects. Null stands for
+   * an absent key.
+   */
   void compareTexts(KeyType type, byte @Nullable [] before, byte @Nullable [] after) {
     if (Arrays.equals(before, after)) {
       return;
@@ -121,7 +132,9 @@ final class ValueDiff {
     }
   }
 
-  /** Returns whether each text is an object or absent, and a member differs. */
+  /**
+   * Visits the members that differ. Returns false if none does, or if a text is not a JSON object.
+   */
   private boolean compareObjects(KeyType type, byte @Nullable [] before, byte @Nullable [] after) {
     Map<String, JsonText> older = before == null ? Map.of() : new JsonText(before).members();
     Map<String, JsonText> newer = after == null ? Map.of() : new JsonText(after).members();
@@ -165,7 +178,7 @@ final class ValueDiff {
       visit(
           type, part, before == null ? null : before.bytes(), after == null ? null : after.bytes());
     } else {
-      // An object that came or went may hold a member that is wanted.
+      // An object that was added or removed may hold a member that is wanted.
       compareMembers(
           type, path, older == null ? Map.of() : older, newer == null ? Map.of() : newer);
     }
@@ -200,7 +213,10 @@ final class ValueDiff {
     isComplete = false;
   }
 
-  /** Most members keep their order, so only the others are looked up. */
+  /**
+   * Compares two small collections that are stored in one row each. Most members keep their order,
+   * so only the others are looked up.
+   */
   private void comparePacked(MemberType type, PackedElements older, PackedElements newer) {
     Part.Kind kind = Part.Kind.of(type.unitKind());
     int expected = older.first();

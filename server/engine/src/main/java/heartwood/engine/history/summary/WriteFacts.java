@@ -30,10 +30,10 @@ final class WriteFacts {
   private static final int READ_AHEAD = 128;
 
   /**
-   * The commands of a revision, with their marks.
+   * The commands of a revision, as operations that include their {@link WriteMark}.
    *
-   * @param first that of its first change, which is a flush if there is one
-   * @param others those that differ from the first, by the keys of the selected database
+   * @param first that of the first change, which is a flush if the revision has one
+   * @param others those that differ from the first, for the keys of the selected database
    */
   private record Commands(int first, Map<ByteBuffer, Integer> others) {}
 
@@ -45,7 +45,10 @@ final class WriteFacts {
   private long cachedKeyCount;
   private int cachedDatabase;
 
-  /** Most keys come in the order of their last writes, so senders are read ahead. */
+  /**
+   * The senders by revision. Most keys come in the order of their last writes, so later revisions
+   * are read ahead.
+   */
   private final Map<Long, Sender> senders = new HashMap<>();
 
   private long lastReadRevision;
@@ -57,7 +60,7 @@ final class WriteFacts {
     maySeeAddresses = present.rights().maySeeAddresses();
   }
 
-  /** Null if it is unknown, or the user may not see it. */
+  /** The address of a revision's client. Null if it is unknown, or the user may not see it. */
   @Nullable String addressOf(long revision) {
     return maySeeAddresses && revision > 0 ? senderOf(revision).address() : null;
   }
@@ -89,7 +92,10 @@ final class WriteFacts {
     return mark != null && mark.isIncrement();
   }
 
-  /** How a write has removed its key. A flush has no mark. */
+  /**
+   * Whether a write deleted its key or only emptied it. A flush has no mark, and counts as
+   * deleting.
+   */
   Removal removalBy(long revision, byte[] key) {
     int command = markedCommandOf(revision, key);
     WriteMark mark = WriteMark.in(command);
@@ -133,7 +139,7 @@ final class WriteFacts {
     return new Commands(first, others);
   }
 
-  /** Whether an undo would take a write of a key. */
+  /** Whether an undo with this scope would select a revision's write of a key. */
   boolean isSelected(UndoScope scope, long revision, byte[] key, boolean isRemoval) {
     Write write = new Write(revision, key, isRemoval);
     return (!scope.isOnlyRewound() || write.isRewind())

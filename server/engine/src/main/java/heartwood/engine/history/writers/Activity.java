@@ -9,22 +9,23 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one client name, address or connection wrote in a database, or several of them together.
+ * Counts what one writer wrote in one database. A writer is a client name, an address or a
+ * connection, or the sum of several. A group is the writes of one command to one key pattern.
  * Confined to one thread.
  */
 final class Activity {
-  /** Writes to further groups count only in the total. */
+  /** A writer's writes to further groups count only in {@link #writes}. */
   private static final int MAX_SHARES = 24;
 
   private static final int MAX_BURSTS = 16;
 
-  /** The writer's part of a group's writes. */
-  record Share(Group group, Run run) {}
+  /** This writer's writes to one group. Their positions count among the writes of that group. */
+  record Share(Group group, WriteSeries writes) {}
 
   final int database;
 
-  /** Its part of all writes. */
-  final Run run;
+  /** All writes of this writer. Their positions count among the writes of all writers. */
+  final WriteSeries writes;
 
   final RoughKeys keys = new RoughKeys();
   final List<Share> shares = new ArrayList<>(2);
@@ -38,7 +39,7 @@ final class Activity {
   /** The connection of its first write. */
   final long connection;
 
-  /** One for each of its first commands. */
+  /** The densest burst of each command that it ran, for its first 16 commands. */
   final List<Burst> bursts = new ArrayList<>(0);
 
   private final LongUnaryOperator stampOf;
@@ -49,7 +50,7 @@ final class Activity {
     this.stampOf = stampOf;
     address = sender.address();
     connection = sender.connection();
-    run = new Run(stampOf);
+    writes = new WriteSeries(stampOf);
   }
 
   /** The sum of some writers of one database. It has no bursts. */
@@ -63,27 +64,28 @@ final class Activity {
 
   /** Adds another writer of the same database, without its bursts. */
   void addAll(Activity other) {
-    run.addAll(other.run);
+    writes.addAll(other.writes);
     keys.addAll(other.keys);
     onWriter(other.author, other.address);
     for (Share each : other.shares) {
-      Run share = findOrAdd(each.group);
+      WriteSeries share = findOrAdd(each.group);
       if (share != null) {
-        share.addAll(each.run);
+        share.addAll(each.writes);
       }
     }
   }
 
   /**
-   * @param group has counted the write already
-   * @param position that of the write among all
+   * Counts one write. The group must have counted it already.
+   *
+   * @param position the number of earlier writes by all writers
    */
   void add(long revision, long position, Group group, long keyHash) {
-    run.add(revision, position);
+    writes.add(revision, position);
     keys.add(keyHash);
-    Run share = findOrAdd(group);
+    WriteSeries share = findOrAdd(group);
     if (share != null) {
-      share.add(revision, group.run.count);
+      share.add(revision, group.writes.count);
     }
     followBurst(revision, position, group.command);
   }
@@ -105,39 +107,39 @@ final class Activity {
     }
   }
 
-  private @Nullable Run findOrAdd(Group group) {
-    Run found = find(group);
+  private @Nullable WriteSeries findOrAdd(Group group) {
+    WriteSeries found = find(group);
     if (found == null && shares.size() < MAX_SHARES) {
-      found = new Run(stampOf);
+      found = new WriteSeries(stampOf);
       shares.add(new Share(group, found));
     }
     return found;
   }
 
-  private @Nullable Run find(Group group) {
+  private @Nullable WriteSeries find(Group group) {
     for (int i = 0; i < shares.size(); i++) {
       if (shares.get(i).group == group) {
-        return shares.get(i).run;
+        return shares.get(i).writes;
       }
     }
     return null;
   }
 
   long writesTo(Group group) {
-    Run share = find(group);
+    WriteSeries share = find(group);
     return share == null ? 0 : share.count;
   }
 
-  /** Its writes to groups that are not new. */
+  /** The number of its writes to groups that are not {@linkplain Group#isNew new}. */
   long knownWriteCount() {
     long count = 0;
     for (Share each : shares) {
-      count += each.group.isNew ? 0 : each.run.count;
+      count += each.group.isNew ? 0 : each.writes.count;
     }
     return count;
   }
 
   long guessKeyCount() {
-    return keys.guess(run.count);
+    return keys.guess(writes.count);
   }
 }

@@ -13,9 +13,9 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The activities of one kind of writer. When the table is full, it forgets the half with the fewest
- * writes. So a million connections with one write each do not displace a busy one. Confined to one
- * thread.
+ * Keeps an {@link Activity} for each client name, address or connection, in each database. When the
+ * table is full, it forgets the half with the fewest writes. So a million connections with one
+ * write each do not displace a busy one. Confined to one thread.
  */
 final class ActivityTable {
   private static final int MAX_WRITERS = 2048;
@@ -26,7 +26,7 @@ final class ActivityTable {
   private final Map<Key, Activity> activities = new LinkedHashMap<>();
   private boolean hasForgotten;
 
-  /** Gets the activities that are forgotten, and all of them. */
+  /** Is called with the activities that are about to be forgotten, and with the whole table. */
   private final BiConsumer<List<Activity>, Collection<Activity>> onForgotten;
 
   ActivityTable(LongUnaryOperator stampOf) {
@@ -40,7 +40,9 @@ final class ActivityTable {
   }
 
   /**
-   * @param writer the name, the address or the connection
+   * Finds or creates the activity of a writer.
+   *
+   * @param writer the client name, the address or the connection's id
    */
   Activity of(int database, Object writer, @Nullable Author author, Sender sender) {
     Key key = new Key(database, writer);
@@ -60,18 +62,20 @@ final class ActivityTable {
     long[] counts = new long[MAX_WRITERS];
     int position = 0;
     for (Activity each : activities.values()) {
-      counts[position++] = each.run.count;
+      counts[position++] = each.writes.count;
     }
     Arrays.sort(counts);
     long median = counts[MAX_WRITERS / 2];
     onForgotten.accept(
-        activities.values().stream().filter(each -> each.run.count <= median).toList(),
+        activities.values().stream().filter(each -> each.writes.count <= median).toList(),
         activities.values());
-    activities.values().removeIf(each -> each.run.count <= median);
+    activities.values().removeIf(each -> each.writes.count <= median);
     hasForgotten = true;
   }
 
-  /** Whether an activity may lack its first writes. */
+  /**
+   * Whether the table has ever been full. If so, an activity may lack its writer's first writes.
+   */
   boolean hasForgotten() {
     return hasForgotten;
   }
@@ -79,7 +83,7 @@ final class ActivityTable {
   /** In the order of their first writes. */
   List<Activity> all() {
     return activities.values().stream()
-        .sorted(Comparator.comparingLong(each -> each.run.firstRevision))
+        .sorted(Comparator.comparingLong(each -> each.writes.firstRevision))
         .toList();
   }
 }

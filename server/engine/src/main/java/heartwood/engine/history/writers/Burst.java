@@ -10,14 +10,14 @@ import java.util.function.LongUnaryOperator;
 final class Burst {
   final int command;
 
-  /** The best stretch so far. */
-  final Run run;
+  /** This command's writes in the best stretch so far. */
+  final WriteSeries writes;
 
-  /** All writes of the writer with this command. */
+  /** The number of the writer's writes with this command, inside and outside the stretch. */
   long writeCount;
 
-  /** The best stretch that ends with the last write. */
-  private final Run current;
+  /** This command's writes in the best stretch that ends with its last write. */
+  private final WriteSeries current;
 
   private long lead;
   private long currentLead;
@@ -25,12 +25,14 @@ final class Burst {
 
   Burst(int command, LongUnaryOperator stampOf) {
     this.command = command;
-    run = new Run(stampOf);
-    current = new Run(stampOf);
+    writes = new WriteSeries(stampOf);
+    current = new WriteSeries(stampOf);
   }
 
   /**
-   * @param position that of the write among all
+   * Counts one write with this command.
+   *
+   * @param position the number of earlier writes by all writers
    */
   void add(long revision, long position) {
     writeCount++;
@@ -43,8 +45,8 @@ final class Burst {
     current.add(revision, position);
     if (++currentLead > lead) {
       lead = currentLead;
-      run.clear();
-      run.addAll(current);
+      writes.clear();
+      writes.addAll(current);
     }
   }
 }

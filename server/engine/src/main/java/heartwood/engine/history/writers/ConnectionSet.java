@@ -11,35 +11,37 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Any number of connections that followed each other, in bounded memory. It has one span of ids for
- * each run of a node, without the connections that were spared. Confined to one thread.
+ * A set of connection ids in bounded memory, for the CONNECTION option of an undo. An id consists
+ * of a node's run (its life from one start to the next) and a counter. So connections that followed
+ * each other form one span of ids for each run. Other connections within a span can be excluded.
+ * Confined to one thread.
  */
 final class ConnectionSet {
-  /** So few connections are clearer in a list than as a range. */
+  /** Up to this many connections are clearer as a list than as a range. */
   private static final int FEW = 4;
 
   private final Map<Long, ConnectionRange> spansByRun = new TreeMap<>();
 
-  /** The members. With more than an undo can name, it lacks some. */
+  /** The members. It stops growing once it has one more than an undo can name. */
   private final NavigableSet<Long> listed = new TreeSet<>();
 
-  private final NavigableSet<Long> spared = new TreeSet<>();
+  private final NavigableSet<Long> excluded = new TreeSet<>();
 
-  /** The connections from this one on could not all be spared. */
-  private long firstUnspared = Long.MAX_VALUE;
+  /** The lowest id whose exclusion was forgotten for lack of space. */
+  private long firstLostExclusion = Long.MAX_VALUE;
 
   void add(long connection) {
     add(ConnectionRange.of(connection));
     list(connection);
-    spared.remove(connection);
+    excluded.remove(connection);
   }
 
   void addAll(ConnectionSet other) {
     other.spansByRun.values().forEach(this::add);
     other.listed.forEach(this::list);
-    spared.removeAll(other.listed);
-    other.spared.forEach(this::spare);
-    firstUnspared = Math.min(firstUnspared, other.firstUnspared);
+    excluded.removeAll(other.listed);
+    other.excluded.forEach(this::exclude);
+    firstLostExclusion = Math.min(firstLostExclusion, other.firstLostExclusion);
   }
 
   private void add(ConnectionRange range) {
@@ -57,19 +59,22 @@ final class ConnectionSet {
     }
   }
 
-  /** Keeps a connection that is no member out of the ranges, also if they grow. */
-  void spare(long connection) {
+  /** Keeps a connection that is not a member out of the ranges, even if they grow later. */
+  void exclude(long connection) {
     ConnectionRange span = spansByRun.get(SenderText.runOf(connection));
     if (span != null && connection > span.first() && !listed.contains(connection)) {
-      spared.add(connection);
-      if (spared.size() > 2 * WriteSelector.MAX_VALUES) {
-        firstUnspared = Math.min(firstUnspared, spared.last());
-        spared.remove(spared.last());
+      excluded.add(connection);
+      if (excluded.size() > 2 * WriteSelector.MAX_VALUES) {
+        firstLostExclusion = Math.min(firstLostExclusion, excluded.last());
+        excluded.remove(excluded.last());
       }
     }
   }
 
-  /** If the members are many, this is also true for connections between them that did nothing. */
+  /**
+   * Whether a connection is a member. If the members are too many to list, this is true for every
+   * id within a span that was not excluded.
+   */
   boolean includes(long connection) {
     ConnectionRange span = spansByRun.get(SenderText.runOf(connection));
     return isListed()
@@ -77,10 +82,10 @@ final class ConnectionSet {
         : span != null
             && span.first() <= connection
             && connection <= span.last()
-            && !spared.contains(connection);
+            && !excluded.contains(connection);
   }
 
-  /** Whether an undo can name each member. */
+  /** Whether the members are so few that an undo can name each one. */
   boolean isListed() {
     return listed.size() <= WriteSelector.MAX_VALUES;
   }
@@ -90,7 +95,7 @@ final class ConnectionSet {
     return listed.stream().map(ConnectionRange::of).toList();
   }
 
-  /** Whether both have a member in common, or their members took turns. */
+  /** Whether a span of this set overlaps one of the other: they share or interleave their ids. */
   boolean overlaps(ConnectionSet other) {
     for (ConnectionRange own : spansByRun.values()) {
       ConnectionRange span = other.spansByRun.get(SenderText.runOf(own.first()));
@@ -101,7 +106,7 @@ final class ConnectionSet {
     return false;
   }
 
-  /** As many as an undo takes, in ascending order. */
+  /** The ranges for an undo, in ascending order, and no more than it accepts. */
   List<ConnectionRange> ranges() {
     List<ConnectionRange> ranges = split();
     if (isListed() && (listed.size() <= FEW || !isExact(ranges))) {
@@ -112,21 +117,21 @@ final class ConnectionSet {
         : spansByRun.values().stream().limit(WriteSelector.MAX_VALUES).toList();
   }
 
-  /** Whether the ranges include connections that should have been spared. */
+  /** Whether {@link #ranges} cannot be exact, because there are too many gaps or runs. */
   boolean isTooWide() {
     return !isListed() && !isExact(split());
   }
 
   private boolean isExact(List<ConnectionRange> ranges) {
     return ranges.size() <= WriteSelector.MAX_VALUES
-        && spansByRun.values().stream().allMatch(each -> each.last() < firstUnspared);
+        && spansByRun.values().stream().allMatch(each -> each.last() < firstLostExclusion);
   }
 
   private List<ConnectionRange> split() {
     List<ConnectionRange> ranges = new ArrayList<>();
     for (ConnectionRange span : spansByRun.values()) {
       long first = span.first();
-      for (long gap : spared.subSet(span.first(), true, span.last(), true)) {
+      for (long gap : excluded.subSet(span.first(), true, span.last(), true)) {
         if (gap > first) {
           ranges.add(new ConnectionRange(first, gap - 1));
         }

@@ -15,32 +15,42 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * A burst of removed keys in one database, by any number of connections. Confined to one thread.
+ * A burst of removed keys in one database, by any number of connections. It is a mass deletion if
+ * {@link #isMass} holds. Confined to one thread.
  */
 public final class Deletion {
-  /** A job may pause so long. It is also the time in which a mass deletion takes its keys. */
+  /**
+   * The longest pause within a burst. It is also the time in which a mass deletion must remove
+   * {@link #MIN_MASS_KEYS} keys.
+   */
   static final long WINDOW_MILLIS = 60_000;
 
   static final long MIN_MASS_KEYS = 1000;
 
-  /** A mass deletion takes one of this many keys of its database. */
+  /** A mass deletion removes at least one in this many keys of its database. */
   static final int DATABASE_SHARE = 10;
 
   /** Two bursts above this rate count as equally fast. */
   private static final double FAST_KEYS_PER_MILLI = 0.5;
 
-  /** The keys of one pattern that one command removes. */
+  /** A command, and the pattern of the keys that it removes, such as DEL and {@code user:*}. */
   record Kind(int command, Pattern pattern) {}
 
   final int database;
   final ConnectionSet connections = new ConnectionSet();
 
-  /** Has an empty text if an address is unknown. */
+  /**
+   * The clients' addresses. An empty string stands for unknown ones, and for those beyond the
+   * limit.
+   */
   final Set<String> addresses = new TreeSet<>();
 
   Set<Kind> kinds = new HashSet<>();
 
-  /** Whether the application seems to remove such keys on connections of the same sort. */
+  /**
+   * Whether each of its connections removed one key, and similar connections did so before or after
+   * it. An undo may then also select the application's own removals.
+   */
   boolean hasLookalikes;
 
   private long count;
@@ -51,10 +61,10 @@ public final class Deletion {
   private long lastMillis;
   private long keysAfter;
 
-  /** The removed keys by second, at least for the last minute. */
+  /** The number of removed keys for each Unix second, at least for the last minute. */
   private final NavigableMap<Long, Long> recentCounts = new TreeMap<>();
 
-  /** The most keys in a minute that {@link #recentCounts} has lost. */
+  /** The {@link #peakCount} at the time when old seconds were last dropped. */
   private long earlierPeak;
 
   /**
@@ -117,7 +127,7 @@ public final class Deletion {
     recentCounts.headMap((lastMillis - WINDOW_MILLIS) / 1000).clear();
   }
 
-  /** Follows what the patterns have learned since. */
+  /** Looks its patterns up again, because they get more stars as more keys are seen. */
   void refresh(KeyPatterns patterns) {
     kinds =
         kinds.stream()
@@ -128,7 +138,8 @@ public final class Deletion {
   /**
    * Whether another burst is the same job: on other keys, on other hosts, or after a pause.
    *
-   * @param isOfWholeKeys tests a command. A worker's last pops are no part of a cleanup
+   * @param isOfWholeKeys whether a command acts on whole keys, as DEL does. Different commands on
+   *     one pattern are joined only then, so that a worker's last pops do not join a cleanup
    */
   boolean belongsWith(Deletion other, IntPredicate isOfWholeKeys) {
     boolean hasSameKind = kinds.stream().anyMatch(other.kinds::contains);
@@ -177,10 +188,12 @@ public final class Deletion {
   }
 
   /**
-   * Whether it is large, and its database has shrunk meanwhile. A consumer removes keys as fast as
-   * others create them, so its database does not shrink.
+   * Whether this is a mass deletion: within a minute it removed at least 1,000 keys and a tenth of
+   * the database, and the database shrank by at least half of all that it removed. A queue's
+   * consumer removes keys as fast as others create them, so its database does not shrink.
    *
-   * @param others the mass deletions that explain a part of the shrinking
+   * @param others mass deletions that were found already. Their part of the shrinking does not
+   *     count
    */
   boolean isMass(List<Deletion> others) {
     double shrinking = first.keysBefore - keysAfter;

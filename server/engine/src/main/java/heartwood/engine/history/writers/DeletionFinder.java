@@ -13,16 +13,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the mass deletions in a sequence of revisions. A node feeds it the writes that it applies,
- * for its notices, and {@link WriterSearch} feeds it the history. Confined to one thread.
+ * to report them in its status, and {@link WriterSearch} feeds it the history. Confined to one
+ * thread.
  *
- * <p>A write that removes no key costs one slot of an array. The removals are only collected, and
- * are searched only while their database shrinks.
+ * <p>A write that removes no key costs one slot of an array. Removals are collected in parts: a
+ * part has the keys of one pattern that one connection removed with one command within 20 ms. The
+ * parts are searched for bursts only while their database shrinks.
  */
 public final class DeletionFinder {
-  private static final int WORKER_BITS = 12;
+  private static final int SLOT_BITS = 12;
   private static final long PART_MILLIS = 20;
 
-  /** So many of the latest parts may still grow. */
+  /** A removal can join only one of this many newest parts. */
   private static final int OPEN_PARTS = 8;
 
   /** A client's revision. */
@@ -31,13 +33,13 @@ public final class DeletionFinder {
   private final KeyPatterns patterns = new KeyPatterns();
   private final IntPredicate isOfWholeKeys;
 
-  /** By the number of the database. */
+  /** The recent removals of each database, indexed by its number. */
   private final List<RecentRemovals> databases = new ArrayList<>();
 
-  // The connections with other writes than removals, and the number of such revisions. A connection
-  // replaces any other one in its slot.
-  private final long[] workers = new long[1 << WORKER_BITS];
-  private final int[] workCounts = new int[1 << WORKER_BITS];
+  // A hash table of the connections that have made writes other than removals, and the number of
+  // those revisions. On a collision, the newer connection replaces the older one.
+  private final long[] otherWriters = new long[1 << SLOT_BITS];
+  private final int[] otherWriteCounts = new int[1 << SLOT_BITS];
 
   private final List<Deletion> ended = new ArrayList<>();
 
@@ -48,13 +50,13 @@ public final class DeletionFinder {
     this.isOfWholeKeys = isOfWholeKeys;
   }
 
-  /** Takes what a client's revision did in one database. Its sender must be known. */
+  /** Records what one revision did in one database. The sender must be known. */
   public void add(DeletedKeys.Counts counts, Sender sender, long revision, long stampMillis) {
     if (counts.otherWrites > 0) {
       int slot = slotOf(sender.connection());
-      workCounts[slot] =
-          workers[slot] == sender.connection() ? Math.max(1, workCounts[slot] + 1) : 1;
-      workers[slot] = sender.connection();
+      otherWriteCounts[slot] =
+          otherWriters[slot] == sender.connection() ? Math.max(1, otherWriteCounts[slot] + 1) : 1;
+      otherWriters[slot] = sender.connection();
     }
     if (counts.deletedCount() > 0) {
       addRemovals(counts, new Revision(revision, stampMillis, sender));
@@ -62,12 +64,12 @@ public final class DeletionFinder {
   }
 
   private static int slotOf(long connection) {
-    return (int) ((connection * 0x9e3779b97f4a7c15L) >>> (Long.SIZE - WORKER_BITS));
+    return (int) ((connection * 0x9e3779b97f4a7c15L) >>> (Long.SIZE - SLOT_BITS));
   }
 
-  private int workCountOf(long connection) {
+  private int otherWriteCountOf(long connection) {
     int slot = slotOf(connection);
-    return workers[slot] == connection ? workCounts[slot] : 0;
+    return otherWriters[slot] == connection ? otherWriteCounts[slot] : 0;
   }
 
   private void addRemovals(DeletedKeys.Counts counts, Revision revision) {
@@ -75,7 +77,8 @@ public final class DeletionFinder {
     // Each other write may have created a key, as in a RENAME.
     long keysBefore = counts.keysLeft + Math.max(0, counts.deletedCount() - counts.otherWrites);
     recent.beginRevision(revision.stampMillis, keysBefore, ended);
-    // The parts of a batch. It may have thousands of patterns, in any order.
+    // The parts of a revision that removes several keys. They may have thousands of patterns, in
+    // any order.
     Map<Deletion.Kind, Removals> batch = counts.deletedCount() == 1 ? null : new HashMap<>();
     Removals part = null;
     Removals largest = null;
@@ -105,12 +108,12 @@ public final class DeletionFinder {
   private Removals partOf(
       List<Removals> parts, Revision revision, int command, Pattern pattern, long keysBefore) {
     long connection = revision.sender.connection();
-    int workCount = workCountOf(connection);
+    int otherWriteCount = otherWriteCountOf(connection);
     Removals part = findOpen(parts, connection, command, pattern);
     if (part == null
-        || part.workCount != workCount
+        || part.otherWriteCount != otherWriteCount
         || revision.stampMillis - part.firstMillis >= PART_MILLIS) {
-      part = new Removals(revision, command, pattern, workCount, keysBefore);
+      part = new Removals(revision, command, pattern, otherWriteCount, keysBefore);
       parts.add(part);
     }
     part.lastRevision = revision.revision;
@@ -133,15 +136,16 @@ public final class DeletionFinder {
     while (databases.size() <= database) {
       databases.add(
           new RecentRemovals(
-              databases.size(), patterns, each -> workCountOf(each) > 0, isOfWholeKeys));
+              databases.size(), patterns, each -> otherWriteCountOf(each) > 0, isOfWholeKeys));
     }
     return databases.get(database);
   }
 
   /**
-   * The mass deletions that may be new or have grown since the last call.
+   * Returns the mass deletions that may be new or have grown since the last call.
    *
-   * @param isCheap whether to skip a search that only a few new keys would pay for
+   * @param isCheap whether to skip a database in which few keys were removed since its last search,
+   *     compared with the cost of a search
    */
   public List<Deletion> poll(boolean isCheap) {
     for (int i = 0; i < databases.size(); i++) {
@@ -153,15 +157,15 @@ public final class DeletionFinder {
   }
 
   /**
-   * Later removals in a database begin new bursts. Returns its mass deletions, and any others that
-   * have ended.
+   * Ends all bursts of a database, as after a flush. Returns its mass deletions, and those of other
+   * databases that have ended.
    */
   public List<Deletion> end(int database) {
     recentOf(database).end(ended);
     return takeEnded();
   }
 
-  /** The mass deletions that can no longer grow, each once. */
+  /** Returns the mass deletions that have ended since the last call, and forgets them. */
   List<Deletion> takeEnded() {
     if (ended.isEmpty()) {
       return List.of();
@@ -171,7 +175,7 @@ public final class DeletionFinder {
     return taken;
   }
 
-  /** The patterns of its deletions. They go on learning. */
+  /** The key patterns that it has learned so far. They change with further removals. */
   KeyPatterns patterns() {
     return patterns;
   }

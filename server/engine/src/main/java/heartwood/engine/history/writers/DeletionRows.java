@@ -10,29 +10,38 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Feeds the history to a {@link DeletionFinder}, and proposes a row for each mass deletion.
- * Confined to one thread, and used once.
+ * Feeds the history to a {@link DeletionFinder}, and proposes a row of TIMELINE WRITERS for each
+ * mass deletion. Confined to one thread, and used once.
  */
 final class DeletionRows {
-  /** The finder judges a burst by the writes around it. It gets at most so many revisions. */
+  /**
+   * The finder needs the writes around a burst to judge it. This limits the revisions that it gets
+   * on each side of the interval.
+   */
   private static final long MAX_CONTEXT_REVISIONS = 500_000;
 
   private static final long CONTEXT_MILLIS = 2 * Deletion.WINDOW_MILLIS;
 
-  /** Of a command's sampled writes, about one in eight is tested for a removal. */
+  /** Only one in eight writes is tested for a removal, unless the writes are a sample already. */
   private static final int PROBE_MASK = 7;
 
-  /** Fewer removals of one command cannot be much of a mass deletion. */
+  /** If no command has removed about this many keys, the search is skipped. */
   private static final int MIN_REMOVALS = 200;
 
-  /** Counting a database's keys is slow, so the count may lack this many other changes. */
+  /**
+   * Counting a database's keys is slow, so it is repeated only after this many changes that may
+   * have created keys.
+   */
   private static final int MAX_UNCOUNTED_CHANGES = 200;
 
-  /** What is known about the keys of a database. */
+  /** A database's number of keys at the last count, minus the removals since. */
   private static final class KeyCount {
     long keys;
 
-    /** The changes up to the count, and the removals since. Negative before the first count. */
+    /**
+     * The changes that {@code keys} accounts for: all up to the last count, and the removals since.
+     * It starts negative, which forces the first count.
+     */
     long knownChanges = -5L * MAX_UNCOUNTED_CHANGES;
 
     long stampMillis;
@@ -43,7 +52,7 @@ final class DeletionRows {
   private final Map<Integer, KeyCount> keyCounts = new HashMap<>();
   private final List<Deletion> found = new ArrayList<>();
 
-  /** By command: about the keys that it has removed. */
+  /** The estimated number of removed keys, for each command's id. */
   private final Map<Integer, Long> removalCounts = new HashMap<>();
 
   private long probeCount;
@@ -54,9 +63,10 @@ final class DeletionRows {
   }
 
   /**
-   * Learns which commands remove keys. Most windows then need no search, and most writes no lookup.
+   * Estimates which commands remove keys, and how many. Most intervals then need no search, and
+   * most writes no lookup.
    *
-   * @param weight the writes for which this one stands
+   * @param weight the number of writes that this one represents in a sample; 1 without sampling
    */
   void probe(WriteLog.Scan write, int weight) {
     if (log.operations.alwaysRemoves(write.command())) {
@@ -68,7 +78,7 @@ final class DeletionRows {
     }
   }
 
-  /** The revision after which the writes that explain those after another one begin. */
+  /** The revision two minutes before the given one, as far as history and the limit allow. */
   static long contextBefore(long revision, WriteLog log) {
     long byTime = log.revisionAt(log.stampOf(revision) - CONTEXT_MILLIS);
     return Math.min(
@@ -91,7 +101,7 @@ final class DeletionRows {
     }
     feed(after, to);
     keyCounts.keySet().forEach(database -> found.addAll(finder.end(database)));
-    finder.patterns().fix();
+    finder.patterns().freeze();
     return found.stream()
         .filter(
             each -> each.lastRevision() > window.from() && each.firstRevision() <= window.until())
@@ -102,7 +112,10 @@ final class DeletionRows {
         .toList();
   }
 
-  /** Whether the row of a command and a pattern would take a deletion with the usual removals. */
+  /**
+   * Whether the selector of a command and a pattern also selects a mass deletion that was found.
+   * Its undo would then bring back the application's usual removals together with the deletion.
+   */
   boolean isWidenedBy(RowSelector group) {
     return found.stream()
         .filter(each -> each.database == group.database)
@@ -135,7 +148,7 @@ final class DeletionRows {
           sender = write.sender();
           if (!removalCounts.containsKey(write.command()) || !write.isRemoval()) {
             deleted.onOtherWrite(write.database());
-          } else if (write.isAskedFor() && write.isUndoable()) {
+          } else if (write.matchesRequest() && write.isUndoable()) {
             deleted.onDeleted(write.database(), write.key(), write.command(), 0);
           }
         }
@@ -163,7 +176,8 @@ final class DeletionRows {
     KeyCount count = keyCounts.computeIfAbsent(counts.database, each -> new KeyCount());
     count.keys -= counts.deletedCount();
     count.knownChanges += counts.deletedCount();
-    // A count reads the changes of its entry, whose revisions have one timestamp.
+    // A count must read the changes of its whole log entry, so count less often within one entry.
+    // The revisions of an entry share a timestamp.
     int allowed = (stampMillis == count.stampMillis ? 5 : 1) * MAX_UNCOUNTED_CHANGES;
     if (changeCount - count.knownChanges >= allowed || count.keys < 0) {
       count.keys = log.keyCountAt(revision, counts.database);

@@ -18,41 +18,55 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the bursts among the recent removals of a database from the application's usual ones, such
- * as logouts. Confined to one thread, and used once.
+ * Separates bursts of removals in a database from the application's usual removals, such as
+ * logouts. A connection is called shared if it also makes writes that remove no key, as one from a
+ * pool does. Confined to one thread, and used once.
  */
 final class DeletionSearch {
   /*
-   * A track has the removals of one command, pattern and address. Connections that only remove
-   * keys have tracks apart from the shared ones, which also do other work. In each track:
+   * The removals are sorted into tracks, by command, key pattern and address, and by whether their
+   * connection is shared. Each track is searched in three steps:
    *
-   *  1. Bystanders leave: connections that remove far less than the others, or single keys between
-   *     batches.
-   *  2. The rest is cut into stretches wherever the rate collapses.
-   *  3. Large stretches with pauses of up to a minute form a burst.
+   * 1. Drop the bystanders: connections that remove far fewer keys than the others, or single keys
+   * between batches. Tracks of shared connections skip this step.
    *
-   * A burst then adopts the rarer patterns that its own commands have removed too.
+   * 2. Cut the rest into stretches wherever the rate collapses.
+   *
+   * 3. Join the large stretches that are at most a minute apart into a burst.
+   *
+   * A burst then adopts the rarer patterns that its own command has removed too.
    */
   static final int MIN_STRETCH_KEYS = 10;
 
   static final int MIN_KEYS = BusyConnections.MIN_KEYS;
 
-  /** A bystander removes one of this many keys at most. */
+  /** A connection is a bystander if it removes at most one in this many keys while it is active. */
   private static final int BYSTANDER_SHARE = 20;
 
-  /** A connection that only removes keys has not paused at this rate, however fast it was. */
+  /**
+   * Above this rate, connections that are not shared have not paused, however fast they were
+   * before.
+   */
   private static final double SLOW_KEYS_PER_MILLI = 0.025;
 
-  /** Timestamps are whole milliseconds, so such a gap is no pause. */
+  /** Timestamps are whole milliseconds, so a gap of this length is not a pause. */
   private static final long JITTER_MILLIS = 2;
 
-  /** The last few keys of a burst may come so late. */
+  /** A few keys that are removed this long before or after a burst still belong to it. */
   private static final long STRAGGLER_MILLIS = 1000;
 
-  /** A connection that writes after so many newer ones was not opened for that write. */
+  /**
+   * If this many newer connections came before its first removal, a connection was not opened just
+   * for that removal.
+   */
   private static final int OLD_CONNECTION_IDS = 100;
 
-  /** The removals of one burst, in their order. */
+  /**
+   * The removals of one burst, oldest first.
+   *
+   * @param hasLookalikes whether each of its connections removed one key, and similar connections
+   *     did so before or after it
+   */
   record Found(List<Removals> parts, boolean isShared, boolean hasLookalikes) {}
 
   private record Track(
@@ -81,18 +95,21 @@ final class DeletionSearch {
         connection.isShared = hasOtherWrites.test(each.connection);
       }
       connection.count += each.count;
-      connection.isShared |= each.workCount > 0;
+      connection.isShared |= each.otherWriteCount > 0;
     }
   }
 
   /**
-   * @param all in the order of their first revisions
-   * @param hasOtherWrites tests a connection
+   * Returns the bursts.
+   *
+   * @param all the removals, in the order of their first revisions
+   * @param hasOtherWrites whether the connection with this id is shared
    */
   static List<Found> find(List<Removals> all, LongPredicate hasOtherWrites) {
     DeletionSearch search = new DeletionSearch(all, hasOtherWrites);
     search.searchTracks(true);
-    search.searchTracks(false); // A job may remove a few keys each of very many patterns.
+    // The second search ignores patterns: a job may remove a few keys each of very many.
+    search.searchTracks(false);
     return search.found;
   }
 
@@ -122,7 +139,7 @@ final class DeletionSearch {
     }
   }
 
-  /** For connections that only remove keys. */
+  /** Step 1: returns the track without the removals of bystanders. */
   private List<Removals> withoutBystanders(List<Removals> track) {
     // For each connection: its own keys, and the track's keys before its first and after its last.
     Map<Long, long[]> spans = new HashMap<>();
@@ -145,7 +162,7 @@ final class DeletionSearch {
         kept.add(each);
       }
     }
-    // If most keys were removed side by side, these are the job's own workers.
+    // If that dropped most keys, the connections are the job's own parallel workers, so keep them.
     kept = 2 * count(kept) < total ? track : kept;
     List<Removals> batches = kept.stream().filter(each -> connectionOf(each).count > 1).toList();
     boolean endsWithRest =
@@ -194,8 +211,9 @@ final class DeletionSearch {
   }
 
   /**
-   * Cuts a track where it falls behind a rate. This is Kadane's algorithm, with a point for each
-   * key and a cost for each millisecond. A stretch ends at its highest score.
+   * Step 2: cuts a track wherever its rate falls below the given one. This is Kadane's algorithm:
+   * each key adds 1 to the score, and each idle millisecond subtracts the rate. A stretch ends at
+   * its highest score.
    */
   private static List<List<Removals>> stretches(List<Removals> track, double keysPerMilli) {
     List<List<Removals>> stretches = new ArrayList<>();
@@ -225,7 +243,7 @@ final class DeletionSearch {
   /** Whether one connection removed a single key and a large batch, with other work in between. */
   private static boolean isApart(Removals one, Removals next) {
     return one.connection == next.connection
-        && one.workCount != next.workCount
+        && one.otherWriteCount != next.otherWriteCount
         && Math.min(one.count, next.count) == 1
         && Math.max(one.count, next.count) >= MIN_KEYS;
   }
@@ -234,10 +252,15 @@ final class DeletionSearch {
     return stretches.get(later).get(0).firstMillis - lastOf(stretches.get(earlier)).lastMillis;
   }
 
-  /** Makes a burst of the stretches from one large one to another. */
+  /**
+   * Records the stretches from {@code first} to {@code last} as a burst, without the connections
+   * that had little part in them. Both ends are large stretches, with at least {@code minKeys}
+   * keys.
+   */
   private void take(
       List<List<Removals>> stretches, int first, int last, long minKeys, boolean isShared) {
-    // One small stretch beside a burst is its start or its rest. Several are the usual traffic.
+    // A single small stretch just before or after a burst belongs to it. Several are the usual
+    // traffic.
     int from = first == 1 && isStraggler(stretches, 0) ? 0 : first;
     int to = last == stretches.size() - 2 && isStraggler(stretches, last) ? last + 1 : last;
     Set<Long> outside = new HashSet<>();

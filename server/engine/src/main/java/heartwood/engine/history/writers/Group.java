@@ -8,21 +8,21 @@ final class Group {
   final int command;
   final Pattern pattern;
 
-  /** Its writes in the window that an undo could take back. */
-  final Run run;
+  /** Its writes in the baseline and the interval, as far as an undo could take them back. */
+  final WriteSeries writes;
 
   final RoughKeys keys = new RoughKeys();
 
-  /** The same writes, for each of the {@link Slices}. */
+  /** The number of those writes in each of the {@link Slices}. */
   final int[] sliceCounts = new int[Slices.MAX_COUNT];
 
-  /** Whether the baseline lacks it. Valid once the survey has ended. */
+  /** Whether it began only after the baseline. Valid once the {@link Survey} is complete. */
   boolean isNew;
 
-  Group(int database, int command, Pattern pattern, Run run) {
+  Group(int database, int command, Pattern pattern, WriteSeries writes) {
     this.database = database;
     this.command = command;
     this.pattern = pattern;
-    this.run = run;
+    this.writes = writes;
   }
 }

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the group of a write. When the table is full, further patterns of a command share one
- * group, which is never new. Confined to one thread.
+ * Finds the {@link Group} of a write, by its database, command and key pattern. When the table is
+ * full, all further patterns of a command share one group, which never counts as new. Confined to
+ * one thread.
  */
 final class Groups {
   private static final int MAX_GROUPS = 2048;
@@ -39,14 +40,17 @@ final class Groups {
     if (all.size() >= MAX_GROUPS && pattern != patterns.any) {
       return of(write, patterns.any);
     }
-    Group group = new Group(write.database(), write.command(), pattern, new Run(log::stampOf));
+    Group group =
+        new Group(write.database(), write.command(), pattern, new WriteSeries(log::stampOf));
     groups.add(group);
     all.add(group);
     return group;
   }
 
-  /** The groups that have a pattern of their own, and writes that an undo could take back. */
+  /** The groups with writes that an undo could take back, except those for the overflow. */
   List<Group> undoable() {
-    return all.stream().filter(each -> each.pattern != patterns.any && each.run.count > 0).toList();
+    return all.stream()
+        .filter(each -> each.pattern != patterns.any && each.writes.count > 0)
+        .toList();
   }
 }

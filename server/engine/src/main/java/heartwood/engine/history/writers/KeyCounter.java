@@ -16,14 +16,14 @@ final class KeyCounter {
 
   private final int maxSlots;
 
-  /** Open addressing. 0 is a free slot. */
+  /** A hash set with linear probing. 0 marks a free slot. */
   private long[] slots = new long[FIRST_SLOTS];
 
   private int usedCount;
   private int leadingZeros;
 
   /**
-   * @param maxSlots a power of two. Three quarters of it are counted exactly
+   * @param maxSlots a power of two. The count is exact up to three quarters of this number
    */
   KeyCounter(int maxSlots) {
     this.maxSlots = maxSlots;

@@ -14,18 +14,21 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * Finds out whether any key of a deletion is still missing. It reads each of them, in steps, and
- * goes on where it found the last missing one. Confined to the thread of its keyspace.
+ * Finds out whether any key of a mass deletion is still missing. It works in steps, and each step
+ * resumes where the last one stopped. Confined to the thread of its keyspace.
  */
 public final class MissingKeyCheck {
-  /** Limits the versions that are read of one key. */
+  /** At most this many later versions of a key are searched for an undo. */
   private static final int MAX_VERSIONS = 16;
 
   /** What has become of a removed key. */
   enum Outcome {
     MISSING,
     REWOUND,
-    /** A client has written it again, it would have expired, or history no longer has it. */
+    /**
+     * There is nothing to restore: a client has written the key again, it would have expired, or
+     * history no longer has it.
+     */
     OBSOLETE
   }
 
@@ -39,11 +42,11 @@ public final class MissingKeyCheck {
   private final Deletion deletion;
   private final IntPredicate isRewind;
 
-  /** No key is missing up to this change. */
+  /** The last change that was checked. No key that was removed up to it is missing. */
   private ChangeId checked;
 
   /**
-   * @param isRewind tests the id of a command
+   * @param isRewind whether the command with this id is an undo
    */
   public MissingKeyCheck(Deletion deletion, IntPredicate isRewind) {
     this.deletion = deletion;
@@ -79,7 +82,9 @@ public final class MissingKeyCheck {
   }
 
   /**
-   * @param removal stands on a change that has removed its key
+   * What has become of a removed key since.
+   *
+   * @param removal a scan that is positioned on the change that removed the key
    */
   static Outcome outcomeOf(ChangeScan removal, Keyspace present, IntPredicate isRewind) {
     long revision = removal.id().revision();
@@ -91,7 +96,7 @@ public final class MissingKeyCheck {
         if (i == 0
             && versions.died() != Past.Versions.ALIVE
             && isRewind.test(KeyHistory.firstOperationOf(present, versions.died()))) {
-          break; // Its undo was taken back.
+          break; // An undo wrote this version, but a later undo took it back.
         } else if (isRewind.test(KeyHistory.firstOperationOf(present, versions.born()))) {
           return Outcome.REWOUND;
         }
@@ -108,7 +113,7 @@ public final class MissingKeyCheck {
             || present.clock().isDue(goneAt)
             || new MomentGuard(present, revision - 1)
                 .hides(past.at(revision - 1), rawKey, removal.key());
-    // After a flush, the key may be back in another namespace.
+    // A flush gives a database a new key prefix, so the key may exist again under another row.
     return isLost || present.find(removal.database(), removal.key()).exists()
         ? Outcome.OBSOLETE
         : Outcome.MISSING;

@@ -11,14 +11,15 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Fits a selector with commands to the writes that its row means. It reads the row's interval to
- * see what else the undo would take. Confined to one thread.
+ * Narrows the selector of an undo, so that it takes as little as possible besides the writes that
+ * its row is meant to show. It reads the selector's revisions to see what else it would take.
+ * Confined to one thread.
  */
 final class Narrowing {
-  /** An undo takes so many patterns to exclude. */
+  /** The most patterns that an undo can exclude. */
   static final int MAX_EXCLUDED = 100;
 
-  /** The commands of so many writes are looked up. */
+  /** The most writes for which the other commands of their transaction are looked up. */
   private static final int MAX_LOOKUPS = 100_000;
 
   private final WriteLog log;
@@ -26,7 +27,8 @@ final class Narrowing {
   private final Predicate<WriteLog.Scan> isMeant;
 
   /**
-   * @param isMeant tests a write that the selector takes
+   * @param selector is changed in place. It must select by command
+   * @param isMeant whether a write that the selector takes belongs to the row
    */
   Narrowing(WriteLog log, RowSelector selector, Predicate<WriteLog.Scan> isMeant) {
     this.log = log;
@@ -34,7 +36,10 @@ final class Narrowing {
     this.isMeant = isMeant;
   }
 
-  /** Whether the user's pattern includes another one. That has only literals and stars. */
+  /**
+   * Whether the request's MATCH pattern surely matches every key of a learned pattern. It is false
+   * if MATCH has other special characters than stars.
+   */
   static boolean isWithinMatch(Pattern pattern, WriteLog log) {
     byte[] text = log.match.bytes().clone();
     for (int i = 0; i < text.length; i++) {
@@ -47,7 +52,10 @@ final class Narrowing {
     return new GlobPattern(pattern.glob()).matches(other.example());
   }
 
-  /** An undo has only one pattern. So it excludes the others that its remaining options select. */
+  /**
+   * Limits the selector to the row's own key patterns. An undo has only one MATCH, so this sets it
+   * if one of those patterns covers the rest, and excludes the patterns of other selected writes.
+   */
   Narrowing toPatterns(Collection<Pattern> own, KeyPatterns patterns) {
     own.stream()
         .filter(each -> each.glob().length > 0 && isWithinMatch(each, log))
@@ -90,7 +98,9 @@ final class Narrowing {
   }
 
   /**
-   * @param commands gets those of the meant writes
+   * Counts the selected writes that do not belong to the row.
+   *
+   * @param commands receives all commands that the row's own writes ran on their keys
    */
   private long countOthers(Collection<Integer> commands) {
     long otherCount = 0;

@@ -11,11 +11,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes a row for each new kind of change, whoever wrote it. New groups that began together
- * share a row if one undo can select them. Confined to one thread.
+ * Proposes a row of TIMELINE WRITERS for each new group, whoever wrote it. A group is the writes of
+ * one command to one key pattern, and is new if the baseline lacks it. New groups that began
+ * together share a row if one undo can select them. Confined to one thread.
  */
 final class NewGroups {
-  /** Smaller new groups could not reach the list. */
+  /** Only this many of the largest new groups are considered. Smaller ones would not be shown. */
   private static final int MAX_COMPARED = 256;
 
   private final Survey survey;
@@ -27,7 +28,7 @@ final class NewGroups {
   }
 
   /**
-   * @param writers the rows that were proposed so far
+   * @param writers the rows proposed for client names, addresses and connections
    */
   static List<Proposal> find(Survey survey, List<Proposal> writers) {
     return new NewGroups(survey).find(writers);
@@ -37,10 +38,10 @@ final class NewGroups {
     List<Group> unclaimed =
         all.stream()
             .filter(each -> each.isNew && survey.log.operations.isSelectable(each.command))
-            // The data browser takes an empty pattern for all keys.
+            // The data browser would read an empty pattern as "all keys".
             .filter(each -> each.pattern.glob().length > 0)
             .filter(each -> writers.stream().noneMatch(writer -> standsFor(writer, each)))
-            .sorted(Comparator.comparingLong(each -> -each.keys.guess(each.run.count)))
+            .sorted(Comparator.comparingLong(each -> -each.keys.guess(each.writes.count)))
             .limit(MAX_COMPARED)
             .toList();
     List<List<Group>> rows = new ArrayList<>();
@@ -61,18 +62,18 @@ final class NewGroups {
   }
 
   private Proposal propose(RowSelector selector, List<Group> row) {
-    Run run = new Run(survey.log::stampOf);
-    row.forEach(each -> run.addAll(each.run));
+    WriteSeries writes = new WriteSeries(survey.log::stampOf);
+    row.forEach(each -> writes.addAll(each.writes));
     Set<Integer> commands = Set.copyOf(selector.commands);
     Narrowing narrowing =
         new Narrowing(survey.log, selector, write -> commands.contains(write.command()));
-    return new Proposal(selector, run, null, false, narrowing::completeCommands);
+    return new Proposal(selector, writes, null, false, narrowing::completeCommands);
   }
 
   private static boolean standsFor(Proposal writer, Group group) {
     return writer.standsForItsGroups()
         && writer.activity() != null
-        && 10 * writer.activity().writesTo(group) >= 9 * group.run.count;
+        && 10 * writer.activity().writesTo(group) >= 9 * group.writes.count;
   }
 
   private boolean belongsTo(List<Group> row, Group group) {
@@ -80,19 +81,22 @@ final class NewGroups {
     if (first.database != group.database) {
       return false;
     }
-    boolean isTogether = first.run.isTogetherWith(group.run, survey.slackMillis());
+    boolean isTogether = first.writes.isTogetherWith(group.writes, survey.slackMillis());
     if (row.stream().noneMatch(each -> each.command == group.command)) {
       return isTogether && group.pattern == first.pattern && hasOnePattern(row);
     }
     boolean isWithin =
-        group.run.firstRevision >= first.run.firstRevision
-            && group.run.lastRevision <= first.run.lastRevision;
+        group.writes.firstRevision >= first.writes.firstRevision
+            && group.writes.lastRevision <= first.writes.lastRevision;
     // Ids that contain separators divide one kind of key into several patterns.
     return ((isTogether || isWithin) && covers(first.pattern, group))
         || (isTogether && row.stream().allMatch(this::hasNewCommand));
   }
 
-  /** An undo takes each of its commands on each of its patterns, also in pairs that are not new. */
+  /**
+   * Whether adding a group to a row would make its undo select a group that is not new. An undo
+   * selects every combination of its commands and patterns.
+   */
   private boolean wouldTakeOldGroup(List<Group> row, Group group) {
     Set<Integer> commands = new HashSet<>(List.of(group.command));
     Set<Pattern> patterns = new HashSet<>(List.of(group.pattern));
@@ -120,17 +124,19 @@ final class NewGroups {
     return Narrowing.covers(pattern, group.pattern);
   }
 
-  /** Returns null if no undo can take these groups without others. */
+  /**
+   * The selector for the groups of a row, or null if no undo can select them without other groups.
+   */
   private @Nullable RowSelector selectorOf(List<Group> row) {
     Group first = row.get(0);
-    long keyCount = row.stream().mapToLong(each -> each.keys.guess(each.run.count)).sum();
+    long keyCount = row.stream().mapToLong(each -> each.keys.guess(each.writes.count)).sum();
     RowSelector selector = new RowSelector(WriterRow.Kind.GROUP, first.database, keyCount, survey);
     row.forEach(each -> selector.commands.add(each.command));
     selector.lowestRevision =
-        row.stream().mapToLong(each -> each.run.firstRevision).min().orElse(0);
+        row.stream().mapToLong(each -> each.writes.firstRevision).min().orElse(0);
     selector.highestRevision =
-        row.stream().mapToLong(each -> each.run.lastRevision).max().orElse(0);
-    // An undo has one pattern, and must not reach beyond the one that the user has given.
+        row.stream().mapToLong(each -> each.writes.lastRevision).max().orElse(0);
+    // An undo has only one pattern, which must not match more than the request's MATCH.
     if (hasOnePattern(row) && Narrowing.isWithinMatch(first.pattern, survey.log)) {
       selector.match = new GlobPattern(first.pattern.glob());
     }
@@ -149,8 +155,8 @@ final class NewGroups {
     return all.stream()
         .filter(each -> each.database == selector.database && !own.contains(each.pattern))
         .filter(each -> selector.commands.contains(each.command))
-        .filter(each -> each.run.lastRevision >= selector.lowestRevision)
-        .filter(each -> each.run.firstRevision <= selector.highestRevision)
+        .filter(each -> each.writes.lastRevision >= selector.lowestRevision)
+        .filter(each -> each.writes.firstRevision <= selector.highestRevision)
         .map(each -> each.pattern)
         .filter(each -> selector.match.matches(each.example()))
         .distinct()

@@ -7,9 +7,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Proposes a row for each new client name, and for new addresses that began together. */
+/**
+ * Proposes a row of TIMELINE WRITERS for each client name that did not write in the baseline, and
+ * for such addresses that began and ended together.
+ */
 final class NewWriters {
-  /** So many addresses with different names are shown as one deploy, and not name by name. */
+  /**
+   * This many new addresses are shown as one deploy, without further rows for their client names.
+   */
   private static final int MIN_DEPLOY_ADDRESSES = 3;
 
   private NewWriters() {}
@@ -18,22 +23,23 @@ final class NewWriters {
     List<Activity> names = survey.newNames.all();
     List<Activity> addresses =
         survey.newAddresses.all().stream()
-            .filter(each -> !survey.mayBeOlder(each.run, survey.withAddress))
+            .filter(each -> !survey.mayBeOlder(each.writes, survey.withAddress))
             .toList();
     long slackMillis = survey.slackMillis();
     List<Proposal> proposals = new ArrayList<>();
     Set<String> deployed = new HashSet<>();
-    for (List<Activity> cluster :
-        Clusters.of(addresses, (one, other) -> one.run.isTogetherWith(other.run, slackMillis))) {
-      Activity sum = Activity.sumOf(cluster);
+    for (List<Activity> cohort :
+        Cohorts.of(
+            addresses, (one, other) -> one.writes.isTogetherWith(other.writes, slackMillis))) {
+      Activity sum = Activity.sumOf(cohort);
       if (names.stream().anyMatch(name -> Objects.equals(name.author, sum.author))) {
         continue; // The row of their name has all these writes.
       }
       Proposal proposal = propose(Kind.ADDRESSES, sum, survey);
-      cluster.forEach(
+      cohort.forEach(
           each -> proposal.selector().addresses.add(Objects.requireNonNull(each.address)));
       proposals.add(proposal);
-      if (cluster.size() >= MIN_DEPLOY_ADDRESSES) {
+      if (cohort.size() >= MIN_DEPLOY_ADDRESSES) {
         deployed.addAll(proposal.selector().addresses);
       }
     }

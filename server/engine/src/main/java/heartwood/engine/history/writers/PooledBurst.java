@@ -9,16 +9,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Takes a pooled connection's usual writes out of the row of its burst: those to other patterns or
- * fields, and those just before and after it. Confined to one thread, and used once.
+ * Narrows the undo of a burst that ran on a pooled connection, so that it spares the connection's
+ * usual writes: those to other key patterns or fields, and those just before and after the burst.
+ * Confined to one thread, and used once.
  */
 final class PooledBurst {
-  /** The fields of a larger burst are not read. */
+  /** A burst with more writes is not narrowed by field, because that needs a diff of each write. */
   private static final int MAX_DIFFS = 20_000;
 
   private static final int MAX_FIELD_SETS = 64;
 
-  /** A pattern with less of the burst is the usual work, and so is a lower rate. */
+  /**
+   * A small pattern counts as usual work if the busiest one has over this many times its writes. So
+   * do the writes at the burst's ends, if the burst's mean rate is over this many times theirs.
+   */
   private static final int USUAL_SHARE = 10;
 
   private final WriteLog log;
@@ -58,7 +62,10 @@ final class PooledBurst {
     return commands.contains(write.command()) && own.contains(patterns.of(write.key()));
   }
 
-  /** Kadane's algorithm, with a point for each write and a cost for each millisecond. */
+  /**
+   * Drops the slow writes at both ends of the selector's revisions. This is Kadane's algorithm:
+   * each write adds 1 to the score, and each millisecond subtracts a tenth of the mean rate.
+   */
   private void trimByTime(long count) {
     long millis = log.stampOf(selector.lowestRevision);
     double cost = count / (log.stampOf(selector.highestRevision) - millis + 1.0) / USUAL_SHARE;
@@ -84,7 +91,10 @@ final class PooledBurst {
     selector.highestRevision = best[1];
   }
 
-  /** Selects the fields of nearly all writes, if the few others have changed none of them. */
+  /**
+   * Limits the undo to one set of hash fields, if at least 80 % of the writes changed exactly
+   * those, and the other writes changed none of them.
+   */
   private void selectFields() {
     Map<List<String>, Long> counts = new HashMap<>();
     long total = 0;

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * A Bloom filter of the names that were purged. Without it, a single purge would cost a lookup for
- * each change of every key. Confined to one thread.
+ * A Bloom filter of the keys whose history was purged. Without it, a single purge would cost a
+ * lookup for each change of every key. Confined to one thread.
  */
 final class PurgedNames {
   private static final int BITS = 1 << 22;

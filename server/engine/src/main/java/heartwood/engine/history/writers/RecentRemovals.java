@@ -12,8 +12,9 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * The removals of one database in the last minutes, in bounded memory. Of older ones, it keeps only
- * the sums of the bursts that may still go on. Confined to one thread.
+ * The removals of one database in the last minutes, in bounded memory. It keeps recent ones as
+ * parts, each with a few milliseconds of one connection's removals. Of older ones, it keeps only
+ * the totals of the bursts that may still continue. Confined to one thread.
  */
 final class RecentRemovals {
   private static final int MAX_PARTS = 8192;
@@ -28,15 +29,15 @@ final class RecentRemovals {
   /** In the order of their first revisions. */
   final List<Removals> parts = new ArrayList<>();
 
-  /** The earlier parts of bursts. */
+  /** The totals of the parts that were dropped, for each burst that may still continue. */
   private List<Deletion> open = new ArrayList<>();
 
-  // These describe the parts and the open bursts.
+  // The removed keys, and the database's largest and smallest size, over the parts and open bursts.
   private long removedCount;
   private long mostKeys;
   private long fewestKeys = Long.MAX_VALUE;
 
-  /** The keys that were removed since the last search. */
+  /** The number of keys that were removed since the last search. */
   private long unsearchedCount;
 
   RecentRemovals(
@@ -53,7 +54,7 @@ final class RecentRemovals {
   /**
    * Call it before a revision's parts are added.
    *
-   * @param ended gets the mass deletions that can no longer grow
+   * @param ended receives the mass deletions that can no longer grow
    */
   void beginRevision(long stampMillis, long keysBefore, List<Deletion> ended) {
     if (keysBefore - fewestKeys >= Deletion.MIN_MASS_KEYS) {
@@ -72,7 +73,7 @@ final class RecentRemovals {
     fewestKeys = Math.min(fewestKeys, keysAfter);
   }
 
-  /** Later removals begin new bursts. */
+  /** Ends all bursts, and adds those that are mass deletions to {@code ended}. */
   void end(List<Deletion> ended) {
     ended.addAll(massDeletions());
     parts.clear();
@@ -91,7 +92,9 @@ final class RecentRemovals {
   }
 
   /**
-   * @param isCheap whether the new keys must pay for the search
+   * Whether keys were removed since the last search, and a mass deletion is possible.
+   *
+   * @param isCheap whether to wait for one new key for every 16 parts, which amortizes the search
    */
   boolean needsSearch(boolean isCheap) {
     return unsearchedCount > (isCheap ? parts.size() / 16 : 0) && mayHaveMassDeletion();
@@ -108,7 +111,11 @@ final class RecentRemovals {
     return DeletionSearch.find(parts, hasOtherWrites);
   }
 
-  /** Sums up the open bursts, and some of the found parts. */
+  /**
+   * Returns copies of the open bursts and the found ones, with those of one job joined.
+   *
+   * @param isTaken chooses the parts of the found bursts that count
+   */
   private List<Deletion> join(List<Found> found, Predicate<Removals> isTaken) {
     List<Deletion> bursts = new ArrayList<>();
     open.forEach(each -> bursts.add(each.copy()));
@@ -129,7 +136,7 @@ final class RecentRemovals {
     for (Deletion each : joined) {
       joinTo(bursts, each);
     }
-    bursts.forEach(each -> spareOthers(each, found));
+    bursts.forEach(each -> excludeOthers(each, found));
     return bursts;
   }
 
@@ -140,8 +147,10 @@ final class RecentRemovals {
         .ifPresentOrElse(each -> each.addAll(burst), () -> bursts.add(burst));
   }
 
-  /** Keeps all other connections that remove keys with its commands out of a burst's ranges. */
-  private void spareOthers(Deletion burst, List<Found> found) {
+  /**
+   * Excludes from a burst's ranges of connections all others that removed keys with its commands.
+   */
+  private void excludeOthers(Deletion burst, List<Found> found) {
     Set<Long> members = new HashSet<>();
     for (Found each : found) {
       Removals first = each.parts().get(0);
@@ -155,7 +164,7 @@ final class RecentRemovals {
       if (commands.contains(each.command)
           && !members.contains(each.connection)
           && (each.address == null || burst.addresses.contains(each.address))) {
-        burst.connections.spare(each.connection);
+        burst.connections.exclude(each.connection);
       }
     }
   }
@@ -181,7 +190,7 @@ final class RecentRemovals {
     Set<Removals> summed = new HashSet<>();
     if (isShrinking()) {
       List<Found> found = search();
-      // A rest that is too small to be found again goes with the earlier parts.
+      // If a burst's newer parts are too small to be found again alone, add them to its totals now.
       for (Found each : found) {
         List<Removals> rest =
             each.parts().stream().filter(part -> part.firstRevision >= endRevision).toList();

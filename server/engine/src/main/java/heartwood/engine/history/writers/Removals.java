@@ -14,13 +14,16 @@ final class Removals {
   final long firstRevision;
   final long firstMillis;
 
-  /** The connection's other writes before these, as far as they are remembered. */
-  final int workCount;
+  /**
+   * The number of the connection's earlier revisions with writes that removed no key. It restarts
+   * at 0 if the finder forgets the connection.
+   */
+  final int otherWriteCount;
 
-  /** The keys of the database before the first removal. */
+  /** The number of keys in the database before the first removal. */
   final long keysBefore;
 
-  /** It is replaced if the patterns have learned more since. */
+  /** The keys' pattern. Each search looks it up again, because it may have got more stars since. */
   Pattern pattern;
 
   long count;
@@ -28,18 +31,25 @@ final class Removals {
   long lastMillis;
   long keysAfter;
 
-  /** The largest part of a revision in which these were not the only key; otherwise null. */
+  /**
+   * If a revision removed several keys, these among them: the largest {@code Removals} of that
+   * revision. Otherwise null.
+   */
   @Nullable Removals batch;
 
   Removals(
-      DeletionFinder.Revision first, int command, Pattern pattern, int workCount, long keysBefore) {
+      DeletionFinder.Revision first,
+      int command,
+      Pattern pattern,
+      int otherWriteCount,
+      long keysBefore) {
     connection = first.sender().connection();
     address = first.sender().address();
     firstRevision = first.revision();
     firstMillis = first.stampMillis();
     this.command = command;
     this.pattern = pattern;
-    this.workCount = workCount;
+    this.otherWriteCount = otherWriteCount;
     this.keysBefore = keysBefore;
   }
 }

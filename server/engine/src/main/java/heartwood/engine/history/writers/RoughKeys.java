@@ -5,7 +5,7 @@ package heartwood.engine.history.writers;
  * Confined to one thread.
  */
 final class RoughKeys {
-  /** About 150 keys set so many bits. */
+  /** About 150 distinct keys set this many bits. From here on, the keys count as many. */
   private static final int MANY_BITS = 88;
 
   private long low;

@@ -16,14 +16,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of a row, in the terms of an undo. An empty set stands for any value. Confined to one
- * thread, and not changed once its row is counted.
+ * The writes of one row of TIMELINE WRITERS, described by the options of an undo. An empty set or
+ * list selects any value. Confined to one thread, and not changed once its row is counted.
  */
 public final class RowSelector {
   final WriterRow.Kind kind;
   final int database;
 
-  /** Decides which proposals are counted, if there are too many. */
+  /** A rough number of its keys. If there are too many selectors, only the largest get a row. */
   final long guessedKeyCount;
 
   // The row's first and last write lie within these revisions.
@@ -38,16 +38,18 @@ public final class RowSelector {
   final Set<Integer> commands = new TreeSet<>();
   boolean isOnlyDeleted;
 
-  /** Names of fields, in ISO 8859-1. */
+  /** The selected hash fields, with each byte as one character (ISO 8859-1). */
   final Set<String> fields = new TreeSet<>();
 
-  /** The selected writes that do not belong to the row, and that no option can leave out. */
+  /**
+   * The number of selected writes that do not belong to the row, but that no option can leave out.
+   */
   long otherWriteCount;
 
-  /** Whether it may select writes of the application that look like the row's own. */
+  /** Whether it may also select usual writes that cannot be told from the row's own, or counted. */
   boolean hasLookalikes;
 
-  /** The lists; null until the next write is tested. */
+  /** Tests the addresses, connections and commands. It is built on first use. */
   private @Nullable WriteSelector lists;
 
   RowSelector(WriterRow.Kind kind, int database, long guessedKeyCount, Survey survey) {
@@ -76,7 +78,10 @@ public final class RowSelector {
     }
   }
 
-  /** Selects the connections as far as the undo's options can. Without ranges, it may be all. */
+  /**
+   * Selects the connections of a set. If the undo cannot use ranges, and they are too many to list,
+   * the selector is not limited by connection.
+   */
   void addConnections(ConnectionSet set, WriteLog log) {
     if (log.hasNewOptions) {
       connections = set.ranges();
@@ -86,7 +91,7 @@ public final class RowSelector {
     }
   }
 
-  /** Call it after a change of the commands. */
+  /** Must be called after {@link #commands} has changed. */
   void onChanged() {
     lists = null;
   }
@@ -100,10 +105,11 @@ public final class RowSelector {
       Removal removal = isOnlyDeleted ? Removal.EMPTIED : Removal.NONE;
       lists = new WriteSelector(null, null, addresses(), connections, commands(), removal);
     }
-    // The commands of a transaction cost a lookup, so the pattern is tested first if they matter.
+    // Testing the commands of a transaction costs a lookup, so then the pattern goes first.
     return (commands.isEmpty() || write.matches(match))
         && lists.matches(write)
-        && (author == null || author.equals(write.author())) // Quicker than its pattern.
+        // Otherwise the pattern is the slower test.
+        && (author == null || author.equals(write.author()))
         && (!commands.isEmpty() || write.matches(match))
         && (excluded.isEmpty() || excluded.stream().noneMatch(write::matches))
         && (fields.isEmpty() || write.changedFields().stream().anyMatch(fields::contains));
@@ -133,12 +139,12 @@ public final class RowSelector {
     return List.copyOf(commands);
   }
 
-  /** As patterns. */
+  /** The selected fields, escaped as glob patterns. */
   public List<byte[]> fields() {
     return fields.stream().map(each -> KeyPatterns.globOf(each.getBytes(ISO_8859_1))).toList();
   }
 
-  /** If so, it has commands. */
+  /** Whether it selects only writes that removed a key. Such a selector also has commands. */
   public boolean isOnlyDeleted() {
     return isOnlyDeleted;
   }

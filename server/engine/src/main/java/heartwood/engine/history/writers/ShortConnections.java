@@ -12,18 +12,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the connections that follow each other from one address, and that each run one command on
- * the same kind of key, as those of a shell's loop do. Confined to one thread.
+ * Joins short connections into chains, so that a shell's loop over {@code redis-cli} counts as one
+ * writer. The connections of a chain follow each other from one address, and each runs the same
+ * single command on the same key pattern. Confined to one thread.
  */
 final class ShortConnections {
   private static final int MAX_CHAINS = 256;
 
-  /** A job may take so long to reconnect, and a loop so long to start its next command. */
+  /** The longest pause in a chain whose connections write ten times or more, as a job's do. */
   private static final long JOB_PAUSE_MILLIS = 10_000;
 
+  /** The longest pause in any other chain. */
   private static final long LOOP_PAUSE_MILLIS = 1000;
 
-  /** The connections of one writer. */
+  /** Connections that followed each other and did the same work. */
   static final class Chain {
     final Work work;
     final Activity sum;
@@ -40,33 +42,42 @@ final class ShortConnections {
     private void onAdded(Activity connection) {
       connections.add(connection.connection);
       connectionCount++;
-      fewestWrites = Math.min(fewestWrites, connection.run.count);
+      fewestWrites = Math.min(fewestWrites, connection.writes.count);
     }
 
-    /** Two busy connections may be two jobs, and each is large enough for a row of its own. */
+    /**
+     * Whether the chain counts as one writer. Two busy connections do not: they may be two jobs,
+     * and each is large enough for a row of its own.
+     */
     private boolean isWriter() {
-      return sum.run.count >= BusyConnections.MIN_KEYS
+      return sum.writes.count >= BusyConnections.MIN_KEYS
           && connectionCount >= (fewestWrites < BusyConnections.MIN_KEYS ? 2 : 3);
     }
   }
 
   record Source(int database, @Nullable String address, int command) {}
 
-  /** A request's single write does not join the batches of a job. */
+  /**
+   * What the connections of a chain have in common.
+   *
+   * @param isSingle whether each made only one write. It keeps single requests out of a job's chain
+   */
   record Work(Source source, Group group, boolean isSingle) {}
 
   private final Map<Work, Chain> open = new LinkedHashMap<>();
   private final List<Chain> ended = new ArrayList<>();
 
   /**
-   * @param done the connections that will get no further write
-   * @param all those and any others
+   * Adds connections to the chains.
+   *
+   * @param done the connections whose counts are final
+   * @param all those, and the connections that are still being counted
    */
   void add(List<Activity> done, Collection<Activity> all) {
     Map<Source, List<Activity>> candidates = new LinkedHashMap<>();
     done.stream()
         .filter(each -> each.bursts.size() == 1)
-        .sorted(Comparator.comparingLong(each -> each.run.firstRevision))
+        .sorted(Comparator.comparingLong(each -> each.writes.firstRevision))
         .forEach(
             each ->
                 candidates
@@ -78,7 +89,7 @@ final class ShortConnections {
           for (int i = 0; i < connections.size(); i++) {
             Activity each = connections.get(i);
             if (i + 1 == connections.size()
-                || each.run.lastRevision < connections.get(i + 1).run.firstRevision) {
+                || each.writes.lastRevision < connections.get(i + 1).writes.firstRevision) {
               grown.computeIfAbsent(join(source, each), any -> new HashSet<>()).add(each);
             }
           }
@@ -96,7 +107,7 @@ final class ShortConnections {
       Set<Activity> judged = new HashSet<>(done);
       grown.forEach(
           (chain, members) ->
-              spare(chain, members, bySource.getOrDefault(chain.work.source, List.of()), judged));
+              exclude(chain, members, bySource.getOrDefault(chain.work.source, List.of()), judged));
     }
   }
 
@@ -107,12 +118,12 @@ final class ShortConnections {
   private Chain join(Source source, Activity connection) {
     Group group =
         connection.shares.stream()
-            .max(Comparator.comparingLong(each -> each.run().count))
+            .max(Comparator.comparingLong(each -> each.writes().count))
             .orElseThrow()
             .group();
-    Work work = new Work(source, group, connection.run.count == 1);
+    Work work = new Work(source, group, connection.writes.count == 1);
     Chain chain = open.get(work);
-    if (chain != null && follows(connection.run, chain.sum.run)) {
+    if (chain != null && follows(connection.writes, chain.sum.writes)) {
       chain.sum.addAll(connection);
       chain.onAdded(connection);
       return chain;
@@ -124,19 +135,23 @@ final class ShortConnections {
     return chain;
   }
 
-  private static boolean follows(Run run, Run chain) {
+  private static boolean follows(WriteSeries writes, WriteSeries chain) {
     long pauseMillis =
-        Math.max(run.firstMillis() - chain.lastMillis(), chain.firstMillis() - run.lastMillis());
-    boolean isJob = Math.min(run.count, chain.count) >= DeletionSearch.MIN_STRETCH_KEYS;
+        Math.max(
+            writes.firstMillis() - chain.lastMillis(), chain.firstMillis() - writes.lastMillis());
+    boolean isJob = Math.min(writes.count, chain.count) >= DeletionSearch.MIN_STRETCH_KEYS;
     return pauseMillis <= (isJob ? JOB_PAUSE_MILLIS : LOOP_PAUSE_MILLIS);
   }
 
-  /** A connection that is still open may join later, unless it has done other work. */
-  private static void spare(
+  /**
+   * Excludes the other connections from a chain's ranges of ids. One that is still being counted
+   * may join the chain later, so it is excluded only if it has run another command too.
+   */
+  private static void exclude(
       Chain chain, Set<Activity> members, List<Activity> others, Set<Activity> judged) {
     for (Activity each : others) {
       if (!members.contains(each) && (judged.contains(each) || each.bursts.size() > 1)) {
-        chain.connections.spare(each.connection);
+        chain.connections.exclude(each.connection);
       }
     }
   }
@@ -146,12 +161,14 @@ final class ShortConnections {
       ended.add(chain);
       if (ended.size() > MAX_CHAINS) {
         ended.remove(
-            ended.stream().min(Comparator.comparingLong(each -> each.sum.run.count)).orElseThrow());
+            ended.stream()
+                .min(Comparator.comparingLong(each -> each.sum.writes.count))
+                .orElseThrow());
       }
     }
   }
 
-  /** Call it once, after the last connection. */
+  /** Returns the chains that count as writers. Call it once, after the last connection. */
   List<Chain> finish() {
     open.values().forEach(this::end);
     return ended;

@@ -7,17 +7,18 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * Cuts the window into slices with equally many writes, to measure rates and positions in it.
- * Confined to one thread.
+ * Cuts a sequence of writes into up to 256 slices with equally many writes, to measure write rates,
+ * and where in time some of the writes lie. Confined to one thread.
  *
- * <p>A slice weighs as much as it lasts, so a burst weighs little. The few longest slices are cut
- * to the length of the next one, so a pause of all writers weighs little too.
+ * <p>A slice's weight is its duration, so a burst weighs little. The three longest slices weigh
+ * only as much as the fourth, so a pause of all writers weighs little too. The sum of the weights
+ * is called the busy time.
  */
 final class Slices {
   static final int MAX_COUNT = 256;
   private static final int IGNORED_PAUSES = 3;
 
-  /** A slice may have so many more writes of a group by chance. */
+  /** A slice may exceed twice a group's median rate by this many writes, and still be no burst. */
   private static final int CHANCE_WRITES = 3;
 
   private final WriteLog log;
@@ -30,14 +31,15 @@ final class Slices {
   private int count;
 
   /**
-   * @param writeCount about the number of calls of {@link #add}. The last slice takes any more
+   * @param writeCount the expected number of calls of {@link #add}. Any excess goes to the last
+   *     slice
    */
   Slices(WriteLog log, long writeCount) {
     this.log = log;
     writesPerSlice = writeCount / MAX_COUNT + 1;
   }
 
-  /** Returns the slice of the next write. */
+  /** Counts the next write, and returns the index of its slice. */
   int add(long revision) {
     if (writesLeft-- == 0 && count < MAX_COUNT) {
       firstRevision = count == 0 ? revision : firstRevision;
@@ -48,7 +50,7 @@ final class Slices {
     return count - 1;
   }
 
-  /** Call it after the last write, and before any question. */
+  /** Computes the weights. Call it after the last write, and before any other method. */
   void finish() {
     if (count == 0) {
       return;
@@ -78,29 +80,30 @@ final class Slices {
     return lastRevisions[slice];
   }
 
-  /** The part of the busy time that lies before a run, from 0 to 1. */
-  double partBefore(Run run) {
-    return weightBefore(firstSliceOf(run)) / (double) Math.max(1, busyMillis());
+  /** The fraction of the busy time that lies before the first of these writes, from 0 to 1. */
+  double fractionBefore(WriteSeries writes) {
+    return weightBefore(firstSliceOf(writes)) / (double) Math.max(1, busyMillis());
   }
 
-  double partAfter(Run run) {
-    return (busyMillis() - weightBefore(lastSliceOf(run) + 1)) / (double) Math.max(1, busyMillis());
+  double fractionAfter(WriteSeries writes) {
+    return (busyMillis() - weightBefore(lastSliceOf(writes) + 1))
+        / (double) Math.max(1, busyMillis());
   }
 
-  double partOf(Run run) {
-    return 1 - partBefore(run) - partAfter(run);
+  double fractionOf(WriteSeries writes) {
+    return 1 - fractionBefore(writes) - fractionAfter(writes);
   }
 
   /**
-   * A group's usual writes per millisecond, before and after a run. Empty if the group was hardly
-   * in use at other times.
+   * A group's usual writes per millisecond, measured before and after the given writes. Empty if
+   * the group was in use there for less than a tenth of the time that those writes took.
    */
-  OptionalDouble usualRate(Group group, Run except) {
+  OptionalDouble usualRate(Group group, WriteSeries except) {
     int firstExcepted = firstSliceOf(except);
     int lastExcepted = lastSliceOf(except);
     List<Integer> others = new ArrayList<>();
     long weight = 0;
-    for (int i = firstSliceOf(group.run), last = lastSliceOf(group.run); i <= last; i++) {
+    for (int i = firstSliceOf(group.writes), last = lastSliceOf(group.writes); i <= last; i++) {
       if ((i < firstExcepted || i > lastExcepted) && weights[i] > 0) {
         others.add(i);
         weight += weights[i];
@@ -120,7 +123,10 @@ final class Slices {
     return OptionalDouble.empty();
   }
 
-  /** The median of a rare group may be 0. So this is the mean, with bursts cut off. */
+  /**
+   * A group's mean rate in these slices, with each slice capped at about twice the median. The
+   * median alone would not do, because it may be 0 for a rare group.
+   */
   private double meanNear(double medianRate, Group group, List<Integer> slices) {
     double writes = 0;
     long weight = 0;
@@ -140,13 +146,13 @@ final class Slices {
     return Arrays.stream(weights, 0, Math.min(slice, count)).sum();
   }
 
-  private int firstSliceOf(Run run) {
-    return slicesEndingBefore(run.firstRevision);
+  private int firstSliceOf(WriteSeries writes) {
+    return slicesEndingBefore(writes.firstRevision);
   }
 
-  private int lastSliceOf(Run run) {
+  private int lastSliceOf(WriteSeries writes) {
     return Math.max(
-        slicesEndingBefore(run.lastRevision), slicesEndingBefore(run.lastRevision + 1) - 1);
+        slicesEndingBefore(writes.lastRevision), slicesEndingBefore(writes.lastRevision + 1) - 1);
   }
 
   private int slicesEndingBefore(long revision) {

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Folds the writes that have no undo into a few rows: one for each of the busiest prefixes, and one
- * for the rest of each database. Confined to one thread.
+ * Collects the writes for which TIMELINE WRITERS offers no undo into a few rows: one for each of
+ * the busiest key prefixes, and one for the rest of each database. Confined to one thread.
  */
 final class SteadyRows {
   private static final int SHOWN_PREFIXES = 3;
   private static final int MAX_PREFIXES = 32;
 
-  /** The prefix is empty for the rest of a database. */
+  /** Identifies a row. The prefix is empty for the rest of a database. */
   private record Fold(Kind kind, int database, String prefix) {}
 
   private final WriteLog.Operations operations;
@@ -55,7 +55,7 @@ final class SteadyRows {
     return folds.computeIfAbsent(fold, each -> new WriterRow(each.kind, each.database));
   }
 
-  /** Call it once. The row with the most keys comes first. */
+  /** Returns the rows, those with the most keys first. Call it once. */
   List<WriterRow> finish() {
     List<Map.Entry<Fold, WriterRow>> prefixes = new ArrayList<>(folds.entrySet());
     prefixes.removeIf(each -> each.getKey().prefix.isEmpty());

@@ -11,14 +11,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A summary of the window's groups and writers, in bounded memory. Confined to one thread.
+ * Counts the writes of an interval and of its baseline, the time before it, in bounded memory. It
+ * counts them by writer, and by group: a database, a command and a key pattern. Confined to one
+ * thread.
  *
- * <p>It tells apart about 2,000 groups of writes, and the busiest 1,000 to 2,000 connections.
+ * <p>It tells apart about 2,000 groups, and the busiest 1,000 to 2,000 connections.
  */
 final class Survey {
   private static final int MAX_FLUSHES = 64;
 
-  /** The size of a Bloom filter with one hash function. A false positive hides a new writer. */
+  /**
+   * The size of the Bloom filter of the baseline's client names and addresses, which has one hash
+   * function. A false positive hides a new writer.
+   */
   private static final int KNOWN_BITS = 1 << 22;
 
   record Flush(long revision, int database, Sender sender) {}
@@ -29,36 +34,39 @@ final class Survey {
   final Groups groups;
   final Slices slices;
 
-  /** Only names that the baseline lacks. */
+  /** The client names that did not write in the baseline. */
   final ActivityTable newNames;
 
-  /** Only addresses that the baseline lacks. */
+  /** The addresses that did not write in the baseline. */
   final ActivityTable newAddresses;
 
   final ActivityTable connections;
 
   final List<ShortConnections.Chain> chains;
 
-  /** The last flushes and swaps of the interval. */
+  /** The interval's last 64 flushes and swaps of databases. */
   final Deque<Flush> flushes = new ArrayDeque<>();
 
-  /** The baseline's flushes and swaps of each database. */
+  /** The number of flushes and swaps in the baseline, indexed by database. */
   final int[] earlierFlushCounts = new int[Keyspace.DEFAULT_DATABASES];
 
-  /** The writes that the groups have counted. */
-  final Run all;
+  /** All writes that match the request and that an undo could take back, except flushes. */
+  final WriteSeries all;
 
-  /** The writes that have an address. They begin later after an upgrade. */
-  final Run withAddress;
+  /** The writes whose address was recorded. After an upgrade, the older writes have none. */
+  final WriteSeries withAddress;
 
-  final Run withConnection;
+  final WriteSeries withConnection;
 
   private final BitSet known = new BitSet();
   private boolean baselineHasWrites;
 
   /**
-   * @param writeCount about the writes of the window that the user has asked about
-   * @param deletions their writes have a row already, and are left out, as undone removals are
+   * Reads the whole window.
+   *
+   * @param writeCount the expected number of writes that match the request's pattern
+   * @param deletions the mass deletions. Their writes have a row already, so they are left out,
+   *     like the removals that an undo has taken back
    */
   Survey(
       WriteLog log,
@@ -75,9 +83,9 @@ final class Survey {
     newAddresses = new ActivityTable(log::stampOf);
     ShortConnections shortConnections = new ShortConnections();
     connections = new ActivityTable(log::stampOf, shortConnections::add);
-    all = new Run(log::stampOf);
-    withAddress = new Run(log::stampOf);
-    withConnection = new Run(log::stampOf);
+    all = new WriteSeries(log::stampOf);
+    withAddress = new WriteSeries(log::stampOf);
+    withConnection = new WriteSeries(log::stampOf);
     try (WriteLog.Scan write = log.scan(window.baseline(), window.until())) {
       while (write.next()) {
         if (!write.isUndoneRemoval()
@@ -91,7 +99,7 @@ final class Survey {
     shortConnections.add(remembered, remembered);
     chains = shortConnections.finish();
     for (Group each : groups.undoable()) {
-      each.isNew = each.run.firstRevision > window.from() && !mayBeOlder(each.run);
+      each.isNew = each.writes.firstRevision > window.from() && !mayBeOlder(each.writes);
     }
   }
 
@@ -112,7 +120,7 @@ final class Survey {
     if (sender.connection() != Sender.NO_CONNECTION) {
       withConnection.add(revision, all.count);
     }
-    if (!write.isAskedFor() || !write.isUndoable()) {
+    if (!write.matchesRequest() || !write.isUndoable()) {
       return;
     } else if (write.isFlush()) {
       addFlush(new Flush(revision, write.database(), sender), isBaseline);
@@ -122,7 +130,7 @@ final class Survey {
     long position = all.count;
     all.add(revision, position);
     Group group = groups.of(write);
-    group.run.add(revision, position);
+    group.writes.add(revision, position);
     group.keys.add(keyHash);
     group.sliceCounts[slices.add(revision)]++;
 
@@ -166,30 +174,36 @@ final class Survey {
   }
 
   /**
-   * Whether a run may have been going on before the window. Without a baseline, that is assumed of
-   * what begins with the first writes, and of what lasts through most of the window.
+   * Whether these writes may have been going on before the history that was read. With a baseline,
+   * they have not. Without one, that is assumed if they begin with the very first writes, or begin
+   * in the first fifth of the time and end in the last.
    */
-  boolean mayBeOlder(Run run) {
-    return !window.hasBaseline() && beginsWith(run, all);
+  boolean mayBeOlder(WriteSeries writes) {
+    return !window.hasBaseline() && beginsWith(writes, all);
   }
 
   /**
-   * The same for an address or a connection, which the baseline may not have recorded.
+   * Like {@link #mayBeOlder(WriteSeries)}, for the writes of an address or a connection. A baseline
+   * that recorded no addresses or connections counts as missing.
    *
-   * @param recorded the writes that have one
+   * @param recorded {@link #withAddress} or {@link #withConnection}
    */
-  boolean mayBeOlder(Run run, Run recorded) {
+  boolean mayBeOlder(WriteSeries writes, WriteSeries recorded) {
     boolean isComparable = recorded.firstRevision <= window.from() || !baselineHasWrites;
-    return !(window.hasBaseline() && isComparable) && beginsWith(run, recorded);
+    return !(window.hasBaseline() && isComparable) && beginsWith(writes, recorded);
   }
 
-  private boolean beginsWith(Run run, Run whole) {
-    double length = slices.partOf(whole);
-    double before = slices.partBefore(run) - slices.partBefore(whole);
-    return before <= 0.02 * length || (before <= 0.2 * length && slices.partAfter(run) <= 0.2);
+  private boolean beginsWith(WriteSeries writes, WriteSeries whole) {
+    double length = slices.fractionOf(whole);
+    double before = slices.fractionBefore(writes) - slices.fractionBefore(whole);
+    return before <= 0.02 * length
+        || (before <= 0.2 * length && slices.fractionAfter(writes) <= 0.2);
   }
 
-  /** Writers that begin so close together count as one event, however briefly each one writes. */
+  /**
+   * Writers that begin and end within this time of each other count as one event, however briefly
+   * each one writes.
+   */
   long slackMillis() {
     return Math.min(10_000, slices.busyMillis() / 50);
   }

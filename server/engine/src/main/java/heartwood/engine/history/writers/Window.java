@@ -17,7 +17,7 @@ public record Window(
     long changeCount,
     boolean hasBaseline,
     boolean isCut) {
-  /** The same window, if its interval began later. */
+  /** A copy whose baseline ends, and whose interval begins, at the given revision. */
   Window withBaselineUpTo(long revision, long millis) {
     return new Window(
         baseline,

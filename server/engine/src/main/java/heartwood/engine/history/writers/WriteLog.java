@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteLog {
   private static final byte[] NO_KEY = {};
-  private static final long CHANGES_A_STEP = 64;
+  private static final long CHANGES_PER_STEP = 64;
   private static final int REWOUND_BITS = 1 << 22;
   private static final int MAX_FIELDS = 32;
   private static final int MAX_FIELD_BYTES = 256;
 
-  /** Says what the commands in the history are. */
+  /** Classifies the commands in the history by their ids. */
   public interface Operations {
-    /** Whether no client has asked for it, as with expiry. */
+    /** Whether the server ran it by itself, as with expiry. */
     boolean isHousekeeping(int operation);
 
     boolean isRewind(int operation);
@@ -51,13 +51,13 @@ public final class WriteLog {
     /** Whether it acts on keys as a whole, as DEL does and LPOP does not. */
     boolean isOfWholeKeys(int operation);
 
-    /** Whether each of its changes removes a key. */
+    /** Whether each of its changes removes a key, as with DEL. */
     boolean alwaysRemoves(int operation);
 
-    /** Whether it commonly removes keys, apart from moving them. */
+    /** Whether it commonly removes keys, as LPOP and EXPIRE can. RENAME does not count. */
     boolean mayRemove(int operation);
 
-    /** Whether an undo can subtract it. */
+    /** Whether it adds to a number, so that an undo can subtract it. */
     boolean isIncrement(int operation);
   }
 
@@ -66,10 +66,13 @@ public final class WriteLog {
 
   final Operations operations;
 
-  /** The keys that the user asks about. */
+  /** The request's MATCH pattern. */
   final GlobPattern match;
 
-  /** Whether an undo may have the options of {@link Feature#UNDO_PARTS}. */
+  /**
+   * Whether the client and the cluster both know the options of {@link Feature#UNDO_PARTS}, such as
+   * fields and ranges of connections.
+   */
   final boolean hasNewOptions;
 
   private final Keyspace present;
@@ -81,7 +84,8 @@ public final class WriteLog {
   private final BitSet rewound = new BitSet();
 
   /**
-   * @param knowsNewOptions whether the client understands all options of an undo
+   * @param knowsNewOptions whether the client understands all options of an undo, as it says by
+   *     WITHOPTIONS or DELETIONS
    */
   public WriteLog(
       Keyspace present,
@@ -115,7 +119,10 @@ public final class WriteLog {
     return before(revision + 1, database).keyCount();
   }
 
-  /** Whether a flush or a swap may have removed a list. */
+  /**
+   * Whether a database had a list just before a revision. Also true if it has too many keys to
+   * check.
+   */
   boolean hadListBefore(long revision, int database) {
     byte[] from =
         KeyLayout.namespacePosition(KeyLayout.DIRECTORY, before(revision, database).namespace());
@@ -147,12 +154,15 @@ public final class WriteLog {
     return present.past().revisionAt(millis);
   }
 
-  /** Whether a database had no key just before a revision. */
+  /** Whether a database had no key just before a revision. False if the user may not know that. */
   boolean wasEmptyBefore(long revision, int database) {
     return access.seesKeyCounts && before(revision, database).keyCount() == 0;
   }
 
-  /** The keys with a history that a flush or a swap has removed, and that the user asks about. */
+  /**
+   * Counts the keys that a flush or a swap has removed, as far as they have history, match the
+   * request's pattern, and may be read by the user.
+   */
   FlushedDatabase.Count removedKeys(long revision, int database) {
     FlushedDatabase flushed = before(revision, database);
     return flushed.loss() == FlushedDatabase.Loss.ROUTINE
@@ -175,7 +185,10 @@ public final class WriteLog {
     return new FlushedDatabase(present, revision, database, span.namespace());
   }
 
-  /** Notes the undos of the revisions {@code after < r <= until}. */
+  /**
+   * Remembers which keys the undos of the revisions {@code after < r <= until} have written, for
+   * {@link Scan#isUndoneRemoval}.
+   */
   void readRewinds(long after, long until) {
     try (Scan write = scan(after, until)) {
       while (write.next()) {
@@ -191,7 +204,9 @@ public final class WriteLog {
     return new Scan(after, until);
   }
 
-  /** Stands on one write at a time. A new scan starts before the first. */
+  /**
+   * A cursor over the writes. It starts before the first one, and its methods describe the current.
+   */
   final class Scan implements WriteSelector.Write, AutoCloseable {
     private final ChangeScan changes;
     private long changeCount;
@@ -209,11 +224,11 @@ public final class WriteLog {
       return next(0);
     }
 
-    /** Moves to a later write, after passing some changes with little work. */
+    /** Skips the given number of changes without decoding them, and moves to the next write. */
     boolean next(int skippedCount) {
       for (int passed = 0; changes.next(); passed++) {
-        if (++changeCount % CHANGES_A_STEP == 0) {
-          present.budget().onSteps(CHANGES_A_STEP * ReadBudget.STEPS_A_ROW);
+        if (++changeCount % CHANGES_PER_STEP == 0) {
+          present.budget().onSteps(CHANGES_PER_STEP * ReadBudget.STEPS_A_ROW);
         }
         if (passed >= skippedCount && tryTake()) {
           return true;
@@ -247,7 +262,7 @@ public final class WriteLog {
       return operations.alwaysRemoves(command) ? Removal.DELETED : Removal.in(changes);
     }
 
-    /** Whether it has removed one key. */
+    /** Whether it has removed its key. False for a flush. */
     boolean isRemoval() {
       return !isFlush && removal() != Removal.NONE;
     }
@@ -261,7 +276,9 @@ public final class WriteLog {
       return old != null && isList(changes.rawKey(), old.value());
     }
 
-    /** Whether it has removed a key that one of the noted undos has restored. */
+    /**
+     * Whether it has removed a key that an undo has restored since. It needs {@link #readRewinds}.
+     */
     boolean isUndoneRemoval() {
       return !rewound.isEmpty()
           && operations.mayRemove(command)
@@ -275,7 +292,10 @@ public final class WriteLog {
       return MissingKeyCheck.outcomeOf(changes, present, operations::isRewind);
     }
 
-    /** The fields that it has changed in a hash, sorted. Empty if it has changed anything else. */
+    /**
+     * The fields that it has changed in a hash, sorted. Empty if it has changed anything else, or
+     * if the fields are too many or too long.
+     */
     List<String> changedFields() {
       DiffPage page = new DiffPage(MAX_FIELDS, MAX_FIELD_BYTES);
       boolean isWhole =
@@ -295,7 +315,7 @@ public final class WriteLog {
       return names;
     }
 
-    /** The changes that were read so far, also those that were skipped. */
+    /** The number of changes that the scan has passed, including those that it did not return. */
     long changeCount() {
       return changeCount;
     }
@@ -318,7 +338,7 @@ public final class WriteLog {
       return operations.isRewind(command);
     }
 
-    /** Whether it has replaced all keys of its database. Its key is then empty. */
+    /** Whether it is a flush or a swap of its database. Its key is then empty. */
     boolean isFlush() {
       return isFlush;
     }
@@ -331,8 +351,8 @@ public final class WriteLog {
       return KeyCounter.hash(key);
     }
 
-    /** Whether the user has asked about it. */
-    boolean isAskedFor() {
+    /** Whether its key matches the request's MATCH pattern. */
+    boolean matchesRequest() {
       return matches(match);
     }
 
@@ -341,7 +361,7 @@ public final class WriteLog {
       return isFlush() || pattern.matches(key, present.budget());
     }
 
-    /** Whether an undo may be able to take it back. */
+    /** Whether it is a flush, or a write to a key with history. False for the writes of an undo. */
     boolean isUndoable() {
       return !isRewind() && (isFlush() || hasHistory(revision, database(), key));
     }

@@ -15,15 +15,18 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Some writes of one database: when, by whom, and to which keys. Confined to one thread. */
+/**
+ * One row of TIMELINE WRITERS: some writes in one database, with their time, writers and keys.
+ * Confined to one thread.
+ */
 public final class WriterRow {
   /** Why the writes have a row. */
   public enum Kind {
-    /** Their client name is new. */
+    /** Their client name did not write in the baseline, which is the time before the interval. */
     CLIENT,
-    /** Their addresses are new, and began together. */
+    /** Their addresses did not write in the baseline, and began together. */
     ADDRESSES,
-    /** Their command is new for their pattern. */
+    /** Keys of their pattern did not get their command in the baseline. */
     GROUP,
     /** Their connection added many keys to the usual traffic. */
     CONNECTION,
@@ -39,13 +42,13 @@ public final class WriterRow {
     STEADY
   }
 
-  /** A row reads so many keys or transactions to choose the options of its undo. */
+  /** The most keys or transactions that a row reads to choose the options of its undo. */
   static final int MAX_LOOKUPS = 100_000;
 
   private static final int MAX_LISTED = 8;
   private static final int MAX_PATTERNS = 16;
 
-  /** A row with an undo counts 24,576 keys exactly. */
+  /** With this many slots, a row with an undo counts up to 24,576 keys exactly. */
   private static final int KEY_SLOTS = 1 << 15;
 
   private static final int STEADY_KEY_SLOTS = 1 << 12;
@@ -64,7 +67,7 @@ public final class WriterRow {
   private long lastRevision;
   private long writeCount;
 
-  /** The keys of its largest flush. Its other writes may be to the same keys. */
+  /** The keys of its largest flush. They are not added to the other keys, which may be the same. */
   private long flushedKeyCount;
 
   private boolean isFlushEstimated;
@@ -72,8 +75,11 @@ public final class WriterRow {
   private boolean hasIncrement;
   private int lookupCount;
 
-  /** Whether it has a write that is not the removal of a key, or a key that is still missing. */
-  private boolean isOpen;
+  /**
+   * Whether an undo has work left: a write did not remove its key, or a removed key is still
+   * missing.
+   */
+  private boolean needsUndo;
 
   private boolean hasRewoundKey;
 
@@ -110,18 +116,20 @@ public final class WriterRow {
     }
   }
 
-  /** Learns what the undo of a write needs, and whether it has run. */
+  /**
+   * Notes whether a write has been undone already, and whether its undo needs REQUEUE or SUBTRACT.
+   */
   void inspect(WriteLog.Scan write, WriteLog log) {
-    if (!isOpen) {
+    if (!needsUndo) {
       Outcome outcome = write.isRemoval() ? write.outcome() : Outcome.MISSING;
-      isOpen = outcome == Outcome.MISSING;
+      needsUndo = outcome == Outcome.MISSING;
       hasRewoundKey |= outcome == Outcome.REWOUND;
     }
     int command = write.command();
     if (write.isFlush()
         || log.operations.alwaysRemoves(command)
         || log.operations.isOfWholeKeys(command)) {
-      // The option does no harm without a list, so a large row gets it unread.
+      // REQUEUE does no harm without a list, so a very large row gets it without a check.
       hasList =
           hasList
               || (log.hasNewOptions && (lookupCount++ >= MAX_LOOKUPS || write.isDeletionOfList()));
@@ -133,17 +141,17 @@ public final class WriterRow {
     }
   }
 
-  /** Whether it only removed keys, and an undo has left none of them missing. */
+  /** Whether it only removed keys, an undo has restored some, and none is missing any more. */
   boolean isUndone() {
-    return !isOpen && hasRewoundKey;
+    return !needsUndo && hasRewoundKey;
   }
 
-  /** Whether its undo needs REQUEUE. */
+  /** Whether its writes may have deleted a list, so that its undo needs REQUEUE. */
   public boolean hasDeletedList() {
     return hasList;
   }
 
-  /** Whether its undo should subtract. */
+  /** Whether its writes have added to a number, so that its undo needs ONCONFLICT SUBTRACT. */
   public boolean hasIncrement() {
     return hasIncrement;
   }
@@ -205,7 +213,7 @@ public final class WriterRow {
     return keys.isEstimate() || isFlushEstimated;
   }
 
-  /** The first few. */
+  /** The first eight authors. */
   public List<Author> authors() {
     return List.copyOf(authors);
   }
@@ -214,22 +222,22 @@ public final class WriterRow {
     return addresses.stream().sorted().toList();
   }
 
-  /** The first few. */
+  /** The ids of the first eight connections. */
   public List<Long> connections() {
     return List.copyOf(connections);
   }
 
-  /** An estimate if there are many. */
+  /** The number of its connections. Above 768, it is an estimate. */
   public long connectionCount() {
     return Math.min(writeCount, connectionCounter.count());
   }
 
-  /** The one with the most writes comes first. */
+  /** The ids of its commands, the one with the most writes first. */
   public List<Integer> commands() {
     return busiest(group -> group.command);
   }
 
-  /** The globs with the most writes, in that order. */
+  /** Its 16 busiest key patterns as globs, the one with the most writes first. */
   public List<byte[]> patterns() {
     return busiest(group -> group.pattern).stream()
         .limit(MAX_PATTERNS)

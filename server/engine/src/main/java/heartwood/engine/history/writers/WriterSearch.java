@@ -9,28 +9,38 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the rows of one interval. Confined to the thread of its keyspace, and used once. */
+/**
+ * Computes the rows of TIMELINE WRITERS for one interval. It compares the interval with its
+ * baseline, the equally long time before it; both together are the window. Unusual writes get rows
+ * with an undo, and all others share a few steady rows. Confined to the thread of its keyspace, and
+ * used once.
+ */
 public final class WriterSearch {
   /** The most rows with an undo. */
   public static final int MAX_ROWS = 32;
 
-  /** The window is read backwards in steps of about so many changes. */
+  /**
+   * The first pass reads backwards in steps, which grow until they have about this many changes.
+   */
   private static final long STEP_CHANGES = 1 << 16;
 
   private static final long UNSAMPLED_CHANGES = 100_000;
   private static final int MAX_SKIPPED = 15;
 
-  /** A window without a baseline is halved if it was busy so long, with so many writes. */
+  /**
+   * A window without a baseline is split, and its first half serves as the baseline, if it has at
+   * least this much busy time and {@link #MIN_HALVED_WRITES} writes.
+   */
   private static final long MIN_HALVED_MILLIS = 5000;
 
   private static final long MIN_HALVED_WRITES = 200;
 
-  /** So many flushes of a database in the baseline make another one routine. */
+  /** A flush gets no row if the baseline has this many flushes of the same database. */
   private static final int ROUTINE_FLUSHES = 3;
 
   /**
-   * @param rows those with an undo, ordered by their keys, and then the others
-   * @param moreCount the further rows with an undo, which were left out
+   * @param rows the rows with an undo, those with the most keys first, and then the steady rows
+   * @param moreCount the number of further rows with an undo, which were left out
    * @param middle if the window has no baseline, the writes after this revision were compared with
    *     those before; otherwise 0
    */
@@ -46,11 +56,13 @@ public final class WriterSearch {
   private long changeCount;
   private boolean hasRewind;
 
-  /** About the writes that the user asks about. */
-  private long askedCount;
+  /**
+   * The number of writes in the window that match the request's pattern, estimated from a sample.
+   */
+  private long matchingCount;
 
   /**
-   * @param maxChanges limits the interval. The baseline gets half as many
+   * @param maxChanges the most changes that are read of the interval. Of the baseline, half as many
    */
   public WriterSearch(WriteLog log, long maxChanges) {
     this.log = log;
@@ -59,7 +71,9 @@ public final class WriterSearch {
   }
 
   /**
-   * @param from not below the horizon
+   * Finds the rows for the revisions {@code from < r <= until}.
+   *
+   * @param from must still be in the history
    * @param rowCount the most rows with an undo, up to {@link #MAX_ROWS}
    */
   public Result find(long from, long fromMillis, long until, long untilMillis, int rowCount) {
@@ -69,9 +83,10 @@ public final class WriterSearch {
     if (hasRewind) {
       log.readRewinds(window.baseline(), until);
     }
-    long writeCount = askedCount - deletions.stream().mapToLong(each -> each.guessedKeyCount).sum();
+    long writeCount =
+        matchingCount - deletions.stream().mapToLong(each -> each.guessedKeyCount).sum();
     Survey survey =
-        new Survey(log, window, patterns, Math.max(writeCount, askedCount / 16), deletions);
+        new Survey(log, window, patterns, Math.max(writeCount, matchingCount / 16), deletions);
     long middle = middleOf(survey);
     List<Proposal> proposals = propose(survey);
     if (middle > 0) {
@@ -131,7 +146,7 @@ public final class WriterSearch {
     selectors.addAll(
         deletionRows.find(
             DeletionRows.contextBefore(from, log), DeletionRows.contextAfter(until, log), window));
-    patterns.fix();
+    patterns.freeze();
     Result result = list(window, new Groups(log, patterns), selectors, rowCount);
     List<WriterRow> rows =
         result.rows.stream()
@@ -166,7 +181,10 @@ public final class WriterSearch {
     return new Result(window, shown, moreCount, 0);
   }
 
-  /** The first pass. It learns the patterns, and finds how far back the limit reaches. */
+  /**
+   * The first pass. It learns the key patterns, and returns the window, which begins later than
+   * requested if it has too many changes.
+   */
   private Window learn(long asked, long askedMillis, long until, long untilMillis) {
     long from = learnBackwards(asked, until, maxChanges);
     long fromMillis = from == asked ? askedMillis : log.stampOf(from);
@@ -174,7 +192,7 @@ public final class WriterSearch {
     long lengthMillis = untilMillis - fromMillis;
     long wanted = Math.min(from, log.revisionAt(fromMillis - lengthMillis - 1));
     long baseline = learnBackwards(Math.max(wanted, log.horizon()), from, (maxChanges - 1) / 2 + 1);
-    patterns.fix();
+    patterns.freeze();
 
     long baselineCount = changeCount - intervalCount;
     long baselineMillis = baseline == wanted ? fromMillis - lengthMillis : log.stampOf(baseline);
@@ -194,7 +212,10 @@ public final class WriterSearch {
         from != asked);
   }
 
-  /** Returns the revision down to which it has read all changes. */
+  /**
+   * Learns from the revisions {@code lowest < r <= highest}, the newest first, until it has passed
+   * about {@code limit} changes. Returns the revision after which it has passed all changes.
+   */
   private long learnBackwards(long lowest, long highest, long limit) {
     long stepChanges = Math.min(STEP_CHANGES, limit / 16);
     long changesLeft = limit;
@@ -206,8 +227,8 @@ public final class WriterSearch {
         for (int skipped = 0; write.next(skipped); skipped = drawSkipped(write)) {
           if (write.changeCount() > changesLeft && changesLeft < limit) {
             return reached;
-          } else if (!write.isFlush() && write.isAskedFor()) {
-            askedCount += 1 + skipped;
+          } else if (!write.isFlush() && write.matchesRequest()) {
+            matchingCount += 1 + skipped;
             patterns.of(write.key());
             deletionRows.probe(write, 1 + skipped);
             hasRewind |= write.isRewind();
@@ -225,7 +246,10 @@ public final class WriterSearch {
     return reached;
   }
 
-  /** A long window is learned from a sample. Its gaps vary, because traffic may be periodic. */
+  /**
+   * How many changes to skip before the next one. After its first 100,000 changes, a window is only
+   * sampled. The gaps are pseudo-random, because traffic may be periodic.
+   */
   private int drawSkipped(WriteLog.Scan write) {
     long readCount = changeCount + write.changeCount();
     return readCount < UNSAMPLED_CHANGES ? 0 : (int) KeyCounter.mix(readCount) & MAX_SKIPPED;
@@ -240,7 +264,10 @@ public final class WriterSearch {
     }
   }
 
-  /** The revision that halves a window without a baseline; 0 if there is no need or too little. */
+  /**
+   * The revision at which to split a window without a baseline. It is 0 if the window has a
+   * baseline, or too few writes.
+   */
   private static long middleOf(Survey survey) {
     boolean isEnough =
         survey.all.count >= MIN_HALVED_WRITES && survey.slices.busyMillis() >= MIN_HALVED_MILLIS;
@@ -249,25 +276,29 @@ public final class WriterSearch {
   }
 
   /**
-   * Adds what began in the first half, and does not look like the application's own work. That goes
-   * on until the end, and its connections last long.
+   * Completes the proposals of a split window with those that began in its first half, unless they
+   * look like the application's own work, which lasts until the end and has long-lived connections.
+   *
+   * @param later the proposals from comparing the second half with the first
+   * @param all the proposals for the whole window
    */
   private static List<Proposal> withEarlier(
       List<Proposal> later, List<Proposal> all, Survey survey, long middle) {
     List<Proposal> proposals = new ArrayList<>(later);
     for (Proposal each : all) {
       RowSelector selector = each.selector();
-      boolean isBrief = survey.slices.partOf(each.run()) <= 0.25;
+      boolean isBrief = survey.slices.fractionOf(each.writes()) <= 0.25;
       boolean standsOut =
           switch (selector.kind) {
             case CONNECTION ->
                 isBrief
                     && later.stream()
-                        .noneMatch(other -> other.run().firstRevision == each.run().firstRevision);
-            case GROUP -> isBrief || survey.slices.partAfter(each.run()) >= 0.1;
+                        .noneMatch(
+                            other -> other.writes().firstRevision == each.writes().firstRevision);
+            case GROUP -> isBrief || survey.slices.fractionAfter(each.writes()) >= 0.1;
             default -> true;
           };
-      if (standsOut && each.run().firstRevision <= middle) {
+      if (standsOut && each.writes().firstRevision <= middle) {
         proposals.add(each);
       }
     }
@@ -314,7 +345,7 @@ public final class WriterSearch {
     }
     try (WriteLog.Scan write = log.scan(after, to)) {
       while (write.next()) {
-        if (write.isAskedFor()
+        if (write.matchesRequest()
             && !tryCount(write, groups, selectors, rows)
             && write.revision() > window.from()) {
           Group group = groups.of(write);

@@ -3,11 +3,11 @@ package heartwood.engine.history.writers;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Some writes within a larger sequence of writes: how many, and the first and the last. Confined to
- * one thread.
+ * The count, the first and the last of some writes within a larger sequence, such as one
+ * connection's writes among those of all clients. Confined to one thread.
  */
-final class Run {
-  /** Runs that begin further apart have not begun together, however long they last. */
+final class WriteSeries {
+  /** Two series that begin further apart have not begun together, however long they last. */
   private static final long MAX_TOGETHER_MILLIS = 300_000;
 
   private static final int UNKNOWN = -1;
@@ -24,12 +24,12 @@ final class Run {
   private long firstMillis = UNKNOWN;
   private long lastMillis = UNKNOWN;
 
-  Run(LongUnaryOperator stampOf) {
+  WriteSeries(LongUnaryOperator stampOf) {
     this.stampOf = stampOf;
   }
 
   /**
-   * @param position that of the write in the larger sequence
+   * @param position the write's index in the larger sequence
    */
   void add(long revision, long position) {
     if (count++ == 0) {
@@ -40,8 +40,8 @@ final class Run {
     lastPosition = position;
   }
 
-  /** Adds another run of the same sequence. */
-  void addAll(Run other) {
+  /** Adds another series from the same larger sequence. */
+  void addAll(WriteSeries other) {
     firstMillis =
         count == 0 || other.firstRevision < firstRevision ? other.firstMillis : firstMillis;
     lastMillis = count == 0 || other.lastRevision > lastRevision ? other.lastMillis : lastMillis;
@@ -58,12 +58,14 @@ final class Run {
     lastPosition = 0;
   }
 
-  /** All writes of the larger sequence from the run's first write to its last. */
+  /** The number of writes in the larger sequence, from this series' first write to its last. */
   long countWithOthers() {
     return lastPosition - firstPosition + 1;
   }
 
-  /** Whether few others wrote meanwhile. */
+  /**
+   * Whether it has at least 80 % of the larger sequence's writes between its first and its last.
+   */
   boolean dominates() {
     return 5 * count >= 4 * countWithOthers();
   }
@@ -84,12 +86,12 @@ final class Run {
   }
 
   /**
-   * Whether both began and ended at about the same time. That is measured by their own length, so
-   * the rule is the same for a run of seconds and one of hours.
+   * Whether both began and ended at about the same time: within a quarter of the longer one's
+   * duration. So the rule fits a series of seconds and one of hours.
    *
-   * @param slackMillis a difference that is always accepted
+   * @param slackMillis a difference that is accepted even if both are short
    */
-  boolean isTogetherWith(Run other, long slackMillis) {
+  boolean isTogetherWith(WriteSeries other, long slackMillis) {
     long allowed = Math.max(slackMillis, Math.max(durationMillis(), other.durationMillis()) / 4);
     return Math.abs(firstMillis() - other.firstMillis()) <= Math.min(allowed, MAX_TOGETHER_MILLIS)
         && Math.abs(lastMillis() - other.lastMillis()) <= allowed;

@@ -9,9 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Selected writes of one key that follow each other. Valid within one command. */
-final class Run {
-  /** The writer of a part is searched among so many of the last writes. */
+/**
+ * Successive writes of one key that the request selects, without another write between them. Valid
+ * within one command.
+ */
+final class WriteRun {
+  /** Only this many of the newest versions are searched for the last write of a part. */
   static final int MAX_VERSIONS = 256;
 
   private static final int MAX_PARTS = 100_000;
@@ -24,22 +27,29 @@ final class Run {
 
   private final Keyspace present;
 
-  /** The last versions, newest first. Each but the last one was left by a write of this run. */
+  /** The newest versions, newest first. A write of this run created each but the oldest. */
   private final List<KeyVersion> versions = new ArrayList<>(2);
 
-  /** The last write of each part that the first {@link #comparedCount} writes have changed. */
+  /**
+   * The revision of each part's last write, as far as the newest {@link #comparedCount} writes have
+   * changed it.
+   */
   private final Map<Part, Long> writes = new HashMap<>();
 
   private int comparedCount;
 
-  Run(Keyspace present, KeyVersion after) {
+  WriteRun(Keyspace present, KeyVersion after) {
     this.present = present;
     this.after = after;
     before = after;
     versions.add(after);
   }
 
-  /** Adds the write that followed a version. */
+  /**
+   * Extends the run back by one write.
+   *
+   * @param older the version before that write
+   */
   void extendTo(KeyVersion older) {
     before = older;
     if (versions.size() < MAX_VERSIONS) {
@@ -76,7 +86,10 @@ final class Run {
     return writes.getOrDefault(part, 0L);
   }
 
-  /** The writes of a number, from the first that made it jump to the last one. */
+  /**
+   * The revisions from the first write that changed a number at least fivefold to its last write.
+   * The span is unbounded if the run is too long to tell.
+   */
   WriteSpan sinceJumpOf(Part part, long lastWrite) {
     if (versions.size() == MAX_VERSIONS) {
       return WriteSpan.of(0);
@@ -97,7 +110,10 @@ final class Run {
     return jumps.isEmpty() ? WriteSpan.of(lastWrite) : new WriteSpan(jumps.get(0), lastWrite);
   }
 
-  /** A member that exists knows its last write. Otherwise this is 0. */
+  /**
+   * The revision of the last write of a field or member, which is stored with it. 0 if it is
+   * absent.
+   */
   private long bornOf(byte[] name) {
     PackedElements packed = after.packed();
     if (packed != null) {
