@@ -3,7 +3,8 @@ package heartwood.server.space;
 import heartwood.engine.cache.SpaceLimit;
 
 /**
- * How large the cache may be under one cap on the state: a disk or max-data-bytes. Immutable.
+ * How large the cache may be under one cap on the state: a disk, or max-data-bytes (the quota).
+ * Immutable.
  *
  * <pre>
  *   pages in use ──────────┬─────────────┬───────────┬───────────┬──────────►
@@ -16,24 +17,24 @@ import heartwood.engine.cache.SpaceLimit;
  * Then history gives way to it. If history cannot, or is too slow, the cache gives way again at the
  * hard ceiling, as far as it must.
  *
- * <p>The cache's size is counted in rows, and the caps apply to pages. Partly filled pages make the
- * ratio anything from one to three. So each limit is only a step from the last checkpoint, and the
- * next checkpoint corrects it. Voters gossip what their disks allow, and the leader evicts down to
- * the least.
+ * <p>The cache's size is counted from its rows, but the caps apply to the store's pages. Partly
+ * filled pages make the ratio anything from one to three. So each limit is only a step from the
+ * last checkpoint, and the next checkpoint corrects it. Voters gossip what their disks allow, and
+ * the leader evicts down to the least.
  */
 record CacheCeilings(long sharedBytes, long hardBytes, long refusalBytes) {
-  /** The most bytes of pages that a growing cache is expected to take for each counted one. */
+  /** An upper estimate of the bytes in pages that each counted byte of the cache takes. */
   private static final double MAX_EXPANSION = 3;
 
-  /** The shared ceiling lies this part below the size at which history is cut. */
+  /** The shared ceiling lies 1/16 below the size at which history is cut. */
   private static final int GAP_SHARE = 16;
 
   /**
-   * The state at one checkpoint.
+   * The size of the state at one checkpoint.
    *
    * @param usedBytes all pages in use
    * @param historyBytes the part of them that history takes
-   * @param cacheBytes the counted size of the cache
+   * @param cacheBytes the size of the cache, as counted from its rows
    * @param freedBytes the part of history that is freed, or about to be
    */
   record Use(long usedBytes, long historyBytes, long cacheBytes, long freedBytes) {
@@ -42,7 +43,8 @@ record CacheCeilings(long sharedBytes, long hardBytes, long refusalBytes) {
     }
 
     /**
-     * The pages for each counted byte. Lasting data makes this too high, which is the safe side.
+     * The bytes in pages for each counted byte of the cache, from 1 to 3. Keys outside the cache
+     * make this too high, which is the safe side.
      */
     double expansion() {
       return Math.max(1, Math.min(MAX_EXPANSION, (usedBytes - historyBytes + 1.0) / cacheBytes));
@@ -54,7 +56,10 @@ record CacheCeilings(long sharedBytes, long hardBytes, long refusalBytes) {
   }
 
   /**
-   * Exports evict nothing: neither the space that history leaves for them, nor an unfinished one.
+   * The ceilings for a disk. Exports cause no eviction, so the space that history leaves for them
+   * is ignored.
+   *
+   * @param draftBytes the size of an unfinished export, which counts as free space
    */
   static CacheCeilings ofDisk(StateSpace space, long draftBytes) {
     return between(space.targetBytes() + draftBytes, space.maxBytes() + draftBytes);
@@ -69,17 +74,20 @@ record CacheCeilings(long sharedBytes, long hardBytes, long refusalBytes) {
   }
 
   /**
-   * The size above which keys are evicted; at least 1. Pages that are being freed cost no key, but
-   * the cache grows into them only once they show as free.
+   * The size above which keys are evicted; at least 1. No key is evicted for pages that are about
+   * to be freed, but the cache grows into them only once they are free.
    *
-   * @param boost multiplies a step down from the hard ceiling, which is at least twice the excess
+   * @param boost above the hard ceiling, the cache shrinks by twice the excess times this factor
    */
   long limitBytes(Use use, int boost) {
     long keptBytes = Math.min(use.cacheBytes, sizeFor(use.afterFreeing(), boost));
     return Math.max(keptBytes, sizeFor(use, boost));
   }
 
-  /** Whether the cache must give up even its half of the space. */
+  /**
+   * Whether the state is above the hard ceiling, so that the cache must give up even its half of
+   * the space.
+   */
   boolean isEmptying(Use use) {
     return use.usedBytes - use.freedBytes > hardBytes;
   }
@@ -93,9 +101,9 @@ record CacheCeilings(long sharedBytes, long hardBytes, long refusalBytes) {
   }
 
   /**
-   * The size above which writes to the cache are refused, so that other writes are not. If eviction
-   * is far behind its limit, that begins at the hard ceiling. A cache that is still small expects
-   * full pages, because a guess must not refuse a write that fits.
+   * The size of the cache above which writes to it are refused, so that other writes are not; -1 if
+   * all are. If eviction is far behind its limit, that begins at the hard ceiling. For a cache that
+   * is still small, it assumes full pages, because a guess must not refuse a write that fits.
    */
   long refusedAboveBytes(Use use, long limitBytes) {
     long spareBytes = refusalBytes - use.usedBytes;

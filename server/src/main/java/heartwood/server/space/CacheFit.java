@@ -4,14 +4,16 @@ import heartwood.engine.cache.CacheStatus;
 import heartwood.server.space.CacheCeilings.Use;
 
 /**
- * How the cache fits below the {@link CacheCeilings} of the quota and of the disk. Immutable.
+ * The cache's limits under the {@link CacheCeilings} of max-data-bytes and of the disk, and what
+ * the next decision must remember of them. Immutable.
  *
  * @param isEmptying whether the cache must give up even its half of the space
- * @param wantsCheckpoint whether the cache is near its limit, and the pages are out of date
- * @param boost small values free their pages late, so each further step for one excess is twice as
- *     deep
- * @param checkpointIndex that of the last measurement
- * @param hadReserve whether the disk had its reserve then
+ * @param wantsCheckpoint whether the cache is near its limit, and has changed much since the last
+ *     checkpoint measured its pages
+ * @param boost multiplies the next reduction of the limit. It doubles while an excess remains,
+ *     because small values free their pages late
+ * @param checkpointIndex the last entry of the checkpoint that was measured
+ * @param hadReserve whether enough was free outside the state's file at that measurement
  */
 record CacheFit(
     CacheLimits limits,
@@ -22,16 +24,18 @@ record CacheFit(
     boolean hadReserve) {
   static final CacheFit NONE = new CacheFit(CacheLimits.NONE, false, false, 1, 0, true);
 
-  /** Near the limit, a change by this part of the space is worth a checkpoint. */
+  /** Near the limit, a change by 1/64 of the allowed space is worth a checkpoint. */
   private static final int STEP_SHARE = 64;
 
-  /** Keys that replace evicted ones change the pages in use by at most this part of their size. */
+  /** Keys that replace evicted ones change the pages in use by at most 1/16 of their size. */
   private static final int CHURN_SHARE = 16;
 
   private static final int MAX_BOOST = 64;
 
   /**
-   * @param cutBytes what history is about to free
+   * Decides for a new measurement.
+   *
+   * @param cutBytes the bytes that dropping history is about to free
    */
   CacheFit next(Measurement now, long cutBytes) {
     Measurement.Cache cache = now.cache();
@@ -52,8 +56,9 @@ record CacheFit(
       newBoost = isOver ? Math.min(MAX_BOOST, hasStepped ? 2 * boost : boost) : 1;
     }
 
-    // Without its reserve, the disk refuses writes however small the state is. So the cache only
-    // stops growing. A limit that followed its size would sink with each eviction.
+    // If too little is free outside the state's file, writes are refused however small the state
+    // is. So the cache only stops growing. A limit that followed its size would sink with each
+    // eviction.
     long diskBytes = limits.diskBytes();
     if (disk.hasReserve()) {
       diskBytes = ofDisk.limitBytes(use, newBoost);
@@ -64,7 +69,7 @@ record CacheFit(
     long limitBytes = Math.min(quotaBytes, diskBytes);
     boolean isOfDisk = ofDisk.refusalBytes() < ofQuota.refusalBytes();
     CacheCeilings tighter = isOfDisk ? ofDisk : ofQuota;
-    // Nothing is evicted during an import, so a refusal would not pass.
+    // Nothing is evicted during an import, so a refusal would never end.
     long refusedAboveBytes =
         cache.isImporting() ? Long.MAX_VALUE : tighter.refusedAboveBytes(use, limitBytes);
 
@@ -73,7 +78,7 @@ record CacheFit(
         Math.abs(status.bytes() - use.cacheBytes())
             + pendingBytes
             + cache.deletedBytes() / CHURN_SHARE;
-    // The writes since the checkpoint have used half of what the limit has allowed.
+    // The cache is near its limit at 7/8 of it, or halfway there from its size at the checkpoint.
     boolean isNear =
         status.bytes() + pendingBytes
             >= Math.min(limitBytes - limitBytes / 8, (use.cacheBytes() + limitBytes) / 2);

@@ -3,14 +3,15 @@ package heartwood.server.space;
 import heartwood.server.space.HistoryPieces.Piece;
 
 /**
- * Finds the shortest cut of history that lets the state fit. Valid within one measurement.
+ * Finds the smallest cut that lets the state fit. A cut drops all history before a revision, and
+ * frees it in pieces, such as one large deleted value. Valid within one measurement.
  *
- * <p>A deleted value counts with the most that it can take, also while it is being freed. If that
- * was too much, a later cut goes on.
+ * <p>A deleted value counts with the most space that it can take, even while it is being freed. If
+ * that estimate was too high, a later cut drops more.
  *
- * @param dueBytes the size of the state with some of its pending writes
- * @param leastBytes the written bytes that every cut leaves
- * @param toleratedBytes an excess that is not worth a large piece
+ * @param dueBytes the size of the state, with some of the writes since the last checkpoint
+ * @param leastBytes every cut keeps the history of at least this many written bytes
+ * @param toleratedBytes an excess up to this size is not worth dropping a large piece
  */
 record Cutter(Measurement now, long dueBytes, long leastBytes, long toleratedBytes) {
   /** A cut that frees less than a page is not worth an entry. */
@@ -29,6 +30,8 @@ record Cutter(Measurement now, long dueBytes, long leastBytes, long toleratedByt
   }
 
   /**
+   * The cut that brings the state down to a size, as far as the pins allow.
+   *
    * @param pinned the highest horizon that the pins allow
    */
   Cut toFit(long ceilingBytes, long pinned) {
@@ -39,7 +42,7 @@ record Cutter(Measurement now, long dueBytes, long leastBytes, long toleratedByt
     if (wantedBytes <= 0 || pinned <= history.horizon()) {
       return Cut.NONE;
     }
-    // A large piece goes only for an excess that the pages show.
+    // A large piece is dropped only for an excess that the pages show, without the pending writes.
     long certainBytes = now.usedBytes() - hiddenBytes - ceilingBytes - toleratedBytes;
     long last = Math.min(pinned, history.pieces().revisionKeeping(leastBytes));
     HistoryPieces.Oldest oldest = history.pieces().oldest(wantedBytes);
@@ -59,7 +62,9 @@ record Cutter(Measurement now, long dueBytes, long leastBytes, long toleratedByt
       cut = new Cut(piece.revision(), cut.bytes + bytes);
     }
     if (cut.bytes < wantedBytes && isAtEnd && last == pinned) {
-      return new Cut(pinned, cut.bytes); // Only a hold that the horizon has reached can end.
+      // Cut right up to the pin, because an undo's hold can be ended only once the horizon has
+      // reached it.
+      return new Cut(pinned, cut.bytes);
     }
     return cut.bytes < Math.min(wantedBytes, LEAST_CUT_BYTES) ? Cut.NONE : cut;
   }

@@ -3,12 +3,14 @@ package heartwood.server.space;
 import heartwood.engine.history.SpaceUse;
 
 /**
- * What follows from one {@link Measurement}. Immutable.
+ * What a node does about its space, as decided from one {@link Measurement}. Immutable.
  *
  * @param dataBytes the pages in use, without those that were freed
- * @param fixedBytes the part of them that does not give way to max-data-bytes now
- * @param freeableBytes the history that would give way to a copy of the state
- * @param use what the preview of an undo must know
+ * @param fixedBytes the size that is compared with max-data-bytes. It leaves out cache and history
+ *     that can still make room
+ * @param freeableBytes the history that could be dropped to make room for a copy of the state, as
+ *     for a defrag
+ * @param use the sizes that the preview of an undo needs
  */
 public record Decision(
     Offer offer,
@@ -25,7 +27,7 @@ public record Decision(
     final DiskCeiling ceiling;
     final CacheFit cache;
 
-    /** When a checkpoint was last wanted for the quota or for history. */
+    /** When a checkpoint was last requested for max-data-bytes or for history. */
     final long checkpointNanos;
 
     /** See {@link SpaceReport#filledBytes}. */
@@ -42,7 +44,7 @@ public record Decision(
   /**
    * Whether commands that add data are refused.
    *
-   * @param quotaBytes the present max-data-bytes, so that a change counts at once; 0 for none
+   * @param quotaBytes the current max-data-bytes, so that a change counts at once; 0 for none
    */
   public boolean isOverQuota(long quotaBytes) {
     return quotaBytes > 0 && fixedBytes > quotaBytes;

@@ -3,21 +3,24 @@ package heartwood.server.space;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The size of the state above which history gives way to the disk. Immutable.
+ * The size of the state above which old history is dropped to save disk space. Immutable.
  *
- * <p>It is usually the disk's target. If another program takes space, the target falls, but the
- * ceiling stops at the state's size. A cut would not shrink the file, and the space may come back.
- * From there the ceiling sinks only with new writes, or to end a lasting refusal of writes.
+ * <p>It is usually the disk's {@linkplain StateSpace#targetBytes target}. If another program takes
+ * space, the target falls, but the ceiling stops at the state's size. Dropping history would not
+ * shrink the file, and the space may come back. From there the ceiling sinks only with new writes,
+ * or to end a lasting refusal of writes.
  *
- * <p>History does not grow into the space of a drop-in's dumps, and is not cut for them either. If
- * it has taken that space already, it only does not grow back after it has shrunk.
+ * <p>History does not grow into the space that a drop-in needs for its exports, and is not dropped
+ * for them either. If it has taken that space already, it only does not grow back after it has
+ * shrunk.
  *
- * @param isUrgent whether refused writes wait for a cut
- * @param isHoldDue whether the disk has been full for so long that a hold must end
- * @param writtenBytes those of the last measurement
- * @param roomyNanos when the ceiling last left enough of the margin free
- * @param notFullNanos when the disk was last not full, or no cut would have helped
- * @param couldCut false if the cluster version of the last measurement had no limit for history
+ * @param isUrgent whether writes are refused until history is dropped
+ * @param isHoldDue whether the disk has been full for so long that an undo must lose its hold on
+ *     history
+ * @param writtenBytes all bytes that the cluster had written at the last measurement
+ * @param roomyNanos when the ceiling was last low enough to accept writes
+ * @param notFullNanos when the disk was last not full, or dropping history would not have helped
+ * @param couldCut whether the cluster version at the last measurement could limit history for space
  */
 record DiskCeiling(
     long bytes,
@@ -27,10 +30,16 @@ record DiskCeiling(
     long roomyNanos,
     long notFullNanos,
     boolean couldCut) {
-  /** How long a disk must be full. Another program may give the space back, or an operator act. */
+  /**
+   * How long a disk must be full before history is dropped for it. Meanwhile another program may
+   * give the space back, or an operator may act.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** A cut that ends a refusal restores no larger margin, because its cause may pass. */
+  /**
+   * The largest margin that is restored to end a refusal of writes. It is small, because the cause
+   * may pass.
+   */
   private static final long MAX_RESTORED_BYTES = 256 << 20;
 
   static DiskCeiling before(Measurement first) {
@@ -38,7 +47,10 @@ record DiskCeiling(
     return new DiskCeiling(Long.MAX_VALUE, false, false, Long.MAX_VALUE, nanos, nanos, true);
   }
 
-  /** The target without the space for dumps. An export can leave the cache out. */
+  /**
+   * The disk's target for the state, minus the space for a drop-in's exports. The cache needs no
+   * such space, because an export can leave it out.
+   */
   static long roomyBytes(Measurement now) {
     long cacheBytes = now.evictableBytes();
     long dumpBytes = now.disk().dumpBytes(now.liveBytes() - cacheBytes);
@@ -58,7 +70,8 @@ record DiskCeiling(
     long roomy = isRoomy ? nowNanos : roomyNanos;
     boolean wouldHelp = disk.hasReserve() && now.liveBytes() < disk.maxBytes();
     boolean isDue = wouldHelp && now.hasRefused() && (isRoomy || hasWaited(roomy, now));
-    // A release without the limit may have filled the disk, so its upgrade makes space at once.
+    // An older release without this limit may have filled the disk, so the upgrade makes space at
+    // once.
     boolean canCut = now.keeping().control() != Measurement.Control.NONE;
     if (isDue || (wouldHelp && canCut && !couldCut)) {
       ceiling = Math.min(ceiling, acceptingBytes);
@@ -80,7 +93,10 @@ record DiskCeiling(
     return now.nowNanos() - sinceNanos >= PATIENCE_NANOS;
   }
 
-  /** What the ceiling leaves free. */
+  /**
+   * The margin that applies at this ceiling: the disk's own, or a smaller one while the ceiling is
+   * above the target.
+   */
   long marginBytes(StateSpace disk) {
     return bytes > disk.targetBytes() ? restoredMargin(disk) : disk.marginBytes();
   }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  *          and what is left of its map       so writes work again
  * </pre>
  *
- * @param markBytes the room that writes leave, or 0 for none
- * @param marginBytes that of the disk's account
- * @param mapBytes how much the maps of the state and the log let them grow
+ * @param markBytes disk-min-free, called the mark: the room that writes must leave, or 0 for none
+ * @param marginBytes what every copy or export leaves free, so that the log can grow
+ * @param mapBytes how far the state and the log can grow within their memory maps
  * @param stateBytes the size of the state's file; 0 while it is being replaced
  */
 public record DiskSample(
@@ -27,7 +27,7 @@ public record DiskSample(
     long reusableBytes,
     long unwrittenBytes,
     Dumps dumps) {
-  /** History leaves this part of the disk free above the mark. */
+  /** History leaves 1/8 of the state's space free, in addition to the mark. */
   private static final int HISTORY_MARGIN = 8;
 
   private static final long MAX_HISTORY_MARGIN_BYTES = 2L << 30;
@@ -53,17 +53,18 @@ public record DiskSample(
     return Math.max(reserveBytes(), markBytes - reusableBytes + unwrittenBytes);
   }
 
-  /** What an export of this size leaves free for the writes beside it. */
+  /** The bytes that an export of this size must leave free, for the writes that run meanwhile. */
   public long keptByExport(long bytes) {
     return keptBytes() + Math.min(bytes, marginBytes);
   }
 
   /**
-   * The state reuses no pages during an export, and its file never shrinks. So an export that
-   * nobody has asked for ends before that growth takes the space of all later ones.
+   * The bytes that a periodic export must leave free. The state reuses no pages during an export,
+   * and its file never shrinks. So such an export gives up before that growth takes the space of
+   * all later ones.
    *
    * @param start the sample at the start of the export
-   * @param neededBytes what later exports need beside the files of that time
+   * @param neededBytes the space that later exports need, in addition to the files of that time
    */
   public long keptByPeriodicExport(long bytes, DiskSample start, long neededBytes) {
     long laterBytes = reserveBytes() + Math.min(neededBytes, marginBytes) + neededBytes - bytes;
@@ -72,10 +73,11 @@ public record DiskSample(
   }
 
   /**
-   * No client writes during a stop, so only the space after its export counts. That is about as
-   * before, unless the file has grown by more than an eighth of the margin.
+   * The bytes that the export at a stop must leave free. No client writes then, so only the space
+   * after the export counts. That is about as before, unless the file has grown by more than an
+   * eighth of the margin.
    *
-   * @param replacedBytes what the disk gets back when the export is complete
+   * @param replacedBytes the size of the older export, which is freed when this one is complete
    */
   public long keptByLastExport(long bytes, long replacedBytes) {
     boolean hasGrown = bytes > replacedBytes + marginBytes / 8;
@@ -92,17 +94,20 @@ public record DiskSample(
     return markBytes > 0 && (freeBytes() < keptBytes() || (wasLow && roomBytes() < resumeBytes()));
   }
 
-  /** Whether work that needs temporary space must take small steps. */
+  /** Whether so little is free that work with temporary files must take small steps. */
   public boolean isTight() {
     return freeDiskBytes < 16 * markBytes;
   }
 
-  /** A larger command cannot be stored in both the log and the state. */
+  /** The size of the largest command that still fits into both the log and the state. */
   public long maxCommandBytes() {
     return markBytes > 0 ? Math.min(freeBytes(), roomBytes() / 2) : Long.MAX_VALUE;
   }
 
-  /** The {@link StateSpace} with these two sizes; null if the file or the disk is unknown. */
+  /**
+   * The disk's limits for the state; null if the size of its file or of the disk is unknown. The
+   * parameters become the components of the same names.
+   */
   public @Nullable StateSpace forState(long tableBytes, long missingBytes) {
     long bytes = stateBytes + freeBytes();
     if (stateBytes == 0 || bytes < 0) {

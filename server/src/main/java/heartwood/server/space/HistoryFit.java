@@ -6,19 +6,21 @@ import heartwood.server.space.Measurement.History;
 import heartwood.server.space.Measurement.Keeping;
 
 /**
- * How history fits below the disk's ceiling and the quota's. Immutable.
+ * How much history fits below the disk's ceiling and below the quota, which is max-data-bytes.
+ * Immutable.
  *
- * <p>Above a ceiling, the oldest pieces are cut until they make up the excess. The offered span is
- * only a backstop for writes that outrun the measurements. It counts written bytes, so if it moved
- * the horizon, a few writes could push a whole deletion out of history.
+ * <p>Above a ceiling, the oldest history is cut (dropped) until that makes up the excess. The node
+ * also offers the leader a span: a limit on the written bytes that history may cover. That is only
+ * a backstop for writes that outrun the measurements. A large deletion writes few bytes, so if the
+ * span moved the horizon, a few writes could push a whole deletion out of history.
  *
- * @param cutRevision the horizon that is needed; 0 if the present one will do
- * @param cutBytes what that cut frees
+ * @param cutRevision the horizon that is needed; 0 if the current one will do
+ * @param cutBytes the bytes that this cut frees
  * @param spanBytes see {@link Offer}
- * @param isCutting whether more is about to be freed
+ * @param isCutting whether more history is about to be freed
  * @param isPinned whether a pin stops a cut that is needed
  * @param isFull whether history has nearly all the space that it may take
- * @param awaitsCheckpoint whether pages that were freed are needed
+ * @param awaitsCheckpoint whether the state fits only once a checkpoint releases its freed pages
  */
 record HistoryFit(
     long cutRevision,
@@ -28,16 +30,19 @@ record HistoryFit(
     boolean isPinned,
     boolean isFull,
     boolean awaitsCheckpoint) {
-  /** An excess below this part of the margin causes no cut. */
+  /** An excess below 1/4 of the margin causes no cut. */
   static final int TOLERANCE = 4;
 
-  /** This part of the margin stays for feeds and undos, unless writes would be refused. */
+  /**
+   * History keeps written bytes worth 1/8 of the margin, for feeds and undos, unless writes would
+   * be refused.
+   */
   private static final int LEAST_SPAN = 8;
 
-  /** A byte of a row can take this many on disk, because pages may be half empty. */
+  /** One byte of a row can take this many bytes on disk, because pages may be half empty. */
   static final int EXPANSION = 2;
 
-  /** Freed pages below this part of the state are not worth a checkpoint. */
+  /** Freed pages below 1/1024 of the state are not worth a checkpoint. */
   private static final int LEAST_FREED = 1024;
 
   /** The most that the state will take after the next checkpoint. */
@@ -46,9 +51,10 @@ record HistoryFit(
   }
 
   /**
-   * The quota, if history gives way to it. An operator who has chosen how much history to keep
-   * prefers refused writes to less of it. And no cut helps if the current data exceeds the quota.
-   * Without keys, it only seems to, because the pages of deleted values are half empty.
+   * The quota if history is dropped for it; otherwise {@link Measurement#NO_QUOTA}. An operator who
+   * has chosen how much history to keep prefers refused writes to less of it. And no cut helps if
+   * the current data alone exceeds the quota. A state without keys only seems to exceed it, because
+   * the pages of deleted values are half empty.
    */
   static long quotaBytes(Measurement now) {
     boolean isChosen = now.keeping().isRetentionSet() || now.keeping().isSizeSet();
@@ -59,8 +65,8 @@ record HistoryFit(
   }
 
   /**
-   * @param isOverQuota whether the quota refuses writes unless history gives way
-   * @param lastSpanBytes the last offer
+   * @param isOverQuota whether the quota refuses writes unless history is dropped
+   * @param lastSpanBytes the span of the previous offer
    */
   static HistoryFit of(
       Measurement now, DiskCeiling ceiling, boolean isOverQuota, long lastSpanBytes) {
@@ -106,7 +112,8 @@ record HistoryFit(
       long expectedBytes = expectedBytes(now);
       long headroomBytes = Math.max(0, onDisk - expectedBytes) + disk.marginBytes() / 2;
       if (keeping.control() != Control.CUTS) {
-        // With cuts, the quota stays out of the span, which would outlast it on a dead voter.
+        // If the cluster can cut, the quota does not limit the span. A dead voter's last span stays
+        // in force, even after the quota is raised.
         headroomBytes = Math.min(headroomBytes, Math.max(0, inQuota - expectedBytes) + quotaBytes);
       }
       spanBytes += Math.max(headroomBytes, keptBytes / VoterOffers.LEAST_CHANGE * 2);
@@ -125,7 +132,10 @@ record HistoryFit(
         now.pageBytes() > allowedBytes + toleratedBytes && now.freedBytes() > leastFreedBytes);
   }
 
-  /** While the cache has more than half of what lasting data leaves, it gives way first. */
+  /**
+   * Raises a ceiling for history while the cache has more than half of the space that the other
+   * keys leave, because the cache must then shrink first.
+   */
   private static long withShareOfCache(long ceilingBytes, Measurement now) {
     long cacheBytes = now.yieldingCacheBytes();
     if (cacheBytes == 0) {
@@ -134,32 +144,43 @@ record HistoryFit(
     double expansion =
         new CacheCeilings.Use(now.usedBytes(), now.historyBytes(), cacheBytes, 0).expansion();
     long otherBytes = now.usedBytes() - now.historyBytes();
-    // History is cut no further than to where it equals the cache, once that has shrunk too.
+    // History is cut only to the size that the cache will have once it has shrunk too.
     long evenBytes =
         (long) ((expansion * cacheBytes + ceilingBytes - otherBytes) / (1 + expansion));
     return Math.max(ceilingBytes, otherBytes + evenBytes);
   }
 
-  /** Whether an operator waits for a copy of the state, and less history would let it fit. */
+  /**
+   * Whether an operator waits for a copy of the state, as for a defrag, and less history would let
+   * it fit.
+   */
   private static boolean isForCopy(Measurement now) {
     long missingBytes = now.disk().missingBytes();
     return missingBytes != StateSpace.NO_COPY
         && missingBytes <= freeableBytes(now) + now.freedBytes();
   }
 
-  /** A quarter of the history that would fit is for the writes until the copy begins. */
+  /**
+   * The size to which the state must shrink for a copy. It drops a further quarter of the history
+   * that would fit, to leave room for the writes until the copy begins.
+   */
   private static long sizeForCopy(Measurement now) {
     long fittingBytes = now.pageBytes() - now.disk().missingBytes();
     return fittingBytes - (fittingBytes - now.liveBytes()) / 4;
   }
 
-  /** About how much of history neither an operator's setting nor a hold or a pin of one keeps. */
+  /**
+   * The approximate size of the history that may be dropped. It is what no hold, running job or
+   * administrator's pin keeps, and 0 if history-max-bytes is set.
+   */
   static long freeableBytes(Measurement now) {
     long heldBytes = keptBytes(now, now.keeping().heldRevision());
     return now.keeping().isSizeSet() ? 0 : now.historyBytes() - heldBytes;
   }
 
-  /** The share of history after a revision, estimated from the written bytes. */
+  /**
+   * The disk space of the history after a revision, estimated from its share of the written bytes.
+   */
   static long keptBytes(Measurement now, long revision) {
     History history = now.history();
     if (revision == Long.MAX_VALUE) {
@@ -170,8 +191,9 @@ record HistoryFit(
   }
 
   /**
-   * Only a full disk passes a user's pin. Without cuts, the limit moves the horizon on until it is
-   * raised again, so it must end well before the pin.
+   * The highest horizon that the pins of all users allow. It applies to the quota, and not to a
+   * full disk. In a cluster version without cuts, the logged limit keeps moving the horizon until
+   * it is raised again, so this stays well before a user's pin.
    */
   private static long pinnedRevision(Measurement now) {
     Keeping keeping = now.keeping();

@@ -3,14 +3,15 @@ package heartwood.server.space;
 import java.util.List;
 
 /**
- * Where the space of a history lies. Written bytes do not show that: a deletion writes little, but
- * holds all that it has deleted. Valid within one {@link Measurement}.
+ * Tells how much disk space dropping the oldest history would free. Written bytes do not show that:
+ * a deletion writes little, but keeps all that it has deleted. Valid within one {@link
+ * Measurement}.
  */
 public interface HistoryPieces {
   /**
    * Space that is freed as a whole, when the horizon reaches a revision.
    *
-   * @param isGarbage whether it is a deleted value, whose size is only the least that it takes
+   * @param isGarbage whether it is a deleted value. Its size is then only a lower bound
    */
   record Piece(long revision, long bytes, boolean isGarbage) {}
 
@@ -20,12 +21,16 @@ public interface HistoryPieces {
    */
   record Oldest(List<Piece> pieces, boolean isAll) {}
 
-  /** The oldest pieces. They take at least so many bytes, unless that needs too many of them. */
+  /**
+   * The oldest pieces that together take at least this many bytes, or fewer if that needs too many.
+   */
   Oldest oldest(long bytes);
 
-  /** The written bytes after a revision that is at least the horizon. */
+  /**
+   * The number of bytes that were written after a revision, which must not be below the horizon.
+   */
   long spanAfter(long revision);
 
-  /** The horizon that would keep about so many written bytes. */
+  /** The horizon that would keep the history of about this many written bytes. */
   long revisionKeeping(long spanBytes);
 }

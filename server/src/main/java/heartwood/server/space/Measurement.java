@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * All that a node knows about its space at one moment. Immutable.
  *
- * <p>Pages show only the last checkpoint. So they lack the latest writes, and still hold what was
- * freed since.
+ * <p>The store's pages show only the last checkpoint. So they lack the latest writes, and still
+ * hold what was freed since.
  *
  * @param quotaBytes max-data-bytes, or {@link #NO_QUOTA}
- * @param isDiskLow whether the disk is below its mark
+ * @param isDiskLow whether the disk has less free space than disk-min-free requires
  * @param hasRefused whether a client's write was refused for that
- * @param draftBytes what an unfinished export takes of the disk
+ * @param draftBytes the disk space of an unfinished export
  * @param unwrittenBytes the memory of the writes since the last checkpoint
  * @param cache null unless the cache is counted and has a limit
  */
@@ -34,14 +34,16 @@ public record Measurement(
   public static final long NO_QUOTA = Long.MAX_VALUE / 4;
 
   /**
-   * The size of history.
+   * The size of history. Its horizon is the oldest revision that can be read. What is older is
+   * freed in the background, by a sweep.
    *
    * @param storedBytes the pages of old versions and of the lists of changes
    * @param garbageBytes the deleted values among the current rows. Their pages may be half empty,
    *     and then take twice as much
-   * @param passedBytes the part of those two that the horizon has passed
-   * @param passedGarbageBytes the deleted values among that part
-   * @param isSweeping whether the horizon has passed more values than were added up for that
+   * @param passedBytes the part of those two sizes that is older than the horizon
+   * @param passedGarbageBytes the deleted values within {@code passedBytes}
+   * @param isSweeping whether so many deleted values are older than the horizon that {@code
+   *     passedBytes} has only some of them
    * @param sweptBytes the deleted values that were swept since the last checkpoint
    * @param pendingBytes the written bytes since the last checkpoint
    * @param writtenBytes all written bytes since the cluster began
@@ -64,7 +66,8 @@ public record Measurement(
   }
 
   /**
-   * What keeps history, or limits it without regard to space.
+   * The settings, pins and holds that keep or limit history. A hold is the pin of an unfinished
+   * undo.
    *
    * @param limitBytes the logged limit for space, in written bytes; Long.MAX_VALUE if there is none
    * @param settingBytes what history-max-bytes allows, in written bytes; 0 if there is no limit
@@ -75,7 +78,7 @@ public record Measurement(
    * @param isPinned whether a pin keeps more than the settings and the logged limit allow
    * @param heldRevision the highest horizon that jobs, holds and the pins of administrators allow;
    *     Long.MAX_VALUE if there are none
-   * @param pinnedRevision the same with the pins of all users
+   * @param pinnedRevision the highest horizon that those and the pins of all users allow
    * @param isOnlyHeldByUndo whether the horizon has reached a hold, and nothing else keeps it there
    * @param holds those of unfinished undos, the oldest moment first
    */
@@ -115,17 +118,19 @@ public record Measurement(
       long deletedBytes,
       boolean isImporting) {}
 
-  /** The pages of the current rows and of history. */
+  /** The size of the pages of the current rows and of history, at the last checkpoint. */
   long pageBytes() {
     return disk.tableBytes() + history.storedBytes;
   }
 
-  /** What was freed, but still shows in the pages. */
+  /**
+   * The bytes that were freed since the checkpoint, or can be, but still count in {@link
+   * #pageBytes}.
+   */
   long freedBytes() {
     return Math.min(pageBytes(), history.passedBytes + history.sweptBytes);
   }
 
-  /** The pages without what was freed. */
   long usedBytes() {
     return pageBytes() - freedBytes();
   }
@@ -141,8 +146,8 @@ public record Measurement(
   }
 
   /**
-   * What the cache can give up, or has given up since the checkpoint, in counted bytes. Evicted
-   * keys still take their pages until the next one.
+   * The bytes that the cache can evict, plus those that it has evicted since the checkpoint, which
+   * still take their pages. They are counted from rows, as for cache-max-bytes.
    */
   long yieldingCacheBytes() {
     if (cache == null || cache.isImporting || cache.status.settings().isMisread()) {
@@ -152,7 +157,9 @@ public record Measurement(
     return Math.min(liveBytes(), cache.status.evictableBytes() + evictedBytes);
   }
 
-  /** What the cache could evict, in counted bytes. Its pages take at least as much. */
+  /**
+   * The bytes that the cache can evict, counted from its rows. Their pages take at least as much.
+   */
   long evictableBytes() {
     return cache == null ? 0 : Math.min(liveBytes(), cache.status.evictableBytes());
   }

@@ -6,16 +6,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one function that decides what gives way: first the larger of cache and history, then the
- * other one, then writes to the cache, and lasting writes last. It is pure.
+ * The one function that decides what gives way when space is short: first the larger of cache and
+ * history, then the other one, then writes to the cache, and all other writes last. It is pure. The
+ * quota is max-data-bytes.
  */
 public final class SpacePolicy {
-  /** A cache below this part of the quota has nothing left to give. */
+  /** A cache below 1/256 of the quota counts as having nothing left to evict. */
   private static final int LEAST_CACHE = 256;
 
   /**
-   * While something gives way, the data may exceed the quota by a quarter, and at least by this
-   * much. The bound is for scripts, which can fill the cache although its own writes are refused.
+   * While cache or history is shrinking, the data may exceed the quota by a quarter, or by this
+   * much if that is more. Beyond that, writes are refused, because scripts can fill the cache
+   * although its own commands are refused.
    */
   private static final long LEAST_SLACK_BYTES = 64 << 20;
 
@@ -24,7 +26,7 @@ public final class SpacePolicy {
   private SpacePolicy() {}
 
   /**
-   * @param last null for the first measurement of a state
+   * @param last the previous decision; null for the first measurement of a state
    */
   public static Decision decide(Measurement now, @Nullable Decision last) {
     Memory memory =
@@ -40,7 +42,7 @@ public final class SpacePolicy {
     long fixedBytes = fixedBytes(now, history);
     long filledBytes = SpaceReport.filledBytes(now, history, memory.filledBytes);
 
-    // Writes in memory take more space than they will on disk, so only a checkpoint can judge them.
+    // Writes take more space in memory than on disk, so only a checkpoint shows whether they fit.
     boolean mayExceedQuota = now.pageBytes() + now.unwrittenBytes() > now.quotaBytes();
     boolean needsPages =
         ((mayExceedQuota && now.unwrittenBytes() > 0) || history.awaitsCheckpoint())
@@ -81,7 +83,10 @@ public final class SpacePolicy {
     return HistoryFit.quotaBytes(now) == quotaBytes ? now.liveBytes() : usedBytes;
   }
 
-  /** The cache gives way before a write is refused, so it takes no space from an undo. */
+  /**
+   * The sizes for the preview of an undo. They leave out the evictable cache, which shrinks before
+   * a write is refused.
+   */
   private static SpaceUse useForUndos(Measurement now) {
     long lastingBytes = now.usedBytes() + now.history().pendingBytes() - now.evictableBytes();
     long historyBytes = now.historyBytes();

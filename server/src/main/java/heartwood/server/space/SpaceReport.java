@@ -15,8 +15,9 @@ final class SpaceReport {
   private SpaceReport() {}
 
   /**
-   * The space that history has last filled, or 0. A cut can free much more than was needed, and the
-   * space is still the cause of the short history. That ends when it has grown by a quarter.
+   * The size that the state was allowed when history last filled its space, or 0. A cut can free
+   * much more than was needed, and the report must still blame the space for the short history.
+   * That ends when the allowed size has grown by a quarter.
    */
   static long filledBytes(Measurement now, HistoryFit history, long lastBytes) {
     long bytes =
@@ -38,7 +39,8 @@ final class SpaceReport {
     String ofSpace = isOfDisk ? DISK : QUOTA;
     String limitedBy = limitedBy(now, history, ofSpace);
     boolean wasCut = wasFull && now.keeping().isShort() && limitedBy.equals(RETENTION);
-    // History has not given way to another program, or on a learner, so it must hide no warning.
+    // History did not shrink, as when another program took the space or on a learner. It then must
+    // not count as reclaimable, or that would hide a warning.
     boolean isStuck = now.usedBytes() > disk.maxBytes() - disk.marginBytes() / 2;
     return new SpaceStatus(
         wasCut ? ofSpace : limitedBy,

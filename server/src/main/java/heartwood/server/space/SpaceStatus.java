@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a node reports about its space. Immutable.
+ * What a node reports about its space. Each string is one of the constants below. Immutable.
  *
  * @param limitedBy what limits history
  * @param capacityBytes the disk space that the current data and the reserves leave for history
- * @param reclaimableBytes the history that would give way to new writes
+ * @param reclaimableBytes the history that would be dropped to make room for new writes
  * @param heldBy what will keep history beyond that capacity, once half of it is used; else empty
- * @param storedBytes what history takes now
- * @param keptInQuotaBy what keeps history from giving way to max-data-bytes; else empty
- * @param holds those of unfinished undos, the oldest moment first
+ * @param storedBytes the space that history takes now
+ * @param keptInQuotaBy what keeps history from being dropped for max-data-bytes; else empty
+ * @param holds the pins of unfinished undos, the oldest moment first
  */
 public record SpaceStatus(
     String limitedBy,
@@ -33,7 +33,9 @@ public record SpaceStatus(
   public static final SpaceStatus UNKNOWN =
       new SpaceStatus(RETENTION, 0, 0, "", 0, "", List.of(), Shortage.NONE);
 
-  /** The steps of giving way, in their order. The manual has a table of them. */
+  /**
+   * What a node does as space gets shorter, in that order. The manual's page on limits has a table.
+   */
   public enum Step {
     NONE,
     SHRINK_CACHE,

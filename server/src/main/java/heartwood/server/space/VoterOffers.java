@@ -13,17 +13,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Combines what all voters allow into the least of it. Every node collects the gossip, so a new
- * leader has it. Thread-safe.
+ * Collects how much history and cache each voter has space for, and takes the minimum. Every node
+ * collects this gossip, so a new leader has it. Thread-safe.
  *
  * <p>The last offer of a dead voter still limits history, because the state must fit on its disk
- * when it returns. But it evicts no key and ends no hold.
+ * when it returns. But it evicts no key, and does not end an undo's hold on history.
  */
 public final class VoterOffers {
-  /** A change by less than this part of the limit is not worth an entry. */
+  /** A change by less than 1/64 of the limit is not worth a log entry. */
   static final int LEAST_CHANGE = 64;
 
-  /** No limit is logged until history has used this part of it. */
+  /** No limit is logged until history has used 1/4 of it. */
   private static final int LEAST_USE = 4;
 
   private static final long MAX_CACHE_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -39,16 +39,20 @@ public final class VoterOffers {
   private final Map<NodeId, HeardOffer> offers = new ConcurrentHashMap<>();
   private final Map<NodeId, HeardCache> caches = new ConcurrentHashMap<>();
 
-  /** Takes a peer's offer, beside this node's last measurement. */
+  /**
+   * Records a peer's offer.
+   *
+   * @param own this node's last offer, which shows how far the peer lags
+   */
   public void heard(NodeId peer, Offer theirs, Offer own, long nowNanos) {
     long lagBytes = Math.max(0, own.writtenBytes() - theirs.writtenBytes());
     offers.put(peer, new HeardOffer(theirs, lagBytes, nowNanos));
   }
 
   /**
-   * Takes the size of the cache that a voter's disk allows.
+   * Records the size of the cache that a voter's disk allows.
    *
-   * @param limitBytes 0 for any size
+   * @param limitBytes 0 if there is no limit
    */
   public void heardOfCache(NodeId voter, long limitBytes, long nowNanos) {
     if (limitBytes > 0) {
@@ -69,7 +73,9 @@ public final class VoterOffers {
             SpaceLimit::min);
   }
 
-  /** What this node would log as the leader, in that order. */
+  /**
+   * The limits and cuts that this node would log as the leader, in order. Usually there are none.
+   */
   public List<DiskLimit> toLog(Measurement now, Offer own, Collection<NodeId> otherVoters) {
     Keeping keeping = now.keeping();
     long limit = keeping.limitBytes();
@@ -79,7 +85,8 @@ public final class VoterOffers {
     for (NodeId voter : otherVoters) {
       HeardOffer heard = offers.getOrDefault(voter, new HeardOffer(new Offer(limit, 0), 0, 0));
       Offer theirs = heard.offer;
-      // A voter that lags, or has lost its state, cannot judge the history that it lacks.
+      // A voter that lags, or has lost its state, has not measured the history that it lacks, so
+      // add that.
       long excused = Math.min(limit, theirs.spanBytes() + heard.lagBytes);
       least = Math.min(least, Math.max(theirs.spanBytes(), excused));
       cutRevision = Math.max(cutRevision, theirs.cutRevision());

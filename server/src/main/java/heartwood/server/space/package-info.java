@@ -11,7 +11,7 @@
  * <p>Every node decides for its own state, and gossips its offer. Only an entry moves the horizon
  * or evicts a key, so all nodes keep the same data.
  *
- * <p>One refusal cannot wait for the apply thread: a disk below its mark may be full within
+ * <p>One refusal cannot wait for the apply thread: a disk below disk-min-free may be full within
  * milliseconds. So {@link heartwood.server.space.DiskSample#isLow} is asked at each check of the
  * disk, and the policy acts early enough to stay away from that mark.
  */

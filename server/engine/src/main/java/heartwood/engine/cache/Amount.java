@@ -5,7 +5,7 @@ final class Amount {
   long bytes;
   long keys;
 
-  /** Those of the keys that {@code cache-evicts} allows to evict. */
+  /** The number of those keys that {@code cache-evicts} allows to be evicted. */
   long evictableKeys;
 
   void add(Amount other) {

@@ -17,14 +17,12 @@ import org.jspecify.annotations.Nullable;
  * {@link #onUse}.
  */
 public final class Cache implements CacheListener {
-  /**
-   * An eviction frees this part of the limit beyond the excess, so that its victims are a batch.
-   */
+  /** An eviction frees the excess plus 1/100 of the limit, so that keys are evicted in batches. */
   private static final int BATCH_SHARE = 100;
 
   private static final int MAX_OVERSIZED = 16;
 
-  /** The metadata keys that were larger than the limit, since the last search. */
+  /** The metadata keys of values that alone exceeded cache-max-bytes, since the last search. */
   private final List<byte[]> oversized = new ArrayList<>();
 
   private final CacheHazards hazards = new CacheHazards();
@@ -40,7 +38,7 @@ public final class Cache implements CacheListener {
   /** Null while the settings name no key. */
   private @Nullable CacheSize size;
 
-  /** The bytes that the present entry has added to keys. */
+  /** The bytes that the current log entry has added to cache keys. */
   private long grownBytes;
 
   private final long heapBytes;
@@ -56,7 +54,9 @@ public final class Cache implements CacheListener {
     this.heapBytes = heapBytes;
   }
 
-  /** Follows the keyspace of a store that was just opened or installed, and counts again. */
+  /**
+   * Switches to the keyspace of a store that was just opened or installed. The count begins again.
+   */
   public void attachTo(Keyspace loaded) {
     keyspace = loaded;
     size = null;
@@ -91,7 +91,10 @@ public final class Cache implements CacheListener {
     }
   }
 
-  /** Use is tracked without a limit too, or the first eviction would not know the hot keys. */
+  /**
+   * Creates, enlarges or drops the table of uses. Use is tracked without a limit too, or the first
+   * eviction would not know the hot keys.
+   */
   private void fitUses(long revision) {
     UseTable table = uses;
     if (size == null) {
@@ -113,18 +116,20 @@ public final class Cache implements CacheListener {
         new CacheStatus(settings, total.bytes, total.keys, total.evictableKeys, isCounted, space);
   }
 
-  /** How often the present count was inconsistent, and began again. Only a bug causes that. */
+  /** How often the size was found inconsistent, and was counted again. Only a bug causes that. */
   public long miscounts() {
     return size == null ? 0 : size.miscounts();
   }
 
-  /** Sets a further limit, which applies only if cache-max-bytes is set. */
+  /**
+   * Sets the limit that follows from a lack of space. It applies only if cache-max-bytes is set.
+   */
   public void limitTo(SpaceLimit limit) {
     space = limit;
     publish(status.settings());
   }
 
-  /** Any thread. */
+  /** The status after the last entry. Any thread may call this. */
   public CacheStatus status() {
     return status;
   }
@@ -146,7 +151,10 @@ public final class Cache implements CacheListener {
     return status.isOverLimit() ? status.bytes() - maxBytes + maxBytes / BATCH_SHARE : 0;
   }
 
-  /** Begins a search, if there are {@link #excessBytes}. It is valid until another is attached. */
+  /**
+   * Begins a search for keys to evict. There must be {@link #excessBytes}. The search is valid
+   * until the next {@link #attachTo}.
+   */
   public VictimSearch searchVictims(ReadTxn txn) {
     UseTable table = Objects.requireNonNull(uses);
     VictimSearch search =
@@ -174,7 +182,10 @@ public final class Cache implements CacheListener {
     }
   }
 
-  /** Once an entry has named other keys, the count begins again at its end. */
+  /**
+   * False once the current entry has changed which keys are cache keys. Its further writes are
+   * ignored, because the count begins again at its end.
+   */
   private boolean isFollowing() {
     return size().suits(keyspace().history().cache());
   }
@@ -182,7 +193,7 @@ public final class Cache implements CacheListener {
   private void onMeasured(byte[] metadataKey, long bytes) {
     if (exceedsLimit(bytes)) {
       if (oversized.size() == MAX_OVERSIZED) {
-        oversized.remove(0); // A follower never searches.
+        oversized.remove(0); // A follower never searches, so nothing else would bound this list.
       }
       oversized.add(metadataKey);
     }
@@ -216,7 +227,7 @@ public final class Cache implements CacheListener {
     }
   }
 
-  /** Any thread. */
+  /** Any thread may call this. */
   @Override
   public CacheHazards hazards() {
     return hazards;

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The stored size of the cache keys, with a {@link Tally} for each database. It counts them once,
- * in pages, and then follows each write. Confined to the apply thread.
+ * in short steps called pages that run between log entries, and then follows each write. Confined
+ * to the apply thread.
  *
  * <p>A count begins at zero, and a large value counts only once it is measured. So an unfinished
  * count evicts too little, never too much.
@@ -33,57 +34,71 @@ final class CacheSize {
   /*
    * No size is extrapolated, because a value's first rows say nothing about its others. Yet a
    * delete must not read a large value. So the sizes of large values are remembered, and only small
-   * ones are measured when they go.
+   * ones are measured when they are deleted.
    *
    * A key can get a large value in three ways. The count or a rename finds it, and pages measure it
-   * between the entries. Or a command writes it whole, and its rows are at hand. Or it grows by many
-   * writes: then writes that add rows are sampled, and the entry's end measures their values. A
-   * value escapes that only while it is small: at ten times the threshold, the odds are 1 in 8,000.
+   * between the entries. Or a command writes it whole, and its rows are still in memory. Or it
+   * grows by many writes: then writes that add rows are sampled, and their values are measured at
+   * the end of the entry. A value escapes that only while it is small: at ten times the threshold,
+   * the odds are 1 in 8,000.
    */
 
   private static final Logger logger = LoggerFactory.getLogger(CacheSize.class);
 
-  /** The work of one page of a walk, in the rows of {@link RowMeter}: about a millisecond. */
+  /** The work of one page, in the rows of {@link RowMeter}: about a millisecond. */
   static final int PAGE_ROWS = 4096;
 
-  /** After this much work in one entry, pages measure the large values that it moves. */
+  /**
+   * After this much work in one entry, the large values that it renames are left for later pages to
+   * measure.
+   */
   private static final int MAX_ENTRY_ROWS = 8 * PAGE_ROWS;
 
-  /** A page does the work of one for each value that waits, up to this many. */
+  /**
+   * A page does {@link #PAGE_ROWS} of work for each value that waits to be measured, up to this
+   * many.
+   */
   private static final int MAX_PAGE_FACTOR = 32;
 
-  // Positions and sizes each take about a 64th of the heap at most.
-  private static final int HEAP_BYTES_A_POSITION = 64 * 16;
-  private static final int HEAP_BYTES_A_SIZE = 64 * 100;
+  // The positions of keys and the sizes of large values each take about 1/64 of the heap at most.
+  private static final int HEAP_BYTES_PER_POSITION = 64 * 16;
+  private static final int HEAP_BYTES_PER_SIZE = 64 * 100;
 
-  /** A larger table would take too long to grow. */
+  /** A larger {@link KeyPositions} table would take too long to resize. */
   private static final int MAX_POSITIONS = 1 << 20;
 
-  /** With this many keys for each evictable one, a seek to each is cheaper than a walk. */
+  /**
+   * If fewer than one in this many keys is evictable, seeking to each is cheaper than scanning all.
+   */
   private static final int SPARSE_KEYS = 8;
 
   private final Keyspace keyspace;
 
-  /** Only their keys and {@code cache-evicts} matter here. */
+  /** Only the choice of keys and {@code cache-evicts} matter here, and not the limit. */
   private final CacheSettings settings;
 
   private final ObjLongConsumer<byte[]> onMeasured;
   private final long maxPositions;
   private final long maxSizes;
 
-  /** Tallies follow their namespaces through a swap. */
+  /** A tally belongs to a namespace, the prefix of a database's rows, so it survives a SWAPDB. */
   private final List<Tally> tallies = new ArrayList<>();
 
-  /** The keys of this entry's sampled writes. */
+  /** The metadata keys of this entry's sampled writes, whose values are measured at its end. */
   private final List<byte[]> sampled = new ArrayList<>();
 
   private final Random sampling = new Random(0);
   private double rowsUntilSample;
 
-  /** From this much work, a value is large. It doubles whenever too many are. */
+  /**
+   * A value is large if measuring it takes this much work. It doubles whenever too many are large.
+   */
   private int largeRows = 64;
 
-  /** Its stored metadata row may be outdated, because a key is saved after its elements. */
+  /**
+   * The value whose element rows were written last. Its stored metadata row may be outdated,
+   * because a key is saved after its elements.
+   */
   private long lastEditedObject = KeyEntry.NO_OBJECT;
 
   private RowMeter meter;
@@ -92,7 +107,7 @@ final class CacheSize {
   /**
    * Begins at zero.
    *
-   * @param onMeasured gets a metadata key and its bytes, whenever the size of its value is at hand
+   * @param onMeasured gets a metadata key and its bytes, whenever the size of its value is known
    */
   CacheSize(
       Keyspace keyspace,
@@ -102,8 +117,8 @@ final class CacheSize {
     this.keyspace = keyspace;
     this.settings = settings;
     this.onMeasured = onMeasured;
-    maxPositions = Math.min(MAX_POSITIONS, heapBytes / HEAP_BYTES_A_POSITION);
-    maxSizes = heapBytes / HEAP_BYTES_A_SIZE;
+    maxPositions = Math.min(MAX_POSITIONS, heapBytes / HEAP_BYTES_PER_POSITION);
+    maxSizes = heapBytes / HEAP_BYTES_PER_SIZE;
     meter = new RowMeter(keyspace);
     for (int database = 0; database < keyspace.databases().count(); database++) {
       if (settings.mayCover(database)) {
@@ -119,7 +134,7 @@ final class CacheSize {
     return new Tally(namespace, isEmpty, areAllEvictable ? null : new KeyPositions());
   }
 
-  /** A namespace without a tally comes from a later flush, so it began empty. */
+  /** Finds or creates a key's tally. A missing one belongs to a later flush, so it begins empty. */
   private Tally tallyOf(byte[] metadataKey) {
     int namespace = KeyLayout.namespaceOf(metadataKey);
     for (int i = 0; i < tallies.size(); i++) {
@@ -131,7 +146,10 @@ final class CacheSize {
     return tallies.get(tallies.size() - 1);
   }
 
-  /** Whether these settings have the same keys, and the same evictable ones. */
+  /**
+   * Whether other settings name the same cache keys and evictable keys, so that this count stays
+   * valid.
+   */
   boolean suits(CacheSettings other) {
     return other.keepsKeysOf(settings)
         && other.evictsOnlyExpiring() == settings.evictsOnlyExpiring();
@@ -163,7 +181,10 @@ final class CacheSize {
         < keyspace.databases().rowCount(database, txn);
   }
 
-  /** A key with its value, between two entries. Too low if the count has not measured it. */
+  /**
+   * The size of a key with its value. Call it between two entries. It is too low for a large value
+   * that the count has not measured yet.
+   */
   long keyBytes(byte[] metadataKey, ByteBuffer row, RowMeter pageMeter, ReadTxn txn) {
     long bytes = RowMeter.metadataBytes(metadataKey.length, row);
     if (!hasElementRows(row)) {
@@ -189,12 +210,13 @@ final class CacheSize {
     return objectOf(row) != KeyEntry.NO_OBJECT && !MetadataRow.isPacked(row);
   }
 
-  /** Whether {@code cache-evicts} allows to evict the key with this row. */
+  /** Whether {@code cache-evicts} allows the key with this row to be evicted. */
   boolean isEvictable(ByteBuffer row) {
     return !settings.evictsOnlyExpiring() || MetadataRow.expiryOf(row) != KeyEntry.NO_EXPIRY;
   }
 
-  // Writes. Each returns by how many bytes the key grows.
+  // The following methods report writes. Those with a result return by how many bytes the key
+  // grows.
 
   long onSave(byte[] metadataKey, boolean wasStored, byte @Nullable [] next, ReadTxn txn) {
     Tally tally = tallyOf(metadataKey);
@@ -229,7 +251,10 @@ final class CacheSize {
     return grownBytes;
   }
 
-  /** Returns the bytes that the value has added. A packed one may have got rows since its save. */
+  /**
+   * Forgets a value, and returns the bytes that it contributed to the tally. Even a packed value is
+   * measured, because it may have got element rows since its key was saved.
+   */
   private long removeValue(Tally tally, byte[] metadataKey, ByteBuffer row, ReadTxn txn) {
     if (objectOf(row) == KeyEntry.NO_OBJECT) {
       return 0;
@@ -242,7 +267,10 @@ final class CacheSize {
     return size.countedBytes();
   }
 
-  /** Returns the bytes that the value adds now. */
+  /**
+   * Measures a value, remembers its size if it is large, and returns the bytes that count now. That
+   * is 0 if {@code maxRows} did not suffice, and pages must measure the rest.
+   */
   private long addValue(
       Tally tally, byte[] metadataKey, ByteBuffer row, long maxRows, RowMeter by, ReadTxn txn) {
     if (!hasElementRows(row)) {
@@ -272,14 +300,17 @@ final class CacheSize {
     double grownRows =
         (value == null ? 0 : 1)
             - (stored == null ? 0 : 1)
-            + (double) grownBytes / RowMeter.BYTES_A_ROW;
+            + (double) grownBytes / RowMeter.BYTES_PER_ROW;
     if (size == null) {
       maybeSample(metadataKey, grownRows);
     }
     return grow(tally, objectId, size, grownBytes, grownRows);
   }
 
-  /** The intervals are random, or a pattern of writes could always miss one key. */
+  /**
+   * Samples about one write in every {@link #largeRows} added rows. The gaps are random, or a
+   * regular pattern of writes could always miss one key.
+   */
   private void maybeSample(byte[] metadataKey, double grownRows) {
     rowsUntilSample -= Math.max(0, grownRows);
     if (rowsUntilSample < 0) {
@@ -315,7 +346,8 @@ final class CacheSize {
             txn);
     if (size == null || range.isComplete()) {
       grow(tally, objectId, size, -range.bytes(), -range.workRows());
-    } else { // The range is too large, so pages measure what is left.
+      // The removed range is too large to measure now, so pages measure the remaining value again.
+    } else {
       tally.addBytes(-size.countedBytes());
       tally.largeValues.put(objectId, ValueSize.unmeasured(metadataKey, objectId));
     }
@@ -365,7 +397,10 @@ final class CacheSize {
     }
   }
 
-  /** Every node has the same writes, and would stop at the same one. So it only counts again. */
+  /**
+   * Whether a tally is consistent. If not, it logs an error and does not stop the node, because all
+   * nodes have the same writes, and would stop at the same one.
+   */
   private boolean check(Tally tally) {
     if (tally.isSound()) {
       return true;
@@ -380,7 +415,9 @@ final class CacheSize {
     return false;
   }
 
-  /** Returns how many positions there were. */
+  /**
+   * Forgets sizes and positions if they are too many. Returns the number of positions before that.
+   */
   private long limitMemory() {
     long sizeCount = 0;
     long positionCount = 0;
@@ -435,7 +472,7 @@ final class CacheSize {
     onMeasured.accept(before.metadataKey(), size.countedBytes());
   }
 
-  /** Returns the key after the page; null at the end. */
+  /** Counts the keys of one page. Returns the first key of the next page, or null at the end. */
   private byte @Nullable [] countKeys(Tally tally, byte[] from, RowMeter pageMeter, ReadTxn txn) {
     int database = keyspace.databases().numberOf(tally.namespace);
     try (Cursor rows = txn.scan(from, tally.end())) {

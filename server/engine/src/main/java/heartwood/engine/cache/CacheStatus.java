@@ -6,7 +6,7 @@ import heartwood.engine.keyspace.settings.CacheSettings;
  * The cache as one node sees it after an entry. Immutable.
  *
  * @param bytes the stored size of the cache keys, with the expired ones that no sweep has deleted
- * @param evictableKeys those of the keys that {@code cache-evicts} allows to evict
+ * @param evictableKeys the number of those keys that {@code cache-evicts} allows to be evicted
  * @param isCounted whether the first count has ended. Until then, the numbers are too low
  * @param space what max-data-bytes and the disks allow
  */
@@ -24,12 +24,14 @@ public record CacheStatus(
     this(settings, bytes, keys, evictableKeys, isCounted, SpaceLimit.NONE);
   }
 
-  /** The size above which the leader evicts keys; 0: it evicts none. */
+  /** The size above which the leader evicts keys, or 0 if it evicts none. */
   public long limitBytes() {
     return Math.min(settings.maxBytes(), space.bytes());
   }
 
-  /** Whether a lack of space keeps the cache below cache-max-bytes. */
+  /**
+   * Whether a lack of space sets a limit below cache-max-bytes, and the cache has filled 7/8 of it.
+   */
   public boolean isLimitedBySpace() {
     return space.bytes() < settings.maxBytes() && bytes >= space.bytes() - space.bytes() / 8;
   }
@@ -42,7 +44,9 @@ public record CacheStatus(
     return space.isOfDisk() ? "disk" : "max-data-bytes";
   }
 
-  /** About how much of the cache the settings allow to evict. */
+  /**
+   * The bytes that the settings allow to be evicted, estimated from the share of evictable keys.
+   */
   public long evictableBytes() {
     return !settings.allowsEviction()
         ? 0

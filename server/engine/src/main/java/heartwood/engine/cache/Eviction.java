@@ -20,10 +20,15 @@ import java.util.List;
  * A metadata key is short, however long the name is.
  */
 public final class Eviction {
-  /** After so many rows of secondary indexes, the other victims stay. */
+  /**
+   * Once the deletions have changed this many rows of search indexes, the remaining victims stay.
+   */
   private static final int MAX_INDEX_ROWS = 16_384;
 
-  /** The most element rows that are deleted at once. The sweep deletes the others. */
+  /**
+   * The most element rows that one eviction deletes itself. The background sweep deletes the
+   * others.
+   */
   private static final int MAX_ELEMENT_ROWS = 4096;
 
   private final Keyspace keyspace;
@@ -77,12 +82,12 @@ public final class Eviction {
     }
   }
 
-  /** The keys that were deleted, without those that had expired. */
+  /** The number of deleted keys, without those that had expired. */
   public long evictedCount() {
     return evictedCount;
   }
 
-  /** About how large their metadata rows were. */
+  /** The approximate size of the deleted metadata rows, including those of expired keys. */
   public long rowBytes() {
     return rowBytes;
   }

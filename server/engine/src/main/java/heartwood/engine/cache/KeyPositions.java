@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Says where some keys of a namespace are stored, so that a search need not walk over the other
- * keys. Changes take effect with {@link #keep}. Confined to the apply thread.
+ * Remembers where the evictable keys of a database are stored, so that a search need not walk over
+ * the other keys. Changes take effect with {@link #keep}. Confined to the apply thread.
  *
  * <pre>
  *   a position   the key's hash slot 14 bits │ the first 49 bits of its hash │ 1
@@ -14,8 +14,8 @@ import java.util.Arrays;
  */
 final class KeyPositions {
   /*
-   * A hash table with linear probing, in which 0 is a free slot. It has a position once for each
-   * key, so two keys can share one.
+   * A hash table with linear probing, in which 0 is a free slot. Two keys can have the same
+   * position, which is then stored twice.
    */
 
   private static final int MIN_SLOTS = 16;
@@ -28,7 +28,7 @@ final class KeyPositions {
   private long[] slots = new long[MIN_SLOTS];
   private int count;
 
-  /** The slot at which {@link #next} goes on. */
+  /** The slot at which the next call of {@link #next} continues. */
   private int hand;
 
   /** The changes of the present revision, in their order. A removal has the last bit cleared. */
@@ -82,7 +82,10 @@ final class KeyPositions {
     slots[at] = position;
   }
 
-  /** Moves later positions into the gap, so that no probe ends there too early. */
+  /**
+   * Deletes by backward shifting: later positions move into the gap, so that no probe ends there
+   * too early.
+   */
   private void remove(long position) {
     int gap = homeOf(position);
     for (; slots[gap] != position; gap = after(gap)) {
@@ -120,7 +123,7 @@ final class KeyPositions {
     return (slot + 1) & (slots.length - 1);
   }
 
-  /** Up to so many positions. Successive calls go round all of them. */
+  /** Up to {@code maxCount} positions, sorted. Successive calls cycle through all of them. */
   long[] next(long maxCount) {
     long[] positions = new long[(int) Math.min(maxCount, count)];
     for (int found = 0; found < positions.length; hand = after(hand)) {
@@ -128,7 +131,7 @@ final class KeyPositions {
         positions[found++] = slots[hand];
       }
     }
-    Arrays.sort(positions); // Neighbours may share a page of the store.
+    Arrays.sort(positions); // Adjacent keys may share a page of the store.
     return positions;
   }
 

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class LargeValues {
   private final Map<Long, ValueSize> sizes = new HashMap<>();
 
-  /** The changes of the present revision; null stands for a removal. */
+  /** The changes of the current revision; null stands for a removal. */
   private Map<Long, @Nullable ValueSize> changed = new HashMap<>();
 
-  /** The objects whose kept sizes are incomplete, the oldest first. */
+  /** The object ids of the values that are not fully measured yet, the oldest first. */
   private final Set<Long> incomplete = new LinkedHashSet<>();
 
   /** Invariant: the sum of {@link ValueSize#countedBytes} over the kept sizes. */
@@ -53,11 +53,12 @@ final class LargeValues {
 
   void discard() {
     if (!changed.isEmpty()) {
-      changed = new HashMap<>(); // To clear a map takes the time of its largest size.
+      // Clearing would take time in proportion to the map's largest size so far.
+      changed = new HashMap<>();
     }
   }
 
-  // The following methods see only what was kept.
+  // The following methods ignore the changes since the last keep().
 
   int count() {
     return sizes.size();
@@ -75,7 +76,9 @@ final class LargeValues {
     return incomplete.iterator().next();
   }
 
-  /** Forgets the complete sizes that take less work to measure. */
+  /**
+   * Forgets the sizes of the fully measured values that take less than this work to measure again.
+   */
   void forgetBelow(long workRows) {
     sizes.values().removeIf(each -> each.isComplete() && each.workRows() < workRows);
     countedBytes = sizes.values().stream().mapToLong(ValueSize::countedBytes).sum();

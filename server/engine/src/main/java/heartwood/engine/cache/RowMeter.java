@@ -20,7 +20,7 @@ final class RowMeter {
   static final long UNBOUNDED = Long.MAX_VALUE;
 
   /** Work is counted in rows, and this many bytes count as another row. */
-  static final int BYTES_A_ROW = 1024;
+  static final int BYTES_PER_ROW = 1024;
 
   private final Keyspace keyspace;
   private long workRows;
@@ -47,10 +47,10 @@ final class RowMeter {
   }
 
   private static int workOf(int rowBytes) {
-    return 1 + rowBytes / BYTES_A_ROW;
+    return 1 + rowBytes / BYTES_PER_ROW;
   }
 
-  /** A metadata row, with its rows in the expiry indexes. */
+  /** The stored size of a metadata row, together with its rows in the expiry indexes. */
   static long metadataBytes(int keyLength, ByteBuffer row) {
     return GarbageSize.storedBytes(keyLength, row.remaining())
         + GarbageSize.expiryBytes(keyLength, row);
@@ -72,7 +72,10 @@ final class RowMeter {
     return none.plus(rows.storedBytes(), weightRows).complete();
   }
 
-  /** Goes on measuring the element rows that a metadata row refers to, without unlinked ones. */
+  /**
+   * Continues to measure the element rows that a metadata row refers to. Rows that were unlinked
+   * from the value, and only wait for their deletion, do not count.
+   */
   ValueSize resume(ValueSize size, ByteBuffer row, long maxWorkRows, ReadTxn txn) {
     return resume(size, decode(size.metadataKey(), row), maxWorkRows, txn);
   }
@@ -88,8 +91,8 @@ final class RowMeter {
   }
 
   /**
-   * Goes on measuring the rows below a raw key. Rows of the present revision are in memory, and
-   * their command has paid for them, so they do not count as work.
+   * Continues to measure, up to the raw key {@code end}. Rows of the current revision are in
+   * memory, and their command has paid for them, so they do not count as work.
    */
   ValueSize resume(ValueSize size, byte[] end, long maxWorkRows, ReadTxn txn) {
     long revision = keyspace.isWriting() ? keyspace.context().revision() : Long.MAX_VALUE;

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cache keys of one namespace. A count walks over the namespace once. Writes report the changes
- * of the keys that it has passed, because it will see the others. Confined to the apply thread.
+ * The number and size of the cache keys in one namespace, which holds the rows of one database. An
+ * initial count scans the namespace once. Writes adjust the totals only for the keys that it has
+ * passed, because it will still see the others. Confined to the apply thread.
  *
  * <p>Invariant, between two revisions: {@link #amount} is exactly that of the cache keys that the
  * count has passed, without the element rows of values whose size is incomplete. {@link
@@ -18,21 +19,26 @@ final class Tally {
   final int namespace;
   final LargeValues largeValues = new LargeValues();
 
-  /** The key at which the next walk of a {@link VictimSearch} goes on. */
+  /**
+   * The key at which the next {@link VictimSearch} continues, like the hand of the CLOCK algorithm.
+   */
   byte[] hand;
 
-  /** Null if the evictable keys are all keys, or too many to remember. */
+  /**
+   * Where the evictable keys are. Null if all keys are evictable, or if they are too many to
+   * remember.
+   */
   @Nullable KeyPositions positions;
 
   private final Amount amount = new Amount();
 
-  /** The changes of the present revision. */
+  /** The changes of the current revision, which {@link #keep} adds to the amount. */
   private final Amount pending = new Amount();
 
   /** The first key that the count has not passed; null once it has passed all. */
   private byte @Nullable [] next;
 
-  /** Whether the amount has had all keys and all their values. */
+  /** Whether the initial count has finished, with all keys and all their values. */
   private boolean isCounted;
 
   /**
@@ -71,7 +77,7 @@ final class Tally {
     return next == null || Arrays.compareUnsigned(metadataKey, next) < 0;
   }
 
-  /** Adds a key, or with a sign of -1 removes it. Its bytes are added apart. */
+  /** Adds a key, or with a sign of -1 removes it. {@link #addBytes} adds its bytes. */
   void addKey(byte[] metadataKey, boolean isEvictable, int sign) {
     pending.keys += sign;
     if (isEvictable) {
@@ -110,7 +116,7 @@ final class Tally {
   /**
    * Keeps what a page of the count has added.
    *
-   * @param afterPage the key after the page; null at the end
+   * @param afterPage the first key that it has not counted; null at the end
    */
   void endPage(byte @Nullable [] afterPage) {
     keep();

@@ -3,8 +3,13 @@ package heartwood.engine.cache;
 import java.util.Arrays;
 
 /**
- * Remembers how often and how recently keys were used, in a bounded amount of memory. Any thread
- * may call {@link #touch}: a race loses a use or a tick. The rest is confined to the apply thread.
+ * Approximates each cache key's frequency and recency of use, in four bytes a slot, so that
+ * eviction can combine LFU and LRU. It ranks keys by their <i>coldness</i>, {@code (idle + 1) /
+ * count^1.5}. Here {@code idle} is the number of ticks since the key's last use, and {@code count}
+ * the number of ticks in which it was used, up to 15. A tick is this table's unit of time.
+ *
+ * <p>Any thread may call {@link #touch}: a race loses a use or a tick. The rest is confined to the
+ * apply thread.
  *
  * <pre>
  *   a slot   fingerprint 12 bits │ count 4 │ tick of the last use 16
@@ -12,62 +17,81 @@ import java.util.Arrays;
  */
 final class UseTable {
   /*
-   * Time is measured in ticks, and a tick passes whenever 1/64 of the cache has been inserted.
-   * That goes by the cache's size and not by its limit, which may be unset or far larger. While
-   * little is inserted, a tick passes with a number of uses instead. A count rises at most once a
-   * tick, so a burst of reads is one use. A slot outlives its key, so a key that is evicted and
-   * written again keeps its count. A new key takes the coldest slot of its bucket. The 16 bits wrap
-   * after 1,024 turnovers, which makes a stale slot look new for a while.
+   * This is a set-associative cache of fingerprints. A key's hash chooses a bucket of 8 slots, and
+   * a new key replaces the coldest slot there. Caffeine's policy would need every key on the heap,
+   * and a cache may exceed the memory.
    *
-   * Caffeine's policy would need every key on the heap, and a cache may exceed the memory.
+   * A tick passes whenever 1/64 of the cache has been inserted. That goes by the cache's size and
+   * not by its limit, which may be unset or far larger. While little is inserted, a tick passes
+   * with a number of uses instead. A count rises at most once a tick, so a burst of reads is one
+   * use. A slot outlives its key, so a key that is evicted and written again keeps its count.
+   *
+   * The table errs in three ways. The figures assume uniform hashes:
+   *
+   * 1. A key takes another key's slot for its own if their 12-bit fingerprints are equal. A lookup
+   * compares at most 8 of them, so the chance is below 8 / 4096, or 0.2 %.
+   *
+   * 2. A full bucket forgets a key, which then counts as used once, at its last write. The keys of
+   * a bucket follow a Poisson distribution. So of the keys that were ever used, 0.015 % have no
+   * slot if there are four slots for each, 0.8 % with two, and 14 % with one. The table takes at
+   * most 1/24 of the heap, which is 8 million slots in a heap of 1 GB.
+   *
+   * 3. The 16 bits of a tick wrap after 65,536 ticks, or 1,024 turnovers of the cache. A slot that
+   * was idle for so long looks new for a while.
    */
 
-  private static final int TICKS_A_TURNOVER = 64;
+  private static final int TICKS_PER_TURNOVER = 64;
   private static final int BUCKET_SLOTS = 8;
   private static final int MAX_COUNT = 15;
   private static final int TICK_MASK = 0xffff;
   private static final int FINGERPRINT_MASK = 0xfff;
 
-  /** About four slots for each of the smallest keys. */
-  private static final int CACHE_BYTES_A_SLOT = 32;
+  /**
+   * With a limit, the table has a slot for about this many bytes of it: four for each of the
+   * smallest keys.
+   */
+  private static final int CACHE_BYTES_PER_SLOT = 32;
 
-  /** Without a limit, the table follows the number of keys. */
-  private static final int SLOTS_A_KEY = 8;
+  /** Without a limit, the table has about this many slots for each key. */
+  private static final int SLOTS_PER_KEY = 8;
 
   private static final int MIN_SLOTS = 1024;
   private static final long MAX_SLOTS =
       Long.highestOneBit(Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 24 / Integer.BYTES));
 
-  /** A tick passes at the latest when there was a use for each of this part of the keys. */
+  /** A tick also passes when the uses in it exceed half the number of keys. */
   private static final int USES_SHARE = 2;
 
-  private static final int MIN_USES_A_TICK = 256;
+  private static final int MIN_USES_PER_TICK = 256;
 
-  /** By count: 1 / count^1.5. */
+  /** {@code 1 / count^1.5}, indexed by the count. */
   private static final double[] WEIGHTS = new double[MAX_COUNT + 1];
 
   static {
     Arrays.setAll(WEIGHTS, count -> Math.pow(count, -1.5));
   }
 
-  /** Invariant: their number is a power of two. */
+  /** Invariant: the length is a power of two. */
   private final int[] slots;
 
-  /** The revisions at which the last ticks began. */
+  /** A ring buffer of the revisions at which the last 256 ticks began. */
   private final long[] tickRevisions;
 
   private volatile int tick;
   private long insertedBytes;
   private int usesInTick;
-  private int maxUsesInTick = MIN_USES_A_TICK;
+  private int maxUsesInTick = MIN_USES_PER_TICK;
 
   UseTable(long revision) {
     slots = new int[MIN_SLOTS];
-    tickRevisions = new long[4 * TICKS_A_TURNOVER];
+    tickRevisions = new long[4 * TICKS_PER_TURNOVER];
     Arrays.fill(tickRevisions, revision);
   }
 
-  /** A slot lacks the bits of its hash that choose among the new buckets, so each gets a copy. */
+  /**
+   * Copies a table into a larger one. A slot lacks the hash bits that choose among the new buckets,
+   * so each of those gets a copy of the old bucket.
+   */
   private UseTable(UseTable smaller, int factor) {
     slots = new int[smaller.slots.length * factor];
     for (int at = 0; at < slots.length; at += BUCKET_SLOTS) {
@@ -85,16 +109,20 @@ final class UseTable {
    * @param maxBytes the limit of the cache, or 0
    */
   UseTable fitFor(long keys, long maxBytes) {
-    long wanted = maxBytes == 0 ? keys * SLOTS_A_KEY : maxBytes / CACHE_BYTES_A_SLOT;
+    long wanted = maxBytes == 0 ? keys * SLOTS_PER_KEY : maxBytes / CACHE_BYTES_PER_SLOT;
     long length = Math.min(MAX_SLOTS, Long.highestOneBit(wanted + wanted / 2));
     UseTable table = length > slots.length ? new UseTable(this, (int) length / slots.length) : this;
-    table.maxUsesInTick = (int) Math.min(1 << 30, Math.max(MIN_USES_A_TICK, keys / USES_SHARE));
+    table.maxUsesInTick = (int) Math.min(1 << 30, Math.max(MIN_USES_PER_TICK, keys / USES_SHARE));
     return table;
   }
 
-  /** Lets time pass by the growth of a cache that has so many bytes with it. */
+  /**
+   * Advances the ticks for an insertion.
+   *
+   * @param cacheBytes the size of the cache, including these bytes
+   */
   void onInserted(long bytes, long cacheBytes, long revision) {
-    long tickBytes = cacheBytes / TICKS_A_TURNOVER + 1;
+    long tickBytes = cacheBytes / TICKS_PER_TURNOVER + 1;
     insertedBytes = Math.min(insertedBytes + bytes, cacheBytes);
     for (; insertedBytes >= tickBytes; insertedBytes -= tickBytes) {
       beginTick(revision);
@@ -126,9 +154,9 @@ final class UseTable {
   }
 
   /**
-   * The higher, the sooner a key should be evicted.
+   * A key's rank for eviction: the higher, the sooner it should go.
    *
-   * @param writtenRevision stands for the last use of a key that has no slot
+   * @param writtenRevision the key's last write, which counts as its only use if it has no slot
    */
   double coldness(long hash, long writtenRevision) {
     int position = find(hash);
@@ -145,7 +173,7 @@ final class UseTable {
         low = middle + 1;
       }
     }
-    // A key that is older than these ticks may be as old as the table.
+    // A key that is older than the remembered ticks may be as old as the table.
     return low < tickRevisions.length ? low : Math.max(low, Math.min(TICK_MASK, tick));
   }
 

@@ -6,7 +6,7 @@ import java.util.Arrays;
 /**
  * The stored size of a value's element rows, or of those that were measured so far. Immutable.
  *
- * @param workRows about how much work it takes to measure these rows: see {@link RowMeter}
+ * @param workRows approximately how much work it takes to measure these rows: see {@link RowMeter}
  * @param metadataKey the key that has the value; empty once the size is complete
  * @param next the first raw key that was not measured; empty once the size is complete
  */
@@ -14,12 +14,12 @@ import java.util.Arrays;
 record ValueSize(long bytes, double workRows, byte[] metadataKey, byte[] next) {
   private static final byte[] NONE = {};
 
-  /** A size whose measuring begins at a raw key. */
+  /** A size of 0, to be measured from the given raw key on. */
   static ValueSize from(byte[] metadataKey, byte[] first) {
     return new ValueSize(0, 0, metadataKey, first);
   }
 
-  /** A size whose measuring begins at an object's first row. */
+  /** A size of 0, to be measured from the value's first row on. */
   static ValueSize unmeasured(byte[] metadataKey, long objectId) {
     return from(metadataKey, KeyLayout.objectPosition(objectId));
   }
@@ -33,7 +33,10 @@ record ValueSize(long bytes, double workRows, byte[] metadataKey, byte[] next) {
     return isComplete() ? bytes : 0;
   }
 
-  /** Whether the size has the row with this raw key, so that it must follow its changes. */
+  /**
+   * Whether the row with this raw key was measured already, so that a change of it changes the
+   * size.
+   */
   boolean includes(byte[] elementKey) {
     return isComplete() || Arrays.compareUnsigned(elementKey, next) < 0;
   }

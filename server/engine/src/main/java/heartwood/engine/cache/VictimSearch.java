@@ -21,28 +21,33 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses one batch of keys to evict. Entries may be applied between its pages. Confined to the
- * apply thread.
+ * Chooses one batch of keys to evict. It works in short steps called pages, between which log
+ * entries may be applied. Confined to the apply thread.
  *
- * <p>In each database, a hand moves over the keys in their stored order, which is that of their
- * hashes. It collects three candidates for each victim, and the coldest go. Where evictable keys
- * are rare, the search seeks to their {@link KeyPositions} instead. If those were too many to
- * remember, it settles for as few as two candidates, so that the eviction keeps up. For the same
- * reason, no walk gets more rows than the one with the most evictable keys has needed.
+ * <p>In each database, a walk scans the keys in their stored order, which is that of their hashes.
+ * It continues where the last search stopped, as the hand of the CLOCK algorithm does. It collects
+ * three candidates for each victim, and those that {@link UseTable} ranks coldest are evicted.
+ * Where evictable keys are rare, the search seeks to their {@link KeyPositions} instead. If those
+ * were too many to remember, it settles for as few as two candidates, so that the eviction keeps
+ * up. For the same reason, no walk gets more rows than the one with the most evictable keys has
+ * needed.
  *
- * <p>Evicting one small key in three frees no page. So if the cache is far above what its space
- * allows, three candidates in four go, which empties the pages under the hand.
+ * <p>Evicting one small key in three frees no page of the store. So if the cache is far above what
+ * the free space allows, three candidates in four are evicted, which empties the scanned pages.
  */
 public final class VictimSearch {
-  private static final int CANDIDATES_A_VICTIM = 3;
-  private static final int MIN_CANDIDATES_A_VICTIM = 2;
-  private static final int ROWS_A_VICTIM = 64;
+  private static final int CANDIDATES_PER_VICTIM = 3;
+  private static final int MIN_CANDIDATES_PER_VICTIM = 2;
+  private static final int ROWS_PER_VICTIM = 64;
   private static final double CANDIDATES_TO_FREE_PAGES = 4.0 / 3;
 
   /** The work of a seek, in rows. */
   private static final int SEEK_ROWS = 4;
 
-  /** A single victim gets as many candidates as this many. */
+  /**
+   * A search plans for this many victims more than the excess needs, so that even a single victim
+   * is chosen from several candidates.
+   */
   private static final int MIN_VICTIMS = 4;
 
   private static final int MAX_VICTIMS = 2048;
@@ -55,10 +60,11 @@ public final class VictimSearch {
   private static final long UNMEASURED = -1;
 
   /**
-   * The coldest comes first. Equally cold ones keep their order, because adjacent keys free pages.
+   * A key that may be evicted. The coldest sorts first. Equally cold ones sort by their last write,
+   * and then in their stored order, because evicting adjacent keys frees pages.
    *
-   * @param position in {@link #candidates}
-   * @param bytes when it was found
+   * @param position its index in {@link #candidates}
+   * @param bytes its size when it was found, or {@link #UNMEASURED}
    */
   private record Candidate(
       int position, byte[] metadataKey, long bytes, double coldness, long writtenRevision)
@@ -80,10 +86,10 @@ public final class VictimSearch {
     final double victims;
     final double candidates;
 
-    /** Where the walk began. It ends there after a whole lap. */
+    /** The key at which the walk began. It ends there at the latest, after wrapping around. */
     final byte[] origin;
 
-    /** Where its candidates are; null if it must walk. */
+    /** The positions of its candidates, to which it seeks; null if it must scan. */
     long @Nullable [] positions;
 
     int visitedPositions;
@@ -101,8 +107,8 @@ public final class VictimSearch {
 
     boolean hasEnough() {
       return foundKeys >= Math.min((double) evictableKeys, candidates)
-          || (foundKeys >= victims * MIN_CANDIDATES_A_VICTIM
-              && visitedRows >= victims * ROWS_A_VICTIM);
+          || (foundKeys >= victims * MIN_CANDIDATES_PER_VICTIM
+              && visitedRows >= victims * ROWS_PER_VICTIM);
     }
   }
 
@@ -120,7 +126,7 @@ public final class VictimSearch {
   private boolean isExhausted;
   private long freedBytes;
 
-  /** The most rows for each further walk, once the first has ended. */
+  /** The most rows that a walk may scan. It is set when the first walk ends. */
   private long maxWalkRows = Long.MAX_VALUE;
 
   VictimSearch(
@@ -141,14 +147,14 @@ public final class VictimSearch {
     boolean mustFreePages =
         total.bytes > SpaceLimit.farAbove(space.bytes())
             && total.bytes < total.keys * GarbageSize.PAGE_BYTES;
-    double candidatesAVictim = mustFreePages ? CANDIDATES_TO_FREE_PAGES : CANDIDATES_A_VICTIM;
+    double candidatesPerVictim = mustFreePages ? CANDIDATES_TO_FREE_PAGES : CANDIDATES_PER_VICTIM;
     List<Tally> tallies = new ArrayList<>(size.tallies());
     tallies.sort(Comparator.comparingLong(each -> -each.amount().evictableKeys));
     for (Tally each : tallies) {
       long keys = each.amount().evictableKeys;
       if (keys > 0) {
         double victims = (double) victimCount * keys / total.evictableKeys;
-        Walk walk = new Walk(each, keys, victims, victims * candidatesAVictim);
+        Walk walk = new Walk(each, keys, victims, victims * candidatesPerVictim);
         if (each.positions != null && size.isSparse(each, txn)) {
           walk.positions = each.positions.next((long) Math.ceil(walk.candidates));
           isComplete &= walk.positions.length == keys;
@@ -158,7 +164,10 @@ public final class VictimSearch {
     }
   }
 
-  /** Makes a key the first victim if it exceeds the limit. Evicting others would not save it. */
+  /**
+   * Makes a key the first victim if it alone exceeds the limit. Evicting other keys would not save
+   * it.
+   */
   void addIfOversized(byte[] metadataKey, ReadTxn txn) {
     Row row = txn.get(metadataKey);
     int database = keyspace.databases().numberOf(KeyLayout.namespaceOf(metadataKey));
@@ -180,7 +189,7 @@ public final class VictimSearch {
       int database = keyspace.databases().numberOf(walk.tally.namespace);
       long[] positions = walk.positions;
       if (database < 0) {
-        walks.removeFirst(); // It was flushed.
+        walks.removeFirst(); // The database was flushed.
       } else if (positions != null) {
         if (walk.visitedPositions == positions.length) {
           walks.removeFirst();
@@ -260,9 +269,10 @@ public final class VictimSearch {
   }
 
   /**
-   * The metadata keys of the coldest candidates, up to those that free so many bytes. They are in
-   * the order of the walks, so that each node deletes adjacent rows. Some may have been deleted
-   * since their page was read. The next search makes up for those.
+   * The metadata keys of the coldest candidates, as many as it takes to free {@code excessBytes},
+   * within the limits of a batch. They are in the order of the walks, so that each node deletes
+   * adjacent rows. Some may have been deleted since their page was read. The next search makes up
+   * for those.
    */
   public List<byte[]> victims(long excessBytes, ReadTxn txn) {
     PriorityQueue<Candidate> coldest = new PriorityQueue<>(candidates);
@@ -288,7 +298,7 @@ public final class VictimSearch {
     return chosen.stream().mapToObj(position -> candidates.get(position).metadataKey).toList();
   }
 
-  /** Returns 0 if the key is known to be gone. */
+  /** A candidate's size, or 0 if the key is known to be gone. */
   private long bytesOf(Candidate candidate, RowMeter meter, ReadTxn txn) {
     if (keyspace.databases().numberOf(KeyLayout.namespaceOf(candidate.metadataKey)) < 0) {
       return 0;
