@@ -4,7 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Connection;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.acl.User;
 import heartwood.engine.command.acl.UserTable;
 import java.util.Locale;
@@ -47,33 +47,29 @@ final class ClientFilter {
 
   /** Reads the filters of CLIENT KILL, each a name and a value. */
   void readKillOptions(Arguments args, int first, UserTable users) {
-    for (int option = first; option < args.count(); option += 2) {
-      if (option + 1 == args.count()) {
-        throw Errors.syntax();
-      }
-      int value = option + 1;
-      if (args.is(option, "id")) {
-        ids = Set.of(positive(args, value, "client-id"));
-      } else if (args.is(option, "maxage")) {
-        maxAgeSeconds = positive(args, value, "maxage");
-      } else if (args.is(option, "type")) {
-        type(args.text(value));
-      } else if (args.is(option, "addr")) {
-        address = args.text(value);
-      } else if (args.is(option, "laddr")) {
-        localAddress = args.text(value);
-      } else if (args.is(option, "user")) {
-        user = knownUser(args.text(value), users);
-      } else if (args.is(option, "skipme") && args.is(value, "no")) {
-        skipped = null;
-      } else if (!args.is(option, "skipme") || !args.is(value, "yes")) {
+    for (OptionCursor words = new OptionCursor(args, first); words.hasNext(); ) {
+      if (words.tryTake("id", 1)) {
+        ids = Set.of(words.takeLong(1, Long.MAX_VALUE, "ERR client-id should be greater than 0"));
+      } else if (words.tryTake("maxage", 1)) {
+        maxAgeSeconds = words.takeLong(1, Long.MAX_VALUE, "ERR maxage should be greater than 0");
+      } else if (words.tryTake("type", 1)) {
+        type(words.takeText());
+      } else if (words.tryTake("addr", 1)) {
+        address = words.takeText();
+      } else if (words.tryTake("laddr", 1)) {
+        localAddress = words.takeText();
+      } else if (words.tryTake("user", 1)) {
+        user = knownUser(words.takeText(), users);
+      } else if (words.tryTake("skipme", 1)) {
+        if (words.tryTake("no")) {
+          skipped = null;
+        } else if (!words.tryTake("yes")) {
+          throw Errors.syntax();
+        }
+      } else {
         throw Errors.syntax();
       }
     }
-  }
-
-  private static long positive(Arguments args, int argument, String what) {
-    return Numbers.requireAtLeast(args, argument, 1, "ERR " + what + " should be greater than 0");
   }
 
   private static String knownUser(String name, UserTable users) {

@@ -11,6 +11,7 @@ import heartwood.engine.command.Errors;
 import heartwood.engine.command.Login;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.PortKind;
 import heartwood.engine.command.acl.Denial;
 import heartwood.engine.command.acl.Logins;
@@ -191,7 +192,12 @@ final class ConnectionCommands {
     reply.ok();
   }
 
-  /** The options of HELLO: the position of AUTH, or 0, and the name from SETNAME, or null. */
+  /**
+   * The options of HELLO.
+   *
+   * @param auth the position of the user name after AUTH, or 0
+   * @param name the value of SETNAME, or null
+   */
   private record Greeting(RespVersion version, int auth, @Nullable String name) {
     /** Throws {@link CommandException} if an option is wrong. */
     static Greeting parse(Arguments args, RespVersion present) {
@@ -206,18 +212,13 @@ final class ConnectionCommands {
       }
       int auth = 0;
       String name = null;
-      int option = 2;
-      while (option < args.count()) {
-        int rest = args.count() - 1 - option;
-        if (args.is(option, "auth") && rest >= 2) {
-          auth = option;
-          option += 3;
-        } else if (args.is(option, "setname") && rest >= 1) {
-          name = args.text(option + 1);
-          option += 2;
+      for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+        if (words.tryTake("auth", 2)) {
+          auth = words.take(2);
+        } else if (words.tryTake("setname", 1)) {
+          name = words.takeText();
         } else {
-          throw new CommandException(
-              "ERR Syntax error in HELLO option '" + args.text(option) + "'");
+          throw new CommandException("ERR Syntax error in HELLO option '" + words.takeText() + "'");
         }
       }
       return new Greeting(version, auth, name);
@@ -228,7 +229,7 @@ final class ConnectionCommands {
     ClientState state = connection.state();
     Greeting greeting = Greeting.parse(args, state.version());
     boolean isHeard = greeting.auth() > 0 && refusal(greeting, state) == null;
-    return isHeard ? attempt(args, greeting.auth() + 1, connection).findMoment() : null;
+    return isHeard ? attempt(args, greeting.auth(), connection).findMoment() : null;
   }
 
   /**
@@ -250,7 +251,7 @@ final class ConnectionCommands {
       LongNames.requireSpace(clients, state.name(), greeting.name());
     }
     if (greeting.auth() > 0) {
-      enter(attempt(args, greeting.auth() + 1, connection), args, connection);
+      enter(attempt(args, greeting.auth(), connection), args, connection);
     }
     if (greeting.name() != null) {
       state.name(greeting.name());

@@ -8,6 +8,7 @@ import heartwood.engine.command.Connection;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.HeldException;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.resp.ReplySink;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.Topology;
@@ -67,16 +68,14 @@ final class ControlCommands {
     boolean isForced = false;
     String host = null;
     long port = 0;
-    for (int i = 1; i < args.count(); i++) {
-      if (args.is(i, "timeout") && i + 1 < args.count() && !hasTimeout) {
-        if (Numbers.requireLong(args, ++i) <= 0) {
-          throw new CommandException("ERR FAILOVER timeout must be greater than 0");
-        }
+    for (OptionCursor words = new OptionCursor(args, 1); words.hasNext(); ) {
+      if (!hasTimeout && words.tryTake("timeout", 1)) {
+        Errors.require(words.takeLong() > 0, "ERR FAILOVER timeout must be greater than 0");
         hasTimeout = true;
-      } else if (args.is(i, "to") && i + 2 < args.count() && host == null) {
-        host = args.text(++i);
-        port = Numbers.requireLong(args, ++i);
-      } else if (args.is(i, "force") && !isForced) {
+      } else if (host == null && words.tryTake("to", 2)) {
+        host = words.takeText();
+        port = words.takeLong();
+      } else if (!isForced && words.tryTake("force")) {
         isForced = true;
       } else {
         throw Errors.syntax();

@@ -8,6 +8,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Connection;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.name.Slots;
 import heartwood.resp.ReplySink;
 import heartwood.server.report.CommandObserver;
@@ -80,28 +81,18 @@ final class HotKeysCommands {
     long seconds = 0;
     int ratio = 1;
     BitSet slots = new BitSet();
-    for (int i = end; i < args.count(); i += 2) {
-      if (i + 1 == args.count()) {
-        throw Errors.syntax();
-      } else if (args.is(i, "count")) {
-        count =
-            (int) Numbers.requireBetween(args, i + 1, 1, 64, "ERR COUNT must be between 1 and 64");
-      } else if (args.is(i, "duration")) {
-        seconds =
-            (int)
-                Numbers.requireBetween(
-                    args, i + 1, 1, 1_000_000, "ERR DURATION must be between 1 and 1000000");
-      } else if (args.is(i, "sample")) {
-        ratio =
-            (int)
-                Numbers.requireBetween(
-                    args, i + 1, 1, Integer.MAX_VALUE, "ERR SAMPLE ratio must be positive");
-      } else if (args.is(i, "slots")) {
+    for (OptionCursor words = new OptionCursor(args, end); words.hasNext(); ) {
+      if (words.tryTake("count", 1)) {
+        count = (int) words.takeLong(1, 64, "ERR COUNT must be between 1 and 64");
+      } else if (words.tryTake("duration", 1)) {
+        seconds = words.takeLong(1, 1_000_000, "ERR DURATION must be between 1 and 1000000");
+      } else if (words.tryTake("sample", 1)) {
+        ratio = (int) words.takeLong(1, Integer.MAX_VALUE, "ERR SAMPLE ratio must be positive");
+      } else if (words.tryTake("slots", 1)) {
         if (connection.portKind().isProxied()) {
           throw new CommandException("ERR SLOTS parameter cannot be used in non-cluster mode");
         }
-        readSlots(args, i + 1, slots);
-        i += slots.cardinality();
+        takeSlots(words, slots);
       } else {
         throw Errors.syntax();
       }
@@ -117,24 +108,14 @@ final class HotKeysCommands {
     return count == 1;
   }
 
-  private static void readSlots(Arguments args, int countAt, BitSet slots) {
-    if (!slots.isEmpty()) {
-      throw new CommandException("ERR SLOTS parameter already specified");
-    }
-    int count =
-        (int)
-            Numbers.requireBetween(
-                args, countAt, 1, Slots.COUNT, "ERR SLOTS count must be between 1 and 16384");
-    if (countAt + count >= args.count()) {
-      throw new CommandException("ERR not enough slot numbers provided");
-    }
-    String invalid = "ERR Invalid or out of range slot";
-    for (int i = countAt + 1; i <= countAt + count; i++) {
-      long slot = Numbers.requireBetween(args, i, 0, Slots.COUNT - 1, invalid);
-      if (slots.get((int) slot)) {
-        throw new CommandException("ERR duplicate slot number");
-      }
-      slots.set((int) slot);
+  private static void takeSlots(OptionCursor words, BitSet slots) {
+    Errors.require(slots.isEmpty(), "ERR SLOTS parameter already specified");
+    long count = words.takeLong(1, Slots.COUNT, "ERR SLOTS count must be between 1 and 16384");
+    Errors.require(count <= words.remaining(), "ERR not enough slot numbers provided");
+    for (int i = 0; i < count; i++) {
+      int slot = (int) words.takeLong(0, Slots.COUNT - 1, "ERR Invalid or out of range slot");
+      Errors.require(!slots.get(slot), "ERR duplicate slot number");
+      slots.set(slot);
     }
   }
 

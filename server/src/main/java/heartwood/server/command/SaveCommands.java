@@ -8,6 +8,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Connection;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
+import heartwood.engine.command.OptionCursor;
 import heartwood.rdb.RdbFormat;
 import heartwood.resp.ReplySink;
 import java.util.Collections;
@@ -129,16 +130,15 @@ final class SaveCommands {
       RdbFormat format = RdbFormat.PORTABLE;
       boolean hasFunctions = true;
       boolean allowsMissing = false;
-      for (int i = 1; i < args.count(); i++) {
-        boolean hasValue = i + 1 < args.count();
-        if (args.is(i, "allowmissing")) {
+      for (OptionCursor words = new OptionCursor(args, 1); words.hasNext(); ) {
+        if (words.tryTake("allowmissing")) {
           allowsMissing = true;
-        } else if (args.is(i, "nofunctions")) {
+        } else if (words.tryTake("nofunctions")) {
           hasFunctions = false;
-        } else if (args.is(i, "at") && hasValue) {
-          moment = Moment.parsePlausible(args.text(++i));
-        } else if (args.is(i, "for") && hasValue) {
-          format = formatFor(args.text(++i));
+        } else if (words.tryTake("at", 1)) {
+          moment = Moment.parsePlausible(words.takeText());
+        } else if (words.tryTake("for", 1)) {
+          format = formatFor(words.takeText());
         } else {
           throw Errors.syntax();
         }

@@ -7,7 +7,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Connection;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.engine.tracking.Tracking;
 import heartwood.engine.tracking.TrackingOptions;
@@ -87,22 +87,19 @@ public final class TrackingCommands {
     private final List<ByteBuffer> prefixes = new ArrayList<>();
 
     Wish(Arguments args) {
-      for (int i = 3; i < args.count(); i++) {
-        boolean hasMore = i + 1 < args.count();
-        if (args.is(i, "redirect") && hasMore) {
-          redirectTo(Numbers.requireLong(args, ++i));
-        } else if (args.is(i, "prefix") && hasMore) {
-          if (prefixes.size() == TrackingTable.MAX_PREFIXES) {
-            throw new CommandException(FULL);
-          }
-          prefixes.add(ByteBuffer.wrap(args.bytes(++i)));
-        } else if (args.is(i, "bcast")) {
+      for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
+        if (words.tryTake("redirect", 1)) {
+          redirectTo(words.takeLong());
+        } else if (words.tryTake("prefix", 1)) {
+          Errors.require(prefixes.size() < TrackingTable.MAX_PREFIXES, FULL);
+          prefixes.add(ByteBuffer.wrap(words.takeBytes()));
+        } else if (words.tryTake("bcast")) {
           isBroadcast = true;
-        } else if (args.is(i, "optin")) {
+        } else if (words.tryTake("optin")) {
           isOptin = true;
-        } else if (args.is(i, "optout")) {
+        } else if (words.tryTake("optout")) {
           isOptout = true;
-        } else if (args.is(i, "noloop")) {
+        } else if (words.tryTake("noloop")) {
           isNoLoop = true;
         } else {
           throw Errors.syntax();

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command's name and arguments as slices of one byte array, in the format of the log entry.
@@ -247,6 +248,22 @@ public final class Arguments implements Request {
       }
     }
     return true;
+  }
+
+  /** The constant that an argument names, ignoring case, or null. Names must be in upper case. */
+  public <E extends Enum<E>> @Nullable E constant(int argument, E[] constants) {
+    for (E constant : constants) {
+      String name = constant.name();
+      boolean isEqual = name.length() == length(argument);
+      for (int i = 0; isEqual && i < name.length(); i++) {
+        int letter = byteAt(argument, i);
+        isEqual = name.charAt(i) == (letter >= 'a' && letter <= 'z' ? letter - 'a' + 'A' : letter);
+      }
+      if (isEqual) {
+        return constant;
+      }
+    }
+    return null;
   }
 
   private static int longVarint(byte[] source, int offset) {

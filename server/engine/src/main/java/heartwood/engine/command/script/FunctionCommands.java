@@ -7,7 +7,9 @@ import static java.util.Objects.requireNonNull;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.ReplyParts;
 import heartwood.engine.command.data.dump.DumpCommands;
 import heartwood.engine.keyspace.Keyspace;
@@ -223,16 +225,14 @@ final class FunctionCommands {
   private static void list(Arguments args, Keyspace keyspace, ReplySink reply) {
     boolean withCode = false;
     GlobPattern pattern = null;
-    for (int i = 2; i < args.count(); i++) {
-      if (!withCode && args.is(i, "withcode")) {
+    for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+      if (!withCode && words.tryTake("withcode")) {
         withCode = true;
-      } else if (pattern == null && args.is(i, "libraryname")) {
-        if (++i == args.count()) {
-          throw new CommandException("ERR library name argument was not given");
-        }
-        pattern = new GlobPattern(args.bytes(i));
+      } else if (pattern == null && words.tryTake("libraryname")) {
+        Errors.require(words.hasNext(), "ERR library name argument was not given");
+        pattern = new GlobPattern(words.takeBytes());
       } else {
-        throw new CommandException("ERR Unknown argument " + shown(args, i));
+        throw new CommandException("ERR Unknown argument " + shown(args, words.take()));
       }
     }
     FunctionLibraries libraries = new FunctionLibraries(keyspace);

@@ -1,8 +1,16 @@
 package heartwood.engine.search.aggregate;
 
+import static heartwood.engine.search.schema.SearchSyntax.counted;
+import static heartwood.engine.search.schema.SearchSyntax.cursorOver;
+import static heartwood.engine.search.schema.SearchSyntax.integer;
+import static heartwood.engine.search.schema.SearchSyntax.unsupported;
+import static heartwood.engine.search.schema.SearchSyntax.upperCase;
+import static heartwood.engine.search.schema.SearchSyntax.word;
+
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.CommandRandom;
 import heartwood.engine.search.find.Search;
 import heartwood.engine.search.find.SearchMeter;
@@ -14,10 +22,8 @@ import heartwood.engine.search.schema.Field;
 import heartwood.engine.search.schema.FieldType;
 import heartwood.engine.search.schema.IndexDefinition;
 import heartwood.engine.search.schema.IndexedType;
-import heartwood.engine.search.schema.Words;
 import heartwood.engine.search.text.CaseFolding;
 import heartwood.engine.version.Feature;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -75,11 +81,14 @@ public final class Aggregation {
     reducers = new Reducers(meter, random, this::property);
   }
 
-  /** Reads the step that begins at an argument, and returns the position after it. */
-  public int read(Arguments args, int first) {
-    Words words = wordsFrom(args, first);
-    String step = words.peek(0);
-    String asTyped = words.next(step);
+  /** Takes one step of the pipeline. */
+  public void takeStep(OptionCursor request) {
+    Arguments args = request.args();
+    OptionCursor words =
+        new OptionCursor(
+            args, request.position(), position -> chargeParsing(args.length(position)));
+    String asTyped = ByteStrings.of(args, words.take());
+    String step = upperCase(asTyped);
     switch (step) {
       case "LOAD" -> load(words);
       case "ADDSCORES" -> addsScores = true;
@@ -89,54 +98,38 @@ public final class Aggregation {
       case "SORTBY" -> sortBy(words);
       case "LIMIT" -> limit(count(words, step), count(words, step));
       case "WITHCOUNT", "WITHOUTCOUNT" -> {} // The total is always exact.
-      case "WITHCURSOR", "FORMAT" -> throw Words.unsupported(step);
+      case "WITHCURSOR", "FORMAT" -> throw unsupported(step);
       default ->
           throw new CommandException("Unknown argument `" + ByteStrings.shown(asTyped) + "`");
     }
     Errors.require(stages.size() <= MAX_STAGES, "A pipeline has at most " + MAX_STAGES + " steps");
-    return first + words.position();
+    request.take(words.position() - request.position());
   }
 
-  /** Charges each word when it is first seen. */
-  private Words wordsFrom(Arguments args, int first) {
-    return new Words(
-        new AbstractList<>() {
-          private int charged;
-
-          @Override
-          public String get(int position) {
-            if (position == charged) {
-              long cost = PARSED_BYTE_COST * (2L + args.length(first + charged++));
-              meter.collect(cost);
-              meter.steps(cost);
-            }
-            return ByteStrings.of(args, first + position);
-          }
-
-          @Override
-          public int size() {
-            return args.count() - first;
-          }
-        });
+  /** Charges the memory and the work that parsing an argument of this length takes. */
+  private void chargeParsing(int length) {
+    long cost = PARSED_BYTE_COST * (2L + length);
+    meter.collect(cost);
+    meter.steps(cost);
   }
 
-  private void load(Words words) {
+  private void load(OptionCursor words) {
     Errors.require(!isGrouped, "LOAD cannot be applied after projectors or reducers");
     if (words.tryTake("*")) {
       loadsAll = true;
       return;
     }
-    Words names = new Words(words.counted("LOAD", Integer.MAX_VALUE));
+    OptionCursor names = cursorOver(counted(words, "LOAD", Integer.MAX_VALUE));
     while (names.hasNext()) {
-      String name = nameOf(names.next("LOAD"));
-      loaded.putIfAbsent(names.tryTake("AS") ? names.next("AS") : name, name);
+      String name = nameOf(word(names, "LOAD"));
+      loaded.putIfAbsent(names.tryTake("as") ? word(names, "AS") : name, name);
     }
   }
 
-  private void apply(Words words) {
-    String text = words.next("APPLY");
+  private void apply(OptionCursor words) {
+    String text = word(words, "APPLY");
     Expression expression = ExpressionParser.parse(text, this::property);
-    String name = words.tryTake("AS") ? words.next("AS") : text;
+    String name = words.tryTake("as") ? word(words, "AS") : text;
     computed.add(name);
     stages.add(
         (row, next) -> {
@@ -145,8 +138,8 @@ public final class Aggregation {
         });
   }
 
-  private void filter(Words words) {
-    Expression condition = ExpressionParser.parse(words.next("FILTER"), this::property);
+  private void filter(OptionCursor words) {
+    Expression condition = ExpressionParser.parse(word(words, "FILTER"), this::property);
     stages.add(
         (row, next) -> {
           if (condition.evaluate(row).isTrue()) {
@@ -156,16 +149,15 @@ public final class Aggregation {
     countedStages = stages.size();
   }
 
-  private void groupBy(Words words) {
+  private void groupBy(OptionCursor words) {
     List<String> properties =
-        words.counted("GROUPBY", MAX_WORDS_OF_STAGE).stream().map(this::property).toList();
+        counted(words, "GROUPBY", MAX_WORDS_OF_STAGE).stream().map(this::property).toList();
     Map<String, Supplier<Reducer>> results = new LinkedHashMap<>();
-    while (words.tryTake("REDUCE")) {
-      String function = words.peek(0);
-      words.next("REDUCE");
-      List<String> arguments = words.counted("REDUCE", MAX_WORDS_OF_STAGE);
-      Supplier<Reducer> reducer = reducers.parse(function, new Words(arguments));
-      String name = words.tryTake("AS") ? words.next("AS") : generatedName(function, arguments);
+    while (words.tryTake("reduce")) {
+      String function = upperCase(word(words, "REDUCE"));
+      List<String> arguments = counted(words, "REDUCE", MAX_WORDS_OF_STAGE);
+      Supplier<Reducer> reducer = reducers.parse(function, cursorOver(arguments));
+      String name = words.tryTake("as") ? word(words, "AS") : generatedName(function, arguments);
       if (results.put(name, reducer) != null || properties.contains(name)) {
         throw new CommandException(
             "Property `" + ByteStrings.shown(name) + "` specified more than once");
@@ -185,15 +177,15 @@ public final class Aggregation {
     return CaseFolding.fold("__generated_alias" + function + String.join(",", names));
   }
 
-  private void sortBy(Words words) {
+  private void sortBy(OptionCursor words) {
     // As in Redis, a LIMIT directly before a SORTBY applies after it.
     Stage last = stages.isEmpty() ? null : stages.get(stages.size() - 1);
     Ordering sort = last instanceof Ordering limit && !limit.sorts() ? limit : addOrdering();
-    Words keys = new Words(words.counted("SORTBY", MAX_WORDS_OF_STAGE));
+    OptionCursor keys = cursorOver(counted(words, "SORTBY", MAX_WORDS_OF_STAGE));
     while (keys.hasNext()) {
-      sort.sortBy(Ordering.Key.of(property(keys.next("SORTBY")), keys));
+      sort.sortBy(Ordering.Key.of(property(word(keys, "SORTBY")), keys));
     }
-    int max = words.tryTake("MAX") ? count(words, "MAX") : 0;
+    int max = words.tryTake("max") ? count(words, "MAX") : 0;
     if (max > 0 && !sort.hasCount()) {
       sort.limit(0, max);
     }
@@ -219,8 +211,8 @@ public final class Aggregation {
     return ordering;
   }
 
-  private static int count(Words words, String option) {
-    return words.integer(option, 0, Integer.MAX_VALUE);
+  private static int count(OptionCursor words, String option) {
+    return integer(words, option, 0, Integer.MAX_VALUE);
   }
 
   /** Notes that the stage being read uses a property, and returns its name. */

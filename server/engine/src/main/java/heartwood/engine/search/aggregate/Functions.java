@@ -6,7 +6,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.data.common.GeoPoint;
 import heartwood.engine.search.schema.ByteStrings;
 import heartwood.engine.search.schema.Decimals;
-import heartwood.engine.search.schema.Words;
+import heartwood.engine.search.schema.SearchSyntax;
 import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ final class Functions {
       case "dayofmonth" -> ofTime(OffsetDateTime::getDayOfMonth);
       case "dayofweek" -> ofTime(time -> time.getDayOfWeek().getValue() % 7);
       case "geodistance" -> new Definition(2, 4, (args, row) -> geoDistance(args));
-      case "matched_terms" -> throw Words.unsupported(name);
+      case "matched_terms" -> throw SearchSyntax.unsupported(name);
       default ->
           throw new CommandException("Unknown function name '" + ByteStrings.shown(name) + "'");
     };

@@ -1,7 +1,7 @@
 package heartwood.engine.search.aggregate;
 
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.search.find.SearchMeter;
-import heartwood.engine.search.schema.Words;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,8 +16,8 @@ final class Ordering implements Stage {
 
   record Key(String property, boolean isDescending) {
     /** Takes the direction, if that is the next word. */
-    static Key of(String property, Words words) {
-      return new Key(property, !words.tryTake("ASC") && words.tryTake("DESC"));
+    static Key of(String property, OptionCursor words) {
+      return new Key(property, !words.tryTake("asc") && words.tryTake("desc"));
     }
   }
 

@@ -1,12 +1,16 @@
 package heartwood.engine.search.aggregate;
 
 import static heartwood.engine.search.aggregate.Datum.Null.NULL;
+import static heartwood.engine.search.schema.SearchSyntax.bad;
+import static heartwood.engine.search.schema.SearchSyntax.integer;
+import static heartwood.engine.search.schema.SearchSyntax.number;
+import static heartwood.engine.search.schema.SearchSyntax.word;
 
 import heartwood.engine.command.CommandException;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.CommandRandom;
 import heartwood.engine.search.find.SearchMeter;
 import heartwood.engine.search.schema.ByteStrings;
-import heartwood.engine.search.schema.Words;
 import heartwood.engine.version.Feature;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,7 +46,7 @@ final class Reducers {
   }
 
   /** Returns what makes the reducer for each group. */
-  Supplier<Reducer> parse(String name, Words words) {
+  Supplier<Reducer> parse(String name, OptionCursor words) {
     Supplier<Reducer> reducer =
         switch (name) {
           case "COUNT" -> Count::new;
@@ -60,13 +64,13 @@ final class Reducers {
           default -> throw new CommandException("No such reducer: " + ByteStrings.shown(name));
         };
     if (words.hasNext()) {
-      throw Words.bad(name, "Too many arguments");
+      throw bad(name, "Too many arguments");
     }
     return reducer;
   }
 
-  private Supplier<Reducer> statistic(Words words, ToDoubleFunction<Statistic> result) {
-    String property = properties.apply(words.next(REDUCE));
+  private Supplier<Reducer> statistic(OptionCursor words, ToDoubleFunction<Statistic> result) {
+    String property = properties.apply(word(words, REDUCE));
     boolean isLegacy = !meter.has(Feature.CORRECTED_QUERIES);
     return () ->
         new Statistic(
@@ -74,8 +78,9 @@ final class Reducers {
             numbers -> isLegacy && numbers.count == 0 ? 0 : result.applyAsDouble(numbers));
   }
 
-  private Supplier<Reducer> distinct(Words words, Function<Collection<Datum>, Datum> result) {
-    String property = properties.apply(words.next(REDUCE));
+  private Supplier<Reducer> distinct(
+      OptionCursor words, Function<Collection<Datum>, Datum> result) {
+    String property = properties.apply(word(words, REDUCE));
     return () ->
         new Reducer() {
           private final Map<String, Datum> values = new LinkedHashMap<>();
@@ -97,9 +102,9 @@ final class Reducers {
   }
 
   /** Exact, by the nearest rank. */
-  private Supplier<Reducer> quantile(Words words) {
-    String property = properties.apply(words.next(REDUCE));
-    double share = words.number("QUANTILE", 0, 1);
+  private Supplier<Reducer> quantile(OptionCursor words) {
+    String property = properties.apply(word(words, REDUCE));
+    double share = number(words, "QUANTILE", 0, 1);
     return () ->
         new Reducer() {
           private final List<Double> numbers = new ArrayList<>();
@@ -125,10 +130,10 @@ final class Reducers {
         };
   }
 
-  private Supplier<Reducer> firstValue(Words words) {
-    String property = properties.apply(words.next(REDUCE));
+  private Supplier<Reducer> firstValue(OptionCursor words) {
+    String property = properties.apply(word(words, REDUCE));
     Ordering.Key by =
-        words.tryTake("BY") ? Ordering.Key.of(properties.apply(words.next("BY")), words) : null;
+        words.tryTake("by") ? Ordering.Key.of(properties.apply(word(words, "BY")), words) : null;
     boolean isDescending = by != null && by.isDescending();
     return () ->
         new Reducer() {
@@ -154,9 +159,9 @@ final class Reducers {
   }
 
   /** Reservoir sampling. */
-  private Supplier<Reducer> sample(Words words) {
-    String property = properties.apply(words.next(REDUCE));
-    int size = words.integer("RANDOM_SAMPLE", 0, MAX_SAMPLE);
+  private Supplier<Reducer> sample(OptionCursor words) {
+    String property = properties.apply(word(words, REDUCE));
+    int size = integer(words, "RANDOM_SAMPLE", 0, MAX_SAMPLE);
     return () ->
         new Reducer() {
           private final List<Datum> sample = new ArrayList<>();

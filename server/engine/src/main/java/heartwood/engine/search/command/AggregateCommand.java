@@ -4,6 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.spec.AsciiWords;
 import heartwood.engine.history.PurgedSlots;
 import heartwood.engine.keyspace.Keyspace;
@@ -50,19 +51,15 @@ final class AggregateCommand implements CursorCommand {
     Cursors used = null;
     int pageRows = Cursors.DEFAULT_PAGE_ROWS;
     int maxIdleMillis = Cursors.MAX_IDLE_MILLIS;
-    for (int position = QUERY + 1; position < args.count(); ) {
-      if (args.is(position, "withcursor") && keyspace.has(Feature.SEARCH_OPTIONS)) {
+    for (OptionCursor words = new OptionCursor(args, QUERY + 1); words.hasNext(); ) {
+      if (keyspace.has(Feature.SEARCH_OPTIONS) && words.tryTake("withcursor")) {
         used = CursorCommand.require(cursors, keyspace);
-        position++;
-      } else if (used != null && args.is(position, "count")) {
-        pageRows = positive(args, position);
-        position += 2;
-      } else if (used != null && args.is(position, "maxidle")) {
-        maxIdleMillis = positive(args, position);
-        position += 2;
-      } else {
-        int next = options.read(args, position);
-        position = next > position ? next : aggregation.read(args, position);
+      } else if (used != null && words.tryTake("count")) {
+        pageRows = positive(words);
+      } else if (used != null && words.tryTake("maxidle")) {
+        maxIdleMillis = positive(words);
+      } else if (!options.tryTake(words)) {
+        aggregation.takeStep(words);
       }
     }
     ParsedQuery query = options.parser(index.definition()).parse(args.bytes(QUERY));
@@ -77,18 +74,19 @@ final class AggregateCommand implements CursorCommand {
     }
   }
 
-  private static int positive(Arguments args, int option) {
-    int number = QueryOptions.number(args, option, 1);
-    Errors.require(number > 0, "Bad arguments for " + args.text(option) + ": Expected at least 1");
+  private static int positive(OptionCursor words) {
+    int number = QueryOptions.number(words);
+    Errors.require(number > 0, "Bad arguments for " + words.keyword() + ": Expected at least 1");
     return number;
   }
 
   /** FT.CURSOR READ index id [COUNT rows]: replies with a page, and the id or 0. */
   private static void read(
       Arguments args, Keyspace keyspace, @Nullable Cursors cursors, ReplySink reply) {
-    boolean hasCount = args.count() == 6 && args.is(4, "count");
+    OptionCursor words = new OptionCursor(args, 4);
+    boolean hasCount = words.remaining() == 2 && words.tryTake("count");
     Errors.require(hasCount || args.count() == 4, Errors.SYNTAX);
-    int pageRows = hasCount ? QueryOptions.number(args, 4, 1) : 0;
+    int pageRows = hasCount ? QueryOptions.number(words) : 0;
     write(
         CursorCommand.require(cursors, keyspace)
             .read(ownerOf(args, keyspace), idOf(args), pageRows),

@@ -3,7 +3,7 @@ package heartwood.engine.search.command;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.engine.search.find.SearchMeter;
@@ -11,6 +11,7 @@ import heartwood.engine.search.query.QueryParser;
 import heartwood.engine.search.query.Scorer;
 import heartwood.engine.search.schema.ByteStrings;
 import heartwood.engine.search.schema.IndexDefinition;
+import heartwood.engine.search.schema.SearchSyntax;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -33,43 +34,42 @@ final class QueryOptions {
     dialect = (int) SharedLimit.SEARCH_DIALECT.read(keyspace.present().latest());
   }
 
-  /** Reads the option at a position, if it is one of these. Returns the position after it. */
-  int read(Arguments args, int position) {
-    if (args.is(position, "verbatim")) {
+  /** Takes the next option with its values, if it is one of these. */
+  boolean tryTake(OptionCursor words) {
+    if (words.tryTake("verbatim")) {
       isVerbatim = true;
-      return position + 1;
-    } else if (args.is(position, "params")) {
-      return readParameters(args, position);
-    } else if (args.is(position, "dialect")) {
-      dialect = number(args, position, 1);
+    } else if (words.tryTake("params")) {
+      takeParameters(words);
+    } else if (words.tryTake("dialect")) {
+      dialect = number(words);
       Errors.require(
           dialect >= 1 && dialect <= SharedLimit.MAX_DIALECT,
           "DIALECT requires a non negative integer >=1 and <= " + SharedLimit.MAX_DIALECT);
-    } else if (args.is(position, "timeout")) {
-      meter.setTimeout(number(args, position, 1));
-    } else if (args.is(position, "scorer")) {
-      scorer = Scorer.named(word(args, position, 1));
-    } else if (args.is(position, "language")) {
-      String language = ByteStrings.shown(word(args, position, 1));
-      Errors.require(
-          args.is(position + 1, "english"), "ERR LANGUAGE " + language + " is not supported");
+    } else if (words.tryTake("timeout")) {
+      meter.setTimeout(number(words));
+    } else if (words.tryTake("scorer")) {
+      scorer = Scorer.named(word(words));
+    } else if (words.tryTake("language")) {
+      if (!words.tryTake("english")) {
+        throw new CommandException(
+            "ERR LANGUAGE " + ByteStrings.shown(word(words)) + " is not supported");
+      }
     } else {
-      return position;
+      return false;
     }
-    return position + 2;
+    return true;
   }
 
-  private int readParameters(Arguments args, int position) {
-    int end = endOfCounted(args, position);
-    Errors.require((end - position) % 2 == 0, "Parameters must be specified in PARAM VALUE pairs");
-    for (int i = position + 2; i < end; i += 2) {
-      meter.collect((long) BYTES_A_PARAMETER + args.length(i) + args.length(i + 1));
-      String name = ByteStrings.of(args, i);
-      if (parameters.put(name, args.bytes(i + 1)) != null) {
+  private void takeParameters(OptionCursor words) {
+    Arguments pairs = counted(words);
+    Errors.require(pairs.count() % 2 == 0, "Parameters must be specified in PARAM VALUE pairs");
+    for (int i = 0; i < pairs.count(); i += 2) {
+      meter.collect((long) BYTES_A_PARAMETER + pairs.length(i) + pairs.length(i + 1));
+      String name = ByteStrings.of(pairs, i);
+      if (parameters.put(name, pairs.bytes(i + 1)) != null) {
         throw new CommandException("Duplicate parameter `" + ByteStrings.shown(name) + "`");
       }
     }
-    return end;
   }
 
   Scorer scorer() {
@@ -94,36 +94,31 @@ final class QueryOptions {
         meter::collect);
   }
 
-  /** An argument of the option at a position. The first has the offset 1. */
-  static String word(Arguments args, int option, int offset) {
-    requireArguments(args, option, offset);
-    return ByteStrings.of(args, option + offset);
+  /** Takes a value of the option whose keyword was taken last. */
+  static String word(OptionCursor words) {
+    return SearchSyntax.word(words, words.keyword());
   }
 
-  /** An argument that is not negative. One beyond the range of an int counts as the greatest. */
-  static int number(Arguments args, int option, int offset) {
-    requireArguments(args, option, offset);
-    String error = bad(args, option, "Expected an integer that is not negative");
-    long number =
-        Numbers.requireRange(
-            Numbers.requireLong(args, option + offset, error), 0, Long.MAX_VALUE, error);
-    return (int) Math.min(number, Integer.MAX_VALUE);
+  /**
+   * Takes an integer that is not negative. One beyond the range of an int counts as the greatest.
+   */
+  static int number(OptionCursor words) {
+    requireValues(words, 1);
+    String error =
+        "Bad arguments for " + words.keyword() + ": Expected an integer that is not negative";
+    return (int) Math.min(words.takeLong(0, Long.MAX_VALUE, error), Integer.MAX_VALUE);
   }
 
-  /** The position after an option that has a count and then so many arguments. */
-  static int endOfCounted(Arguments args, int option) {
-    int count = number(args, option, 1);
-    requireArguments(args, option, 1L + count);
-    return option + 2 + count;
+  /** Takes a count and that many values, and returns the values. */
+  static Arguments counted(OptionCursor words) {
+    int count = number(words);
+    requireValues(words, count);
+    return words.args().part(words.take(count), count);
   }
 
-  private static void requireArguments(Arguments args, int option, long count) {
-    if (option + count >= args.count()) {
-      throw new CommandException(bad(args, option, "Expected an argument, but none provided"));
+  private static void requireValues(OptionCursor words, int count) {
+    if (count > words.remaining()) {
+      throw SearchSyntax.bad(words.keyword(), SearchSyntax.NO_ARGUMENT);
     }
-  }
-
-  private static String bad(Arguments args, int option, String reason) {
-    return "Bad arguments for " + args.text(option) + ": " + reason;
   }
 }

@@ -6,6 +6,7 @@ import static heartwood.engine.search.command.QueryOptions.word;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.search.find.SearchMeter;
 import heartwood.engine.search.query.ParsedQuery;
@@ -14,12 +15,14 @@ import heartwood.engine.search.query.QueryParser;
 import heartwood.engine.search.query.VectorTarget;
 import heartwood.engine.search.schema.ByteStrings;
 import heartwood.engine.search.schema.IndexDefinition;
+import heartwood.engine.search.schema.SearchSyntax;
 import heartwood.engine.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The query and the options of FT.SEARCH and FT.EXPLAIN. Confined to one command. */
@@ -61,7 +64,6 @@ final class SearchRequest {
   int offset;
   int count = 10;
 
-  private final Arguments args;
   private final SearchMeter meter;
 
   /** They are parsed last, because the dialect may follow them. */
@@ -71,14 +73,14 @@ final class SearchRequest {
   private @Nullable Set<String> inKeys;
 
   SearchRequest(Arguments args, IndexDefinition index, Keyspace keyspace, SearchMeter meter) {
-    this.args = args;
     this.index = index;
     this.meter = meter;
     options = new QueryOptions(keyspace, meter);
-    for (int position = QUERY + 1; position < args.count(); ) {
+    for (OptionCursor words = new OptionCursor(args, QUERY + 1); words.hasNext(); ) {
       meter.collect(BYTES_AN_ITEM);
-      int next = options.read(args, position);
-      position = next > position ? next : read(position);
+      if (!options.tryTake(words)) {
+        takeOption(words);
+      }
     }
     QueryParser parser = options.parser(index);
     ParsedQuery parsed = parser.parse(args.bytes(QUERY), inFields);
@@ -98,82 +100,81 @@ final class SearchRequest {
     return null;
   }
 
-  /** Reads one option, and returns the position after it. */
-  private int read(int at) {
-    if (args.is(at, "limit")) {
-      offset = number(args, at, 1);
-      count = number(args, at, 2);
-      return at + 3;
-    } else if (args.is(at, "return")) {
-      return readReturn(at);
-    } else if (args.is(at, "sortby")) {
-      return readSortBy(at);
-    } else if (args.is(at, "filter")) {
+  private void takeOption(OptionCursor words) {
+    if (words.tryTake("limit")) {
+      offset = number(words);
+      count = number(words);
+    } else if (words.tryTake("return")) {
+      takeReturn(words);
+    } else if (words.tryTake("sortby")) {
+      takeSortBy(words);
+    } else if (words.tryTake("filter")) {
+      Supplier<String> next = takeDeferred(words, 3);
+      filters.add(parser -> parser.numericFilter(next.get(), next.get(), next.get()));
+    } else if (words.tryTake("geofilter")) {
+      Supplier<String> next = takeDeferred(words, 5);
       filters.add(
-          parser -> parser.numericFilter(word(args, at, 1), word(args, at, 2), word(args, at, 3)));
-      return at + 4;
-    } else if (args.is(at, "geofilter")) {
-      filters.add(parser -> geoFilter(parser, at));
-      return at + 6;
-    } else if (args.is(at, "inkeys") && meter.has(Feature.SEARCH_OPTIONS)) {
-      inKeys = new TreeSet<>(counted(at));
-      return QueryOptions.endOfCounted(args, at);
-    } else if (args.is(at, "infields") && meter.has(Feature.SEARCH_OPTIONS)) {
-      inFields = counted(at);
-      return QueryOptions.endOfCounted(args, at);
-    } else if (args.is(at, "nocontent")) {
+          parser -> parser.geoFilter(next.get(), next.get(), next.get(), next.get(), next.get()));
+    } else if (meter.has(Feature.SEARCH_OPTIONS) && words.tryTake("inkeys")) {
+      inKeys = new TreeSet<>(takeNames(words));
+    } else if (meter.has(Feature.SEARCH_OPTIONS) && words.tryTake("infields")) {
+      inFields = takeNames(words);
+    } else if (words.tryTake("nocontent")) {
       hasContent = false;
-    } else if (args.is(at, "withscores")) {
+    } else if (words.tryTake("withscores")) {
       hasScores = true;
-    } else if (args.is(at, "withsortkeys")) {
+    } else if (words.tryTake("withsortkeys")) {
       hasSortKeys = true;
-    } else if (!args.is(at, "withcount") && !args.is(at, "withoutcount")) { // Totals are exact.
-      String option = ByteStrings.shown(ByteStrings.of(args, at));
+    } else if (!words.tryTake("withcount") && !words.tryTake("withoutcount")) { // Totals are exact.
+      int at = words.take();
+      String option = ByteStrings.shown(ByteStrings.of(words.args(), at));
       throw new CommandException(
-          UNSUPPORTED.stream().anyMatch(each -> args.is(at, each))
+          UNSUPPORTED.stream().anyMatch(each -> words.args().is(at, each))
               ? "ERR " + option + " is not supported"
               : "Unknown argument `" + option + "` at position " + (at - QUERY) + " for <main>");
     }
-    return at + 1;
   }
 
-  private List<String> counted(int at) {
-    List<String> words = new ArrayList<>();
-    for (int i = at + 2, end = QueryOptions.endOfCounted(args, at); i < end; i++) {
-      meter.collect(BYTES_AN_ITEM + 2L * args.length(i));
-      words.add(ByteStrings.of(args, i));
+  private List<String> takeNames(OptionCursor words) {
+    Arguments values = QueryOptions.counted(words);
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < values.count(); i++) {
+      meter.collect(BYTES_AN_ITEM + 2L * values.length(i));
+      names.add(ByteStrings.of(values, i));
     }
-    return words;
+    return names;
   }
 
-  private Query geoFilter(QueryParser parser, int at) {
-    return parser.geoFilter(
-        word(args, at, 1),
-        word(args, at, 2),
-        word(args, at, 3),
-        word(args, at, 4),
-        word(args, at, 5));
+  /**
+   * Takes the values of a filter, and returns a supplier of one after the other. Only the supplier
+   * fails for a missing value, so an error in the query is reported first.
+   */
+  private static Supplier<String> takeDeferred(OptionCursor words, int count) {
+    String option = words.keyword();
+    OptionCursor values =
+        new OptionCursor(words.args(), words.take(Math.min(count, words.remaining())));
+    return () -> SearchSyntax.word(values, option);
   }
 
-  private int readSortBy(int at) {
+  private void takeSortBy(OptionCursor words) {
     Errors.require(sortBy == null, "Multiple SORTBY steps are not allowed");
-    String name = word(args, at, 1);
+    String name = word(words);
     sortBy = name.startsWith("@") && index.field(name) == null ? name.substring(1) : name;
-    int next = at + 2;
-    isDescending = next < args.count() && args.is(next, "desc");
-    return isDescending || (next < args.count() && args.is(next, "asc")) ? next + 1 : next;
+    isDescending = !words.tryTake("asc") && words.tryTake("desc");
   }
 
-  private int readReturn(int at) {
-    int end = QueryOptions.endOfCounted(args, at);
-    hasContent &= end > at + 2;
-    for (int source = at + 2; source < end; ) {
-      int name = source + 1 < end && args.is(source + 1, "as") ? source + 2 : source;
-      Errors.require(name < end, "RETURN path AS name - must be accompanied with NAME");
-      meter.collect((long) BYTES_AN_ITEM + args.length(source) + args.length(name));
-      returned.add(new Returned(ByteStrings.of(args, source), ByteStrings.of(args, name)));
-      source = name + 1;
+  private void takeReturn(OptionCursor words) {
+    Arguments values = QueryOptions.counted(words);
+    hasContent &= values.count() > 0;
+    for (OptionCursor fields = new OptionCursor(values, 0); fields.hasNext(); ) {
+      int source = fields.take();
+      int name = source;
+      if (fields.tryTake("as")) {
+        Errors.require(fields.hasNext(), "RETURN path AS name - must be accompanied with NAME");
+        name = fields.take();
+      }
+      meter.collect((long) BYTES_AN_ITEM + values.length(source) + values.length(name));
+      returned.add(new Returned(ByteStrings.of(values, source), ByteStrings.of(values, name)));
     }
-    return end;
   }
 }

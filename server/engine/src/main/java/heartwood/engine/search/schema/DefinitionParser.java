@@ -1,9 +1,18 @@
 package heartwood.engine.search.schema;
 
+import static heartwood.engine.search.schema.SearchSyntax.counted;
+import static heartwood.engine.search.schema.SearchSyntax.cursorOver;
+import static heartwood.engine.search.schema.SearchSyntax.number;
+import static heartwood.engine.search.schema.SearchSyntax.oneOf;
+import static heartwood.engine.search.schema.SearchSyntax.unsupported;
+import static heartwood.engine.search.schema.SearchSyntax.upperCase;
+import static heartwood.engine.search.schema.SearchSyntax.word;
+
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandException.Kind;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.search.text.CaseFolding;
 import heartwood.engine.search.text.StopWords;
 import java.util.ArrayList;
@@ -32,12 +41,12 @@ public final class DefinitionParser {
 
   /** FT.ALTER index SCHEMA ADD field [field ...]: returns the longer definition. */
   public static IndexDefinition alter(IndexDefinition old, Arguments args) {
-    Words head = new Words(wordsOf(args, 2));
-    if (head.tryTake("SKIPINITIALSCAN")) {
-      throw Words.unsupported("SKIPINITIALSCAN");
+    OptionCursor head = cursorOver(wordsOf(args, 2));
+    if (head.tryTake("skipinitialscan")) {
+      throw unsupported("SKIPINITIALSCAN");
     }
-    Errors.require(head.tryTake("SCHEMA"), "ALTER must be followed by SCHEMA");
-    Errors.require(head.tryTake("ADD"), "Unknown action passed to ALTER SCHEMA");
+    Errors.require(head.tryTake("schema"), "ALTER must be followed by SCHEMA");
+    Errors.require(head.tryTake("add"), "Unknown action passed to ALTER SCHEMA");
     Errors.require(head.hasNext(), "No fields provided");
     List<String> words = new ArrayList<>(DefinitionCodec.arguments(old));
     words.addAll(wordsOf(args, 4));
@@ -68,8 +77,8 @@ public final class DefinitionParser {
 
   /** Reads the arguments of FT.CREATE from the index's name on. */
   static IndexDefinition parse(List<String> arguments) {
-    Words words = new Words(arguments);
-    String name = words.next("FT.CREATE");
+    OptionCursor words = cursorOver(arguments);
+    String name = word(words, "FT.CREATE");
     Errors.require(
         name.length() <= MAX_NAME_BYTES,
         "ERR an index name is limited to " + MAX_NAME_BYTES + " bytes");
@@ -78,18 +87,18 @@ public final class DefinitionParser {
     Set<String> stopWords = StopWords.DEFAULT;
     double score = 1;
     Set<String> options = new TreeSet<>();
-    while (!words.tryTake("SCHEMA")) {
+    while (!words.tryTake("schema")) {
       Errors.require(words.hasNext(), "No schema found");
-      String option = words.peek(0);
-      String written = words.next(option);
+      String written = word(words, "FT.CREATE");
+      String option = upperCase(written);
       switch (option) {
-        case "ON" -> keyType = words.oneOf(option, IndexedType.values());
-        case "PREFIX" -> prefixes = words.counted(option, MAX_PREFIXES);
-        case "STOPWORDS" -> stopWords = folded(words.counted(option, MAX_STOP_WORDS));
-        case "SCORE" -> score = words.number(option, 0, 1);
+        case "ON" -> keyType = oneOf(words, option, IndexedType.values());
+        case "PREFIX" -> prefixes = counted(words, option, MAX_PREFIXES);
+        case "STOPWORDS" -> stopWords = folded(counted(words, option, MAX_STOP_WORDS));
+        case "SCORE" -> score = number(words, option, 0, 1);
         case "LANGUAGE" -> {
-          if (!words.tryTake("ENGLISH")) {
-            throw Words.unsupported("LANGUAGE " + words.next(option));
+          if (!words.tryTake("english")) {
+            throw unsupported("LANGUAGE " + word(words, option));
           }
         }
         case "MAXTEXTFIELDS", "NOHL", "NOOFFSETS" -> options.add(option);
@@ -102,7 +111,7 @@ public final class DefinitionParser {
             "NOFIELDS",
             "NOFREQS",
             "INDEXALL" ->
-            throw Words.unsupported(option);
+            throw unsupported(option);
         default ->
             throw new CommandException("Unknown argument `" + ByteStrings.shown(written) + "`");
       }
@@ -116,7 +125,7 @@ public final class DefinitionParser {
     return new TreeSet<>(words.stream().map(CaseFolding::fold).toList());
   }
 
-  private static List<Field> fields(Words words, IndexedType keyType) {
+  private static List<Field> fields(OptionCursor words, IndexedType keyType) {
     Errors.require(words.hasNext(), "Fields arguments are missing");
     List<Field> fields = new ArrayList<>();
     Set<String> attributes = new TreeSet<>();

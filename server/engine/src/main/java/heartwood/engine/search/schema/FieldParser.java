@@ -1,7 +1,17 @@
 package heartwood.engine.search.schema;
 
+import static heartwood.engine.search.schema.SearchSyntax.counted;
+import static heartwood.engine.search.schema.SearchSyntax.cursorOver;
+import static heartwood.engine.search.schema.SearchSyntax.integer;
+import static heartwood.engine.search.schema.SearchSyntax.number;
+import static heartwood.engine.search.schema.SearchSyntax.oneOf;
+import static heartwood.engine.search.schema.SearchSyntax.unsupported;
+import static heartwood.engine.search.schema.SearchSyntax.upperCase;
+import static heartwood.engine.search.schema.SearchSyntax.word;
+
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.search.schema.Field.Flag;
 import heartwood.engine.search.schema.VectorOptions.Algorithm;
 import heartwood.engine.search.schema.VectorOptions.ElementType;
@@ -24,12 +34,13 @@ final class FieldParser {
 
   private FieldParser() {}
 
-  static Field parse(Words words, int position, IndexedType keyType) {
-    String identifier = words.next("SCHEMA");
-    String attribute = words.tryTake("AS") ? words.next("AS") : identifier;
+  static Field parse(OptionCursor words, int position, IndexedType keyType) {
+    String identifier = word(words, "SCHEMA");
+    String attribute = words.tryTake("as") ? word(words, "AS") : identifier;
     FieldType type = type(words, attribute);
     VectorOptions vector = type == FieldType.VECTOR ? vector(words) : null;
-    List<Flag> allowed = Arrays.stream(Flag.values()).filter(flag -> fits(flag, type)).toList();
+    Flag[] allowed =
+        Arrays.stream(Flag.values()).filter(flag -> fits(flag, type)).toArray(Flag[]::new);
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     boolean isJson = keyType == IndexedType.JSON;
     String separator = type == FieldType.TAG && !isJson ? "," : "";
@@ -38,17 +49,17 @@ final class FieldParser {
       Flag flag = words.tryTake(allowed);
       if (flag != null) {
         flags.add(flag);
-      } else if (AFTER_IDENTIFIER.contains(words.peek(1))) {
+      } else if (isIdentifierNext(words)) {
         break; // The next field may be named "weight".
-      } else if (type == FieldType.TEXT && words.tryTake("WEIGHT")) {
-        weight = words.number("WEIGHT", 0, Integer.MAX_VALUE);
-      } else if (type == FieldType.TAG && words.tryTake("SEPARATOR")) {
-        separator = words.next("SEPARATOR");
+      } else if (type == FieldType.TEXT && words.tryTake("weight")) {
+        weight = number(words, "WEIGHT", 0, Integer.MAX_VALUE);
+      } else if (type == FieldType.TAG && words.tryTake("separator")) {
+        separator = word(words, "SEPARATOR");
         Errors.require(
             separator.length() == 1 || (isJson && separator.isEmpty()),
             "Tag separator must be a single character");
-      } else if (words.tryTake("PHONETIC")) {
-        throw Words.unsupported("PHONETIC");
+      } else if (words.tryTake("phonetic")) {
+        throw unsupported("PHONETIC");
       } else {
         break;
       }
@@ -64,11 +75,17 @@ final class FieldParser {
     return new Field(position, identifier, attribute, type, flags, separator, weight, vector);
   }
 
-  private static FieldType type(Words words, String attribute) {
-    if (words.tryTake("GEOSHAPE")) {
-      throw Words.unsupported("GEOSHAPE");
+  /** Whether the next word begins another field, as the word after it shows. */
+  private static boolean isIdentifierNext(OptionCursor words) {
+    return words.remaining() > 1
+        && AFTER_IDENTIFIER.contains(upperCase(ByteStrings.of(words.args(), words.position() + 1)));
+  }
+
+  private static FieldType type(OptionCursor words, String attribute) {
+    if (words.tryTake("geoshape")) {
+      throw unsupported("GEOSHAPE");
     }
-    FieldType type = words.tryTake(List.of(FieldType.values()));
+    FieldType type = words.tryTake(FieldType.values());
     if (type == null) {
       throw new CommandException(
           "Invalid field type for field `" + ByteStrings.shown(attribute) + "`");
@@ -86,25 +103,25 @@ final class FieldParser {
     };
   }
 
-  private static VectorOptions vector(Words words) {
-    Algorithm algorithm = words.oneOf("VECTOR", Algorithm.values());
-    Words pairs = new Words(words.counted("VECTOR", MAX_VECTOR_WORDS));
+  private static VectorOptions vector(OptionCursor words) {
+    Algorithm algorithm = oneOf(words, "VECTOR", Algorithm.values());
+    OptionCursor pairs = cursorOver(counted(words, "VECTOR", MAX_VECTOR_WORDS));
     ElementType elementType = null;
     Metric metric = null;
     int dimensions = 0;
     List<String> tuning = new ArrayList<>();
     while (pairs.hasNext()) {
-      String name = pairs.peek(0);
-      String written = pairs.next("VECTOR");
+      String written = word(pairs, "VECTOR");
+      String name = upperCase(written);
       switch (name) {
-        case "TYPE" -> elementType = pairs.oneOf(name, ElementType.values());
-        case "DIM" -> dimensions = pairs.integer(name, 1, MAX_DIMENSIONS);
-        case "DISTANCE_METRIC" -> metric = pairs.oneOf(name, Metric.values());
+        case "TYPE" -> elementType = oneOf(pairs, name, ElementType.values());
+        case "DIM" -> dimensions = integer(pairs, name, 1, MAX_DIMENSIONS);
+        case "DISTANCE_METRIC" -> metric = oneOf(pairs, name, Metric.values());
         default -> {
           if (!TUNING.contains(name)) {
-            throw Words.unsupported("the vector option " + written);
+            throw unsupported("the vector option " + written);
           }
-          double value = pairs.number(name, 0, Integer.MAX_VALUE);
+          double value = number(pairs, name, 0, Integer.MAX_VALUE);
           tuning.add(name);
           tuning.add(
               value == (int) value ? Integer.toString((int) value) : DoubleText.of(value, false));

@@ -36,7 +36,7 @@ final class FieldArguments {
     return keyword + 2;
   }
 
-  static long requireCount(Arguments args, int argument, long max, String error) {
+  private static long requireCount(Arguments args, int argument, long max, String error) {
     if (argument >= args.count()) {
       throw new CommandException(error);
     }

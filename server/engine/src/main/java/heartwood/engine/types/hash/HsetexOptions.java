@@ -5,6 +5,7 @@ import static heartwood.engine.command.Errors.require;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.version.Feature;
@@ -41,42 +42,44 @@ record HsetexOptions(
     boolean keepTtl = false;
     boolean hasExpiry = false;
     long expiry = KeyEntry.NO_EXPIRY;
-    for (int i = 2; i < args.count(); i++) {
-      if (args.is(i, "fields")) {
-        requirePairs(args, i);
-        return new HsetexOptions(nx, xx, fnx, fxx, hasExpiry, keepTtl, expiry, i + 2);
-      } else if (args.is(i, "fnx") || args.is(i, "fxx")) {
+    for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+      if (words.tryTake("fields")) {
+        requirePairs(words);
+        return new HsetexOptions(nx, xx, fnx, fxx, hasExpiry, keepTtl, expiry, words.position());
+      } else if (words.tryTake("fnx")) {
         require(!fnx && !fxx, ONE_CONDITION);
-        fnx = args.is(i, "fnx");
-        fxx = !fnx;
-      } else if (keyspace.has(Feature.REDIS_8_OPTIONS) && (args.is(i, "nx") || args.is(i, "xx"))) {
-        nx |= args.is(i, "nx");
-        xx |= args.is(i, "xx");
-        require(!(nx && xx), Errors.SYNTAX);
-      } else if (args.is(i, "keepttl")) {
+        fnx = true;
+      } else if (words.tryTake("fxx")) {
+        require(!fnx && !fxx, ONE_CONDITION);
+        fxx = true;
+      } else if (keyspace.has(Feature.REDIS_8_OPTIONS) && words.tryTake("nx")) {
+        require(!xx, Errors.SYNTAX);
+        nx = true;
+      } else if (keyspace.has(Feature.REDIS_8_OPTIONS) && words.tryTake("xx")) {
+        require(!nx, Errors.SYNTAX);
+        xx = true;
+      } else if (words.tryTake("keepttl")) {
         require(!hasExpiry && !keepTtl, ONE_EXPIRATION);
         keepTtl = true;
-      } else if (FieldArguments.isUnit(args, i)) {
+      } else if (FieldArguments.isUnit(args, words.position())) {
         require(!hasExpiry && !keepTtl, ONE_EXPIRATION);
-        require(i + 1 < args.count(), NO_TIME);
-        expiry = FieldArguments.requireExpiry(args, i, stampMillis, "hsetex");
+        require(words.remaining() > 1, NO_TIME);
+        expiry = FieldArguments.requireExpiry(args, words.take(2), stampMillis, "hsetex");
         hasExpiry = true;
-        i++;
       } else {
-        throw new CommandException("ERR unknown argument: " + args.text(i));
+        throw new CommandException("ERR unknown argument: " + words.takeText());
       }
     }
     throw Errors.wrongArgumentCount("hsetex");
   }
 
-  private static void requirePairs(Arguments args, int keyword) {
-    if (keyword >= args.count() - 3) {
+  /** Takes the count after FIELDS. Exactly that many fields and values must follow it. */
+  private static void requirePairs(OptionCursor words) {
+    if (words.remaining() < 3) {
       throw Errors.wrongArgumentCount("hsetex");
     }
-    long count =
-        FieldArguments.requireCount(
-            args, keyword + 1, Integer.MAX_VALUE, FieldArguments.INVALID_FIELD_COUNT);
-    if (count * 2 != args.count() - keyword - 2) {
+    long count = words.takeLong(1, Integer.MAX_VALUE, FieldArguments.INVALID_FIELD_COUNT);
+    if (count * 2 != words.remaining()) {
       throw Errors.wrongArgumentCount("hsetex");
     }
   }

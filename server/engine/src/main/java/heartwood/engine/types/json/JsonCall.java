@@ -4,6 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.event.NotificationClass;
@@ -96,10 +97,10 @@ record JsonCall(Arguments args, Keyspace keyspace, JsonMeter meter, StepLimit li
     return Numbers.requireLong(args, argument, "Couldn't parse as integer");
   }
 
-  /** Returns the position after an option, where its value must be. */
-  int after(int option) {
-    requireCount(option + 1 < args.count());
-    return option + 1;
+  /** Takes the value of an option, and returns its position. */
+  int takeValue(OptionCursor words) {
+    requireCount(words.hasNext());
+    return words.take();
   }
 
   void requireCount(boolean isRight) {

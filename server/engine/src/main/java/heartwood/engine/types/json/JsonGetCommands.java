@@ -3,6 +3,7 @@ package heartwood.engine.types.json;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.types.json.path.JsonPath;
@@ -41,20 +42,20 @@ final class JsonGetCommands {
       List<Integer> paths = new ArrayList<>();
       Layout layout = Layout.COMPACT;
       ReplyFormat format = ReplyFormat.TEXT;
-      for (int i = 2; i < args.count(); i++) {
-        if (args.is(i, "indent")) {
-          layout = new Layout(textAfter(call, i++), layout.newline(), layout.space());
-        } else if (args.is(i, "newline")) {
-          layout = new Layout(layout.indent(), textAfter(call, i++), layout.space());
-        } else if (args.is(i, "space")) {
-          layout = new Layout(layout.indent(), layout.newline(), textAfter(call, i++));
-        } else if (args.is(i, "format")) {
+      for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+        if (words.tryTake("indent")) {
+          layout = new Layout(takeText(call, words), layout.newline(), layout.space());
+        } else if (words.tryTake("newline")) {
+          layout = new Layout(layout.indent(), takeText(call, words), layout.space());
+        } else if (words.tryTake("space")) {
+          layout = new Layout(layout.indent(), layout.newline(), takeText(call, words));
+        } else if (words.tryTake("format")) {
           // In RESP2, RedisJSON ignores a format that follows a path.
           Errors.require(isResp3 || !paths.isEmpty(), ReplyFormat.NEEDS_RESP3);
-          format = ReplyFormat.named(args.text(call.after(i++)), "STRING");
-        } else if (!args.is(i, "noescape")) {
+          format = ReplyFormat.named(args.text(call.takeValue(words)), "STRING");
+        } else if (!words.tryTake("noescape")) {
           call.meter().collect(BYTES_A_PATH);
-          paths.add(i);
+          paths.add(words.take());
         }
       }
       if (paths.isEmpty()) {
@@ -63,8 +64,8 @@ final class JsonGetCommands {
       return new GetOptions(paths, layout, isResp3 ? format : ReplyFormat.TEXT);
     }
 
-    private static byte[] textAfter(JsonCall call, int option) {
-      byte[] text = call.args().bytes(call.after(option));
+    private static byte[] takeText(JsonCall call, OptionCursor words) {
+      byte[] text = call.args().bytes(call.takeValue(words));
       Utf8.require(text, 0, text.length);
       return text;
     }

@@ -6,6 +6,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.event.NotificationClass;
 import heartwood.engine.types.json.path.JsonPath;
@@ -23,7 +24,6 @@ import heartwood.resp.ReplySink;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -51,14 +51,15 @@ final class JsonSetCommands {
     JsonSink sink = builder;
     boolean mayAdd = true;
     boolean mayReplace = true;
-    for (int i = 4; i < args.count(); i++) {
-      if (mayAdd && mayReplace && (args.is(i, "nx") || args.is(i, "xx"))) {
-        mayAdd = args.is(i, "nx");
-        mayReplace = !mayAdd;
-      } else if (args.is(i, "fpha")) {
-        sink = new FloatArrays(builder, floatType(args, call.after(i++)), call.meter());
+    for (OptionCursor words = new OptionCursor(args, 4); words.hasNext(); ) {
+      if (mayAdd && mayReplace && words.tryTake("nx")) {
+        mayReplace = false;
+      } else if (mayAdd && mayReplace && words.tryTake("xx")) {
+        mayAdd = false;
+      } else if (words.tryTake("fpha")) {
+        sink = new FloatArrays(builder, floatType(args, call.takeValue(words)), call.meter());
       } else {
-        requireTextFormat(call, i++);
+        requireTextFormat(call, words);
       }
     }
     JsonDocument document = call.open(1);
@@ -71,17 +72,16 @@ final class JsonSetCommands {
   }
 
   private static FloatType floatType(Arguments args, int argument) {
-    for (FloatType type : FloatType.values()) {
-      if (args.is(argument, type.name().toLowerCase(Locale.ROOT))) {
-        return type;
-      }
+    FloatType type = args.constant(argument, FloatType.values());
+    if (type == null) {
+      throw new CommandException("ERR invalid FPHA type");
     }
-    throw new CommandException("ERR invalid FPHA type");
+    return type;
   }
 
-  private static void requireTextFormat(JsonCall call, int option) {
-    Errors.require(call.args().is(option, "format"), Errors.SYNTAX);
-    String format = call.args().text(call.after(option));
+  private static void requireTextFormat(JsonCall call, OptionCursor words) {
+    Errors.require(words.tryTake("format"), Errors.SYNTAX);
+    String format = call.args().text(call.takeValue(words));
     Errors.require(!format.equals("BSON"), "ERR FORMAT BSON is not supported");
     Errors.require(format.equals("JSON") || format.equals("STRING"), "ERR wrong format");
   }
@@ -177,8 +177,8 @@ final class JsonSetCommands {
    */
   private static void merge(Arguments args, Keyspace keyspace, ReplySink reply) {
     JsonCall call = new JsonCall(args, keyspace);
-    for (int i = 4; i < args.count(); i += 2) {
-      requireTextFormat(call, i);
+    for (OptionCursor words = new OptionCursor(args, 4); words.hasNext(); ) {
+      requireTextFormat(call, words);
     }
     JsonDocument document = call.open(1);
     JsonValue patch = call.value(3);

@@ -3,7 +3,7 @@ package heartwood.engine.types.list;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.resp.ReplySink;
 import java.nio.ByteBuffer;
@@ -46,20 +46,18 @@ record ListSearch(long rank, long count, long maxLength) {
     long rank = 1;
     long count = NO_COUNT;
     long maxLength = 0;
-    for (int i = 3; i < args.count(); i += 2) {
-      if (i + 1 == args.count()) {
-        throw Errors.syntax();
-      } else if (args.is(i, "rank")) {
-        rank = ListCommands.requireCount(args, i + 1);
+    for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
+      if (words.tryTake("rank", 1)) {
+        rank = ListCommands.requireCount(args, words.take());
         if (rank == 0) {
           throw new CommandException(
               "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ..."
                   + " or use negative to start from the end of the list");
         }
-      } else if (args.is(i, "count")) {
-        count = Numbers.requireAtLeast(args, i + 1, 0, "ERR COUNT can't be negative");
-      } else if (args.is(i, "maxlen")) {
-        maxLength = Numbers.requireAtLeast(args, i + 1, 0, "ERR MAXLEN can't be negative");
+      } else if (words.tryTake("count", 1)) {
+        count = words.takeLong(0, Long.MAX_VALUE, "ERR COUNT can't be negative");
+      } else if (words.tryTake("maxlen", 1)) {
+        maxLength = words.takeLong(0, Long.MAX_VALUE, "ERR MAXLEN can't be negative");
       } else {
         throw Errors.syntax();
       }

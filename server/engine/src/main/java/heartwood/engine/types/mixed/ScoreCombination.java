@@ -4,6 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.EarlyRefusal;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.collection.LeastSize;
@@ -88,14 +89,12 @@ final class ScoreCombination {
     List<ScoredSource> sources = sources(args, from + 1, end, keyspace);
     double[] weights = null;
     boolean isWeighted = kind != Kind.DIFFERENCE;
-    for (int i = end; i < args.count(); i++) {
-      int left = args.count() - i - 1;
-      if (args.is(i, "weights") && isWeighted && left >= sources.size()) {
-        weights = weights(args, i + 1, sources.size());
-        i += sources.size();
-      } else if (args.is(i, "aggregate") && isWeighted && left > 0) {
-        combination.aggregate = aggregate(args, ++i, keyspace);
-      } else if (args.is(i, "withscores") && !isStored) {
+    for (OptionCursor words = new OptionCursor(args, end); words.hasNext(); ) {
+      if (isWeighted && words.tryTake("weights", sources.size())) {
+        weights = weights(args, words.take(sources.size()), sources.size());
+      } else if (isWeighted && words.tryTake("aggregate", 1)) {
+        combination.aggregate = aggregate(args, words.take(), keyspace);
+      } else if (!isStored && words.tryTake("withscores")) {
         combination.withScores = true;
       } else {
         throw Errors.syntax();

@@ -2,7 +2,7 @@ package heartwood.engine.types.mixed;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,24 +36,23 @@ record SortRequest(
     long count = -1;
     List<SortPattern> gets = new ArrayList<>();
     int destination = 0;
-    for (int i = 2; i < args.count(); i++) {
-      int left = args.count() - i - 1;
-      if (args.is(i, "asc")) {
+    for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+      if (words.tryTake("asc")) {
         isDescending = false;
-      } else if (args.is(i, "desc")) {
+      } else if (words.tryTake("desc")) {
         isDescending = true;
-      } else if (args.is(i, "alpha")) {
+      } else if (words.tryTake("alpha")) {
         isAlphabetic = true;
-      } else if (args.is(i, "limit") && left >= 2) {
-        offset = Numbers.requireLong(args, ++i);
-        count = Numbers.requireLong(args, ++i);
-      } else if (args.is(i, "store") && left >= 1 && mayStore) {
-        destination = ++i;
-      } else if (args.is(i, "by") && left >= 1) {
-        by = new SortPattern(args.bytes(++i));
+      } else if (words.tryTake("limit", 2)) {
+        offset = words.takeLong();
+        count = words.takeLong();
+      } else if (mayStore && words.tryTake("store", 1)) {
+        destination = words.take();
+      } else if (words.tryTake("by", 1)) {
+        by = new SortPattern(words.takeBytes());
         keepsOrder |= !by.namesKeys();
-      } else if (args.is(i, "get") && left >= 1) {
-        gets.add(new SortPattern(args.bytes(++i)));
+      } else if (words.tryTake("get", 1)) {
+        gets.add(new SortPattern(words.takeBytes()));
       } else {
         throw Errors.syntax();
       }

@@ -5,6 +5,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.data.common.FoundKeys;
 import heartwood.engine.keyspace.EarlyRefusal;
 import heartwood.engine.keyspace.KeyEntry;
@@ -113,11 +114,9 @@ public final class SetAlgebraCommands {
   /** The limit after the keys of SINTERCARD or ZINTERCARD; 0 if there is none. */
   public static long requireLimit(Arguments args, int from) {
     long limit = 0;
-    for (int i = from; i < args.count(); i += 2) {
-      if (!args.is(i, "limit") || i + 1 == args.count()) {
-        throw Errors.syntax();
-      }
-      limit = Numbers.requireAtLeast(args, i + 1, 0, NEGATIVE_LIMIT);
+    for (OptionCursor words = new OptionCursor(args, from); words.hasNext(); ) {
+      Errors.require(words.tryTake("limit", 1), Errors.SYNTAX);
+      limit = words.takeLong(0, Long.MAX_VALUE, NEGATIVE_LIMIT);
     }
     return limit;
   }

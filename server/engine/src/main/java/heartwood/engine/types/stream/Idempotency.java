@@ -4,6 +4,7 @@ import com.dynatrace.hash4j.hashing.HashValue128;
 import com.dynatrace.hash4j.hashing.Hashing;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
+import heartwood.engine.command.OptionCursor;
 import java.nio.ByteBuffer;
 
 /**
@@ -14,26 +15,19 @@ import java.nio.ByteBuffer;
  *     after the producer
  */
 record Idempotency(int producerAt, boolean isAutomatic) {
-  static boolean isAt(Arguments args, int option) {
-    int left = args.count() - option - 1;
-    return (args.is(option, "idmpauto") && left >= 1) || (args.is(option, "idmp") && left >= 2);
-  }
 
-  static Idempotency parse(Arguments args, int option) {
-    boolean isAutomatic = args.is(option, "idmpauto");
+  /** Takes the values that follow the keyword IDMPAUTO or IDMP. */
+  static Idempotency take(OptionCursor words, boolean isAutomatic) {
     String requires =
         "ERR syntax error, " + (isAutomatic ? "IDMPAUTO" : "IDMP") + " requires a non-empty ";
-    if (args.length(option + 1) == 0) {
+    int producerAt = words.take();
+    if (words.args().length(producerAt) == 0) {
       throw new CommandException(requires + "producer ID");
     }
-    if (!isAutomatic && args.length(option + 2) == 0) {
+    if (!isAutomatic && words.args().length(words.take()) == 0) {
       throw new CommandException(requires + "idempotent ID");
     }
-    return new Idempotency(option + 1, isAutomatic);
-  }
-
-  int lastArgument() {
-    return isAutomatic ? producerAt : producerAt + 1;
+    return new Idempotency(producerAt, isAutomatic);
   }
 
   byte[] producer(Arguments args) {

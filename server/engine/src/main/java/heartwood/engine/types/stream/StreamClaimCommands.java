@@ -5,6 +5,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.data.common.FoundBytes;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.resp.ReplySink;
@@ -53,31 +54,25 @@ final class StreamClaimCommands {
       boolean isForced = false;
       boolean wantsIds = false;
       StreamId lastId = StreamId.ZERO;
-      for (int i = from; i < args.count(); i++) {
-        boolean hasNext = i + 1 < args.count();
-        if (args.is(i, "force")) {
+      for (OptionCursor words = new OptionCursor(args, from); words.hasNext(); ) {
+        if (words.tryTake("force")) {
           isForced = true;
-        } else if (args.is(i, "justid")) {
+        } else if (words.tryTake("justid")) {
           wantsIds = true;
-        } else if (hasNext && args.is(i, "idle")) {
-          delivered = now - requireOption(args, i++, "IDLE");
-        } else if (hasNext && args.is(i, "time")) {
-          delivered = requireOption(args, i++, "TIME");
-        } else if (hasNext && args.is(i, "retrycount")) {
-          count = requireOption(args, i++, "RETRYCOUNT");
-        } else if (hasNext && args.is(i, "lastid")) {
-          lastId = StreamIds.require(args, ++i);
+        } else if (words.tryTake("idle", 1)) {
+          delivered = now - words.takeLong("ERR Invalid IDLE option argument for XCLAIM");
+        } else if (words.tryTake("time", 1)) {
+          delivered = words.takeLong("ERR Invalid TIME option argument for XCLAIM");
+        } else if (words.tryTake("retrycount", 1)) {
+          count = words.takeLong("ERR Invalid RETRYCOUNT option argument for XCLAIM");
+        } else if (words.tryTake("lastid", 1)) {
+          lastId = StreamIds.require(args, words.take());
         } else {
-          throw new CommandException("ERR Unrecognized XCLAIM option '" + args.text(i) + "'");
+          throw new CommandException("ERR Unrecognized XCLAIM option '" + words.takeText() + "'");
         }
       }
       boolean isPossible = delivered >= 0 && delivered <= now;
       return new Options(isPossible ? delivered : now, count, isForced, wantsIds, lastId);
-    }
-
-    private static long requireOption(Arguments args, int option, String name) {
-      return Numbers.requireLong(
-          args, option + 1, "ERR Invalid " + name + " option argument for XCLAIM");
     }
   }
 
@@ -182,13 +177,10 @@ final class StreamClaimCommands {
     StreamId start = StreamIds.requireStart(args, 5);
     long count = USUAL_COUNT;
     boolean wantsIds = false;
-    for (int i = 6; i < args.count(); i++) {
-      if (args.is(i, "count") && i + 1 < args.count()) {
-        count = Numbers.requireLong(args, ++i, BAD_COUNT);
-        if (count < 1 || count > MAX_COUNT) {
-          throw new CommandException(BAD_COUNT);
-        }
-      } else if (args.is(i, "justid")) {
+    for (OptionCursor words = new OptionCursor(args, 6); words.hasNext(); ) {
+      if (words.tryTake("count", 1)) {
+        count = words.takeLong(1, MAX_COUNT, BAD_COUNT);
+      } else if (words.tryTake("justid")) {
         wantsIds = true;
       } else {
         throw Errors.syntax();

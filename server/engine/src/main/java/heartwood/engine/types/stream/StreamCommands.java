@@ -4,7 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.feed.FeedName;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.event.NotificationClass;
@@ -187,15 +187,12 @@ final class StreamCommands {
     StreamId last = StreamIds.require(args, 2);
     long entriesAdded = StreamValue.UNKNOWN;
     StreamId highestDeleted = StreamId.ZERO;
-    for (int i = 3; i < args.count(); i += 2) {
-      boolean hasNext = i + 1 < args.count();
-      if (hasNext && args.is(i, "entriesadded")) {
-        entriesAdded = Numbers.requireLong(args, i + 1);
-        if (entriesAdded < 0) {
-          throw new CommandException("ERR entries_added must be positive");
-        }
-      } else if (hasNext && args.is(i, "maxdeletedid")) {
-        highestDeleted = StreamIds.require(args, i + 1);
+    for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
+      if (words.tryTake("entriesadded", 1)) {
+        entriesAdded = words.takeLong();
+        Errors.require(entriesAdded >= 0, "ERR entries_added must be positive");
+      } else if (words.tryTake("maxdeletedid", 1)) {
+        highestDeleted = StreamIds.require(args, words.take());
         if (highestDeleted.isAfter(last)) {
           throw tooSmall("the provided max_deleted_entry_id");
         }
@@ -244,11 +241,11 @@ final class StreamCommands {
     }
     long seconds = 0;
     long maxIds = 0;
-    for (int i = 2; i < args.count(); i += 2) {
-      if (args.is(i, "idmp-duration") && i + 1 < args.count()) {
-        seconds = requireLimit(args, i, seconds, MAX_IDMP_SECONDS, "seconds");
-      } else if (args.is(i, "idmp-maxsize") && i + 1 < args.count()) {
-        maxIds = requireLimit(args, i, maxIds, MAX_IDMP_IDS, "entries");
+    for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+      if (words.tryTake("idmp-duration", 1)) {
+        seconds = takeLimit(words, seconds, MAX_IDMP_SECONDS, "seconds");
+      } else if (words.tryTake("idmp-maxsize", 1)) {
+        maxIds = takeLimit(words, maxIds, MAX_IDMP_IDS, "entries");
       } else {
         throw Errors.syntax();
       }
@@ -262,13 +259,12 @@ final class StreamCommands {
   /**
    * @param earlier the value of an earlier such option, or 0
    */
-  private static long requireLimit(
-      Arguments args, int option, long earlier, long max, String unit) {
-    String name = "ERR " + args.text(option).toUpperCase(Locale.ROOT);
+  private static long takeLimit(OptionCursor words, long earlier, long max, String unit) {
+    String name = "ERR " + words.keyword().toUpperCase(Locale.ROOT);
     if (earlier != 0) {
       throw new CommandException(name + " specified multiple times");
     }
-    long value = Numbers.requireLong(args, option + 1);
+    long value = words.takeLong();
     if (value < 1 || value > max) {
       throw new CommandException(name + " must be between 1 and " + max + " " + unit);
     }
@@ -299,11 +295,9 @@ final class StreamCommands {
   /** The most entries that XRANGE or XREVRANGE may return. */
   static long requireRangeCount(Arguments args) {
     long count = Long.MAX_VALUE;
-    for (int i = 4; i < args.count(); i += 2) {
-      if (!args.is(i, "count") || i + 1 == args.count()) {
-        throw Errors.syntax();
-      }
-      count = Math.max(0, Numbers.requireLong(args, i + 1));
+    for (OptionCursor words = new OptionCursor(args, 4); words.hasNext(); ) {
+      Errors.require(words.tryTake("count", 1), Errors.SYNTAX);
+      count = Math.max(0, words.takeLong());
     }
     return count;
   }

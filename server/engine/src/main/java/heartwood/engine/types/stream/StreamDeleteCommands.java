@@ -3,6 +3,7 @@ package heartwood.engine.types.stream;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.event.NotificationClass;
 import heartwood.engine.types.stream.StreamReferences.Policy;
@@ -30,20 +31,18 @@ final class StreamDeleteCommands {
       Policy policy = null;
       int firstId = 0;
       int idCount = 0;
-      for (int i = from; i < args.count(); i++) {
-        if (policy == null && TrimRequest.policyAt(args, i) != null) {
-          policy = TrimRequest.policyAt(args, i);
-        } else if (args.is(i, "ids") && i + 1 < args.count()) {
+      for (OptionCursor words = new OptionCursor(args, from); words.hasNext(); ) {
+        if (words.tryTake("ids", 1)) {
           idCount =
-              StreamIds.requireCount(
-                  args,
-                  i + 1,
+              StreamIds.takeCount(
+                  words,
                   "ERR Number of IDs must be a positive integer",
                   "ERR The `numids` parameter must match the number of arguments");
-          firstId = i + 2;
-          i += 1 + idCount;
+          firstId = words.take(idCount);
         } else {
-          throw Errors.syntax();
+          Errors.require(policy == null, Errors.SYNTAX);
+          policy = words.tryTake(Policy.values());
+          Errors.require(policy != null, Errors.SYNTAX);
         }
       }
       return new Request(policy == null ? Policy.KEEPREF : policy, firstId, idCount);

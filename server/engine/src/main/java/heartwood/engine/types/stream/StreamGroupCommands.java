@@ -5,6 +5,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.data.common.FoundBytes;
 import heartwood.engine.command.feed.FeedName;
 import heartwood.engine.keyspace.Keyspace;
@@ -36,11 +37,11 @@ final class StreamGroupCommands {
     static Options parse(Arguments args, boolean isCreating) {
       boolean mayCreateStream = false;
       long entriesRead = StreamValue.UNKNOWN;
-      for (int i = 5; i < args.count(); i++) {
-        if (isCreating && args.is(i, "mkstream")) {
+      for (OptionCursor words = new OptionCursor(args, 5); words.hasNext(); ) {
+        if (isCreating && words.tryTake("mkstream")) {
           mayCreateStream = true;
-        } else if (args.is(i, "entriesread") && i + 1 < args.count()) {
-          entriesRead = Numbers.requireLong(args, ++i);
+        } else if (words.tryTake("entriesread", 1)) {
+          entriesRead = words.takeLong();
           if (entriesRead < StreamValue.UNKNOWN) {
             throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
           }

@@ -2,7 +2,8 @@ package heartwood.engine.types.stream;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +37,10 @@ final class StreamIds {
     return parse(args.bytes(argument), 0, FIRST);
   }
 
-  /** Reads the number after the keyword IDS. At least that many arguments must follow it. */
-  static int requireCount(Arguments args, int argument, String notPositive, String tooMany) {
-    long count = Numbers.requireLong(args, argument, notPositive);
-    if (count < 1 || count >= args.count() - argument) {
-      throw new CommandException(count < 1 ? notPositive : tooMany);
-    }
+  /** Takes the number after the keyword IDS. At least that many arguments must follow it. */
+  static int takeCount(OptionCursor words, String notPositive, String tooMany) {
+    long count = words.takeLong(1, Long.MAX_VALUE, notPositive);
+    Errors.require(count <= words.remaining(), tooMany);
     return (int) count;
   }
 

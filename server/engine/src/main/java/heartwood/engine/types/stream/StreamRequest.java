@@ -5,6 +5,7 @@ import heartwood.engine.command.BlockingRequest;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.version.Feature;
 import java.nio.ByteBuffer;
@@ -42,50 +43,38 @@ record StreamRequest(
     int timeout = 0;
     int group = 0;
     boolean needsAck = true;
-    for (int i = 1; i < args.count(); i++) {
-      int more = args.count() - i - 1;
-      if (args.is(i, "block") && more > 0) {
-        timeout = ++i;
+    for (OptionCursor words = new OptionCursor(args, 1); words.hasNext(); ) {
+      if (words.tryTake("block", 1)) {
+        timeout = words.take();
         Numbers.requireTimeout(args, timeout);
-      } else if (args.is(i, "count") && more > 0) {
-        count = Numbers.requireLong(args, ++i);
-      } else if (args.is(i, "group") && more > 1) {
+      } else if (words.tryTake("count", 1)) {
+        count = words.takeLong();
+      } else if (words.tryTake("group", 2)) {
         requireOfGroup(isOfGroup, "GROUP");
-        group = i + 1;
-        i += 2;
-      } else if (mayClaim && args.is(i, "claim") && more > 0) {
+        group = words.take(2);
+      } else if (mayClaim && words.tryTake("claim", 1)) {
         requireOfGroup(isOfGroup, "CLAIM");
-        minIdleMillis = requireMinIdle(args, ++i);
-      } else if (args.is(i, "noack")) {
+        minIdleMillis = words.takeLong("ERR min-idle-time is not an integer or out of range");
+        Errors.require(minIdleMillis >= 0, "ERR min-idle-time must be a positive integer");
+      } else if (words.tryTake("noack")) {
         requireOfGroup(isOfGroup, "NOACK");
         needsAck = false;
-      } else if (args.is(i, "streams") && more > 0) {
-        requirePairs(more, isOfGroup);
-        if (isOfGroup && group == 0) {
-          throw new CommandException("ERR Missing GROUP option for XREADGROUP");
-        }
+      } else if (words.tryTake("streams", 1)) {
+        requirePairs(words.remaining(), isOfGroup);
+        Errors.require(!isOfGroup || group != 0, "ERR Missing GROUP option for XREADGROUP");
         return new StreamRequest(
             count <= 0 ? Long.MAX_VALUE : count,
             timeout,
             group,
             minIdleMillis,
             needsAck,
-            i + 1,
-            more / 2);
+            words.position(),
+            words.remaining() / 2);
       } else {
         throw Errors.syntax();
       }
     }
     throw Errors.syntax();
-  }
-
-  private static long requireMinIdle(Arguments args, int argument) {
-    long millis =
-        Numbers.requireLong(args, argument, "ERR min-idle-time is not an integer or out of range");
-    if (millis < 0) {
-      throw new CommandException("ERR min-idle-time must be a positive integer");
-    }
-    return millis;
   }
 
   private static void requireOfGroup(boolean isOfGroup, String option) {

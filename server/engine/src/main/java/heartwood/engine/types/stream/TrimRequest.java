@@ -4,6 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.version.Feature;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ record TrimRequest(
   private static final long USUAL_LIMIT_BLOCKS = 100;
 
   private static final long NOT_GIVEN = -1;
+  private static final StreamReferences.Policy[] POLICIES = StreamReferences.Policy.values();
 
   static TrimRequest parse(Arguments args, boolean isAdding, Keyspace keyspace) {
     StreamReferences.Policy policy = null;
@@ -43,43 +45,36 @@ record TrimRequest(
     boolean isApproximate = false;
     boolean mayCreate = true;
     long limit = NOT_GIVEN;
-    int i = 2;
-    for (; i < args.count(); i++) {
-      boolean hasNext = i + 1 < args.count();
-      if (hasNext && (args.is(i, "maxlen") || args.is(i, "minid"))) {
-        if (isTrimming) {
-          throw new CommandException(
-              "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
-        }
-        boolean isLength = args.is(i, "maxlen");
-        i++;
-        if (i + 1 < args.count() && (args.is(i, "~") || args.is(i, "="))) {
-          isApproximate = args.is(i, "~");
-          i++;
-        }
-        if (isLength) {
-          maxLength = requirePositive(args, i, "MAXLEN");
-        } else {
-          minId = StreamIds.require(args, i);
-        }
+    boolean hasRedis8 = keyspace.has(Feature.REDIS_8_OPTIONS);
+    OptionCursor words = new OptionCursor(args, 2);
+    while (words.hasNext()) {
+      int option = words.position();
+      if (words.tryTake("maxlen", 1) || words.tryTake("minid", 1)) {
+        Errors.require(
+            !isTrimming,
+            "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
         isTrimming = true;
-      } else if (hasNext && args.is(i, "limit")) {
-        limit = requirePositive(args, ++i, "LIMIT");
-      } else if (isAdding && args.is(i, "nomkstream")) {
-        mayCreate = false;
-      } else if (keyspace.has(Feature.REDIS_8_OPTIONS)
-          && policy == null
-          && policyAt(args, i) != null) {
-        policy = policyAt(args, i);
-      } else if (keyspace.has(Feature.REDIS_8_OPTIONS) && isAdding && Idempotency.isAt(args, i)) {
-        if (idempotency != null) {
-          throw new CommandException("ERR syntax error, IDMP/IDMPAUTO specified multiple times");
+        isApproximate = !words.tryTake("=", 1) && words.tryTake("~", 1);
+        if (args.is(option, "maxlen")) {
+          maxLength = requirePositive(args, words.take(), "MAXLEN");
+        } else {
+          minId = StreamIds.require(args, words.take());
         }
-        idempotency = Idempotency.parse(args, i);
-        i = idempotency.lastArgument();
+      } else if (words.tryTake("limit", 1)) {
+        limit = requirePositive(args, words.take(), "LIMIT");
+      } else if (isAdding && words.tryTake("nomkstream")) {
+        mayCreate = false;
+      } else if (hasRedis8 && policy == null && args.constant(option, POLICIES) != null) {
+        policy = words.tryTake(POLICIES);
+      } else if (hasRedis8
+          && isAdding
+          && (words.tryTake("idmpauto", 1) || words.tryTake("idmp", 2))) {
+        Errors.require(
+            idempotency == null, "ERR syntax error, IDMP/IDMPAUTO specified multiple times");
+        idempotency = Idempotency.take(words, args.is(option, "idmpauto"));
       } else if (isAdding) {
-        if (keyspace.has(Feature.REDIS_8_OPTIONS)) {
-          requireId(args, i, idempotency != null);
+        if (hasRedis8) {
+          requireId(args, option, idempotency != null);
         }
         break;
       } else {
@@ -96,18 +91,7 @@ record TrimRequest(
         policy == null ? StreamReferences.Policy.KEEPREF : policy,
         mayCreate,
         idempotency,
-        i);
-  }
-
-  /** The policy that an argument names, or null. */
-  static StreamReferences.@Nullable Policy policyAt(Arguments args, int argument) {
-    if (args.is(argument, "keepref")) {
-      return StreamReferences.Policy.KEEPREF;
-    }
-    if (args.is(argument, "delref")) {
-      return StreamReferences.Policy.DELREF;
-    }
-    return args.is(argument, "acked") ? StreamReferences.Policy.ACKED : null;
+        words.position());
   }
 
   /** Redis checks the id of XADD before it checks that the options fit together. */

@@ -3,11 +3,11 @@ package heartwood.engine.types.stream;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.resp.ReplySink;
 import java.util.List;
-import java.util.Locale;
 
 /** XNACK, which gives pending entries back to their group, so that any consumer can claim them. */
 final class XnackCommand {
@@ -42,7 +42,10 @@ final class XnackCommand {
    */
   private static void xnack(Arguments args, Keyspace keyspace, ReplySink reply) {
     StreamGroup group = StreamGroupCommands.requireGroupOfKey(args, keyspace);
-    Mode mode = requireMode(args);
+    Mode mode = args.constant(3, Mode.values());
+    if (mode == null) {
+      throw new CommandException("ERR mode must be SILENT, FAIL, or FATAL");
+    }
     Options options = Options.parse(args);
     long released = 0;
     for (StreamId id : options.ids) {
@@ -58,41 +61,27 @@ final class XnackCommand {
     reply.integer(released);
   }
 
-  private static Mode requireMode(Arguments args) {
-    for (Mode each : Mode.values()) {
-      if (args.is(3, each.name().toLowerCase(Locale.ROOT))) {
-        return each;
-      }
-    }
-    throw new CommandException("ERR mode must be SILENT, FAIL, or FATAL");
-  }
-
   private record Options(List<StreamId> ids, long deliveryCount, boolean isForced) {
     static Options parse(Arguments args) {
       int firstId = 0;
       int idCount = 0;
       long deliveryCount = NOT_GIVEN;
       boolean isForced = false;
-      for (int i = 4; i < args.count(); i++) {
-        boolean hasNext = i + 1 < args.count();
-        if (hasNext && args.is(i, "ids")) {
+      for (OptionCursor words = new OptionCursor(args, 4); words.hasNext(); ) {
+        if (words.tryTake("ids", 1)) {
           idCount =
-              StreamIds.requireCount(
-                  args,
-                  i + 1,
+              StreamIds.takeCount(
+                  words,
                   "ERR numids must be a positive integer",
                   "ERR number of IDs doesn't match numids");
-          firstId = i + 2;
-          i += 1 + idCount;
-        } else if (hasNext && args.is(i, "retrycount")) {
-          deliveryCount = Numbers.requireLong(args, ++i);
-          if (deliveryCount < 0) {
-            throw new CommandException("ERR Invalid RETRYCOUNT value, must be >= 0");
-          }
-        } else if (args.is(i, "force")) {
+          firstId = words.take(idCount);
+        } else if (words.tryTake("retrycount", 1)) {
+          deliveryCount = words.takeLong();
+          Errors.require(deliveryCount >= 0, "ERR Invalid RETRYCOUNT value, must be >= 0");
+        } else if (words.tryTake("force")) {
           isForced = true;
         } else {
-          throw new CommandException("ERR Unrecognized XNACK option '" + args.text(i) + "'");
+          throw new CommandException("ERR Unrecognized XNACK option '" + words.takeText() + "'");
         }
       }
       if (idCount == 0) {

@@ -4,14 +4,13 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.data.common.FoundBytes;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.event.NotificationClass;
 import heartwood.resp.ReplySink;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** BITFIELD and BITFIELD_RO. Each operation touches only the chunks that hold its field. */
 final class BitfieldCommands {
@@ -92,19 +91,17 @@ final class BitfieldCommands {
   private static List<Operation> parse(Arguments args, FoundBytes bytes) {
     List<Operation> operations = new ArrayList<>();
     BitField.Overflow overflow = BitField.Overflow.WRAP;
-    for (int i = 2; i < args.count(); ) {
-      int left = args.count() - i - 1;
-      if (args.is(i, "overflow") && left >= 1) {
-        overflow = requireOverflow(args, i + 1);
-        i += 2;
-      } else if (args.is(i, "get") && left >= 2) {
-        operations.add(new Operation(Kind.GET, BitField.parse(args, i + 1), 0, overflow));
-        i += 3;
-      } else if ((args.is(i, "set") || args.is(i, "incrby")) && left >= 3) {
-        Kind kind = args.is(i, "set") ? Kind.SET : Kind.INCRBY;
-        BitField field = BitField.parse(args, i + 1);
-        operations.add(new Operation(kind, field, Numbers.requireLong(args, i + 3), overflow));
-        i += 4;
+    for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+      if (words.tryTake("overflow", 1)) {
+        overflow = takeOverflow(words);
+      } else if (words.tryTake("get", 2)) {
+        operations.add(new Operation(Kind.GET, BitField.parse(args, words.take(2)), 0, overflow));
+      } else if (words.tryTake("set", 3)) {
+        BitField field = BitField.parse(args, words.take(2));
+        operations.add(new Operation(Kind.SET, field, words.takeLong(), overflow));
+      } else if (words.tryTake("incrby", 3)) {
+        BitField field = BitField.parse(args, words.take(2));
+        operations.add(new Operation(Kind.INCRBY, field, words.takeLong(), overflow));
       } else {
         throw Errors.syntax();
       }
@@ -113,12 +110,11 @@ final class BitfieldCommands {
     return operations;
   }
 
-  private static BitField.Overflow requireOverflow(Arguments args, int argument) {
-    for (BitField.Overflow each : BitField.Overflow.values()) {
-      if (args.is(argument, each.name().toLowerCase(Locale.ROOT))) {
-        return each;
-      }
+  private static BitField.Overflow takeOverflow(OptionCursor words) {
+    BitField.Overflow overflow = words.tryTake(BitField.Overflow.values());
+    if (overflow == null) {
+      throw new CommandException("ERR Invalid OVERFLOW type specified");
     }
-    throw new CommandException("ERR Invalid OVERFLOW type specified");
+    return overflow;
   }
 }

@@ -4,6 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.data.common.LongDouble;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
@@ -33,52 +34,37 @@ final class IncrexOptions {
 
   static IncrexOptions parse(Arguments args, Keyspace keyspace) {
     IncrexOptions options = new IncrexOptions(args, keyspace);
-    for (int i = 2; i < args.count(); i++) {
-      if (i + 1 < args.count() && options.tryReadWithOperand(i)) {
-        i++;
-      } else {
-        options.requireFlag(i);
-      }
+    for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+      options.take(words);
     }
     return options;
   }
 
-  private boolean tryReadWithOperand(int i) {
-    if (args.is(i, "byint") && !hasIncrement) {
+  private void take(OptionCursor words) {
+    if (!hasIncrement && words.tryTake("byint", 1)) {
       hasIncrement = true;
-      increment =
-          Numbers.requireLong(args, i + 1, "ERR Increment is not an integer or out of range");
-    } else if (args.is(i, "byfloat") && !hasIncrement) {
+      increment = words.takeLong("ERR Increment is not an integer or out of range");
+    } else if (!hasIncrement && words.tryTake("byfloat", 1)) {
       hasIncrement = true;
       floatIncrement =
-          LongDouble.parse(args.bytes(i + 1), keyspace, "ERR Increment is not a valid float");
-      if (!floatIncrement.isFinite()) {
-        throw new CommandException("ERR BYFLOAT increment cannot be Infinity");
-      }
-    } else if (args.is(i, "lbound") && lowerBound == 0) {
-      lowerBound = i + 1;
-    } else if (args.is(i, "ubound") && upperBound == 0) {
-      upperBound = i + 1;
-    } else if ((isInSeconds(i) || args.is(i, "px") || args.is(i, "pxat"))
-        && expiration == 0
-        && !persists) {
-      expiration = i + 1;
-    } else {
-      return false;
-    }
-    return true;
-  }
-
-  private boolean isInSeconds(int unit) {
-    return args.is(unit, "ex") || args.is(unit, "exat");
-  }
-
-  private void requireFlag(int i) {
-    if (args.is(i, "saturate") && !saturates) {
+          LongDouble.parse(words.takeBytes(), keyspace, "ERR Increment is not a valid float");
+      Errors.require(floatIncrement.isFinite(), "ERR BYFLOAT increment cannot be Infinity");
+    } else if (lowerBound == 0 && words.tryTake("lbound", 1)) {
+      lowerBound = words.take();
+    } else if (upperBound == 0 && words.tryTake("ubound", 1)) {
+      upperBound = words.take();
+    } else if (expiration == 0
+        && !persists
+        && (words.tryTake("ex", 1)
+            || words.tryTake("px", 1)
+            || words.tryTake("exat", 1)
+            || words.tryTake("pxat", 1))) {
+      expiration = words.take();
+    } else if (!saturates && words.tryTake("saturate")) {
       saturates = true;
-    } else if (args.is(i, "persist") && !persists && expiration == 0 && !onlyIfNoExpiry) {
+    } else if (!persists && expiration == 0 && !onlyIfNoExpiry && words.tryTake("persist")) {
       persists = true;
-    } else if (args.is(i, "enx") && !onlyIfNoExpiry && !persists) {
+    } else if (!onlyIfNoExpiry && !persists && words.tryTake("enx")) {
       onlyIfNoExpiry = true;
     } else {
       throw Errors.syntax();
@@ -142,8 +128,8 @@ final class IncrexOptions {
       return KeyEntry.NO_EXPIRY;
     }
     int unit = expiration - 1;
+    boolean inSeconds = args.is(unit, "ex") || args.is(unit, "exat");
     boolean isAbsolute = args.is(unit, "exat") || args.is(unit, "pxat");
-    return StringOptions.expiry(
-        args, expiration, isInSeconds(unit), isAbsolute, stampMillis, "increx");
+    return StringOptions.expiry(args, expiration, inSeconds, isAbsolute, stampMillis, "increx");
   }
 }

@@ -7,7 +7,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.DiscardException;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.resp.ReplySink;
@@ -48,15 +48,15 @@ final class LcsCommand {
     boolean wantsMatches = false;
     boolean withLengths = false;
     long minLength = 0;
-    for (int i = 3; i < args.count(); i++) {
-      if (args.is(i, "idx")) {
+    for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
+      if (words.tryTake("idx")) {
         wantsMatches = true;
-      } else if (args.is(i, "len")) {
+      } else if (words.tryTake("len")) {
         wantsLength = true;
-      } else if (args.is(i, "withmatchlen")) {
+      } else if (words.tryTake("withmatchlen")) {
         withLengths = true;
-      } else if (args.is(i, "minmatchlen") && i + 1 < args.count()) {
-        minLength = Numbers.requireLong(args, ++i);
+      } else if (words.tryTake("minmatchlen", 1)) {
+        minLength = words.takeLong();
       } else {
         throw Errors.syntax();
       }

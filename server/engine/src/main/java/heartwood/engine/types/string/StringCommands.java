@@ -137,7 +137,7 @@ final class StringCommands {
     if (entry.type() != StringType.STRING) {
       throw new CommandException("ERR Key should be of string type if conditions are specified");
     }
-    StringCondition condition = StringCondition.named(args, 2);
+    StringCondition condition = args.constant(2, StringCondition.values());
     if (condition == null) {
       throw new CommandException("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
     }

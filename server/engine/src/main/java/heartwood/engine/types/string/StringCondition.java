@@ -3,8 +3,6 @@ package heartwood.engine.types.string;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import java.util.Arrays;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** A condition of SET and DELEX on the current string. Its operand is the next argument. */
 enum StringCondition {
@@ -13,16 +11,6 @@ enum StringCondition {
   /** The {@link StringDigest} is equal. */
   IFDEQ,
   IFDNE;
-
-  /** The condition that an argument names, or null. */
-  static @Nullable StringCondition named(Arguments args, int argument) {
-    for (StringCondition each : values()) {
-      if (args.is(argument, each.name().toLowerCase(Locale.ROOT))) {
-        return each;
-      }
-    }
-    return null;
-  }
 
   /** A missing key is equal to nothing. */
   boolean isMet(StringValue string, Arguments args, int operand) {

@@ -3,6 +3,7 @@ package heartwood.engine.types.string;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
 import java.util.List;
@@ -39,13 +40,15 @@ final class StringOptions {
    */
   static StringOptions ofSet(Arguments args, boolean mayCompare) {
     StringOptions options = new StringOptions("set", args);
-    for (int i = 3; i < args.count(); i++) {
-      if (args.is(i, "get")) {
+    if (args.count() == 3) {
+      return options; // A plain SET allocates no cursor.
+    }
+    for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
+      if (words.tryTake("get")) {
         options.get = true;
-      } else if (options.isExpiration(i) || (mayCompare && options.isComparison(i))) {
-        i++;
-      } else {
-        options.requireFlag(i);
+      } else if (!options.tryTakeExpiration(words)
+          && !(mayCompare && options.tryTakeCondition(words))) {
+        options.takeFlag(words);
       }
     }
     return options;
@@ -53,60 +56,57 @@ final class StringOptions {
 
   static StringOptions ofMsetex(Arguments args, int from) {
     StringOptions options = new StringOptions("msetex", args);
-    for (int i = from; i < args.count(); i++) {
-      if (options.isExpiration(i)) {
-        i++;
-      } else {
-        options.requireFlag(i);
+    for (OptionCursor words = new OptionCursor(args, from); words.hasNext(); ) {
+      if (!options.tryTakeExpiration(words)) {
+        options.takeFlag(words);
       }
     }
     return options;
   }
 
-  private void requireFlag(int argument) {
-    if (args.is(argument, "nx") && !onlyIfPresent && condition == null) {
+  private void takeFlag(OptionCursor words) {
+    if (!onlyIfPresent && condition == null && words.tryTake("nx")) {
       onlyIfAbsent = true;
-    } else if (args.is(argument, "xx") && !onlyIfAbsent && condition == null) {
+    } else if (!onlyIfAbsent && condition == null && words.tryTake("xx")) {
       onlyIfPresent = true;
-    } else if (args.is(argument, "keepttl") && expireArgument == 0) {
+    } else if (expireArgument == 0 && words.tryTake("keepttl")) {
       keepTtl = true;
     } else {
       throw Errors.syntax();
     }
   }
 
-  private boolean isComparison(int argument) {
-    StringCondition named = StringCondition.named(args, argument);
-    boolean hasOther = onlyIfAbsent || onlyIfPresent || (condition != null && condition != named);
-    if (named == null || hasOther || argument + 1 == args.count()) {
+  private boolean tryTakeCondition(OptionCursor words) {
+    StringCondition named = words.tryTake(StringCondition.values());
+    if (named == null) {
       return false;
     }
+    boolean hasOther = onlyIfAbsent || onlyIfPresent || (condition != null && condition != named);
+    Errors.require(!hasOther, Errors.SYNTAX);
     condition = named;
-    operand = argument + 1;
+    operand = words.take();
     return true;
   }
 
   static StringOptions ofGetex(Arguments args) {
     StringOptions options = new StringOptions("getex", args);
-    for (int i = 2; i < args.count(); i++) {
-      if (args.is(i, "persist") && options.expireArgument == 0) {
+    for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+      if (options.expireArgument == 0 && words.tryTake("persist")) {
         options.persist = true;
-      } else if (options.isExpiration(i)) {
-        i++;
-      } else {
+      } else if (!options.tryTakeExpiration(words)) {
         throw Errors.syntax();
       }
     }
     return options;
   }
 
-  private boolean isExpiration(int argument) {
-    if (keepTtl || persist || argument + 1 == args.count()) {
+  private boolean tryTakeExpiration(OptionCursor words) {
+    if (keepTtl || persist) {
       return false;
     }
     for (String unit : UNITS) {
-      if (args.is(argument, unit) && (expireArgument == 0 || unit.equals(expireUnit))) {
-        expireArgument = argument + 1;
+      if ((expireArgument == 0 || unit.equals(expireUnit)) && words.tryTake(unit, 1)) {
+        expireArgument = words.take();
         expireUnit = unit;
         return true;
       }

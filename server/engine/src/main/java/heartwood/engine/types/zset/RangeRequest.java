@@ -3,7 +3,7 @@ package heartwood.engine.types.zset;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -46,17 +46,17 @@ record RangeRequest(
     long offset = 0;
     long count = -1;
     boolean withScores = false;
-    for (int i = first + 2; i < args.count(); i++) {
-      if (args.is(i, "withscores") && !isStored) {
+    for (OptionCursor words = new OptionCursor(args, first + 2); words.hasNext(); ) {
+      if (!isStored && words.tryTake("withscores")) {
         withScores = true;
-      } else if (args.is(i, "limit") && i + 2 < args.count()) {
-        offset = Numbers.requireLong(args, ++i);
-        count = Numbers.requireLong(args, ++i);
-      } else if (args.is(i, "rev") && reverse == null) {
+      } else if (words.tryTake("limit", 2)) {
+        offset = words.takeLong();
+        count = words.takeLong();
+      } else if (reverse == null && words.tryTake("rev")) {
         reverse = true;
-      } else if (args.is(i, "bylex") && kind == null) {
+      } else if (kind == null && words.tryTake("bylex")) {
         kind = Kind.BY_BYTES;
-      } else if (args.is(i, "byscore") && kind == null) {
+      } else if (kind == null && words.tryTake("byscore")) {
         kind = Kind.BY_SCORE;
       } else {
         throw Errors.syntax();

@@ -3,6 +3,7 @@ package heartwood.engine.types.zset;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,25 +34,25 @@ record ScoreUpdate(
     boolean lt = false;
     boolean ch = false;
     boolean incr = false;
-    int i = 2;
-    for (boolean isOption = true; isOption && i < args.count(); i += isOption ? 1 : 0) {
-      if (args.is(i, "nx")) {
+    OptionCursor words = new OptionCursor(args, 2);
+    while (words.hasNext()) {
+      if (words.tryTake("nx")) {
         nx = true;
-      } else if (args.is(i, "xx")) {
+      } else if (words.tryTake("xx")) {
         xx = true;
-      } else if (args.is(i, "gt")) {
+      } else if (words.tryTake("gt")) {
         gt = true;
-      } else if (args.is(i, "lt")) {
+      } else if (words.tryTake("lt")) {
         lt = true;
-      } else if (args.is(i, "ch")) {
+      } else if (words.tryTake("ch")) {
         ch = true;
-      } else if (args.is(i, "incr")) {
+      } else if (words.tryTake("incr")) {
         incr = true;
       } else {
-        isOption = false;
+        break;
       }
     }
-    int elements = args.count() - i;
+    int elements = words.remaining();
     if (elements == 0 || elements % 2 == 1) {
       throw Errors.syntax();
     }
@@ -65,7 +66,7 @@ record ScoreUpdate(
     if (incr && elements > 2) {
       throw new CommandException("ERR INCR option supports a single increment-element pair");
     }
-    return new ScoreUpdate(nx, xx, gt, lt, ch, incr, i);
+    return new ScoreUpdate(nx, xx, gt, lt, ch, incr, words.position());
   }
 
   /**

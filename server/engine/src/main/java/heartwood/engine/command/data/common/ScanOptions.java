@@ -3,7 +3,7 @@ package heartwood.engine.command.data.common;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.engine.keyspace.name.GlobPattern;
@@ -62,18 +62,15 @@ public final class ScanOptions {
   private static ScanOptions parse(
       Arguments args, int from, boolean mayHaveType, @Nullable String withoutValues) {
     ScanOptions options = new ScanOptions();
-    for (int i = from; i < args.count(); i++) {
-      boolean hasNext = i + 1 < args.count();
-      if (args.is(i, "count") && hasNext) {
-        options.count = Numbers.requireLong(args, ++i);
-        if (options.count < 1) {
-          throw Errors.syntax();
-        }
-      } else if (args.is(i, "match") && hasNext) {
-        options.pattern = new GlobPattern(args.bytes(++i));
-      } else if (args.is(i, "type") && hasNext && mayHaveType) {
-        options.type = args.text(++i).toLowerCase(Locale.ROOT);
-      } else if (withoutValues != null && args.is(i, withoutValues)) {
+    for (OptionCursor words = new OptionCursor(args, from); words.hasNext(); ) {
+      if (words.tryTake("count", 1)) {
+        options.count = words.takeLong();
+        Errors.require(options.count >= 1, Errors.SYNTAX);
+      } else if (words.tryTake("match", 1)) {
+        options.pattern = new GlobPattern(words.takeBytes());
+      } else if (mayHaveType && words.tryTake("type", 1)) {
+        options.type = words.takeText().toLowerCase(Locale.ROOT);
+      } else if (withoutValues != null && words.tryTake(withoutValues)) {
         options.noValues = true;
       } else {
         throw Errors.syntax();

@@ -3,6 +3,7 @@ package heartwood.engine.command.data.dump;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.KeyEntry;
 
 /** The options of RESTORE. IDLETIME and FREQ are only checked: no key stores its use. */
@@ -15,17 +16,17 @@ record RestoreOptions(boolean mayReplace, boolean isTtlAbsolute) {
     boolean isTtlAbsolute = false;
     boolean hasIdleTime = false;
     boolean hasFrequency = false;
-    for (int i = 4; i < args.count(); i++) {
-      boolean hasValue = i + 1 < args.count();
-      if (args.is(i, "replace")) {
+    for (OptionCursor words = new OptionCursor(args, 4); words.hasNext(); ) {
+      if (words.tryTake("replace")) {
         mayReplace = true;
-      } else if (args.is(i, "absttl")) {
+      } else if (words.tryTake("absttl")) {
         isTtlAbsolute = true;
-      } else if (args.is(i, "idletime") && hasValue && !hasFrequency) {
-        require(args, ++i, Long.MAX_VALUE, "ERR Invalid IDLETIME value, must be >= 0");
+      } else if (!hasFrequency && words.tryTake("idletime", 1)) {
+        require(args, words.take(), Long.MAX_VALUE, "ERR Invalid IDLETIME value, must be >= 0");
         hasIdleTime = true;
-      } else if (args.is(i, "freq") && hasValue && !hasIdleTime) {
-        require(args, ++i, MAX_FREQUENCY, "ERR Invalid FREQ value, must be >= 0 and <= 255");
+      } else if (!hasIdleTime && words.tryTake("freq", 1)) {
+        require(
+            args, words.take(), MAX_FREQUENCY, "ERR Invalid FREQ value, must be >= 0 and <= 255");
         hasFrequency = true;
       } else {
         throw Errors.syntax();

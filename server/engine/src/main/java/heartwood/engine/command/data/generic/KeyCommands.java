@@ -5,6 +5,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.EarlyRefusal;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
@@ -110,11 +111,11 @@ public final class KeyCommands {
   private static void copy(Arguments args, Keyspace keyspace, ReplySink reply) {
     int database = keyspace.databases().selected();
     boolean mayReplace = false;
-    for (int i = 3; i < args.count(); i++) {
-      if (args.is(i, "replace")) {
+    for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
+      if (words.tryTake("replace")) {
         mayReplace = true;
-      } else if (args.is(i, "db") && i + 1 < args.count()) {
-        database = requireDatabase(keyspace, Numbers.requireInt(args, ++i));
+      } else if (words.tryTake("db", 1)) {
+        database = requireDatabase(keyspace, Numbers.requireInt(args, words.take()));
       } else {
         throw Errors.syntax();
       }

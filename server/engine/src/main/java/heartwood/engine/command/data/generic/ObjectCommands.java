@@ -4,7 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.version.Feature;
@@ -69,15 +69,10 @@ public final class ObjectCommands {
   /** MEMORY USAGE key [SAMPLES n]: an estimate in bytes, from the sizes of some fields. */
   private static void memoryUsage(Arguments args, Keyspace keyspace, ReplySink reply) {
     long samples = DEFAULT_SAMPLES;
-    for (int i = 3; i < args.count(); i++) {
-      if (args.is(i, "samples") && i + 1 < args.count()) {
-        samples = Numbers.requireLong(args, ++i);
-        if (samples < 0) {
-          throw Errors.syntax();
-        }
-      } else {
-        throw Errors.syntax();
-      }
+    for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
+      Errors.require(words.tryTake("samples", 1), Errors.SYNTAX);
+      samples = words.takeLong();
+      Errors.require(samples >= 0, Errors.SYNTAX);
     }
     KeyEntry entry = keyspace.peek(args.bytes(2));
     if (!entry.exists()) {

@@ -7,7 +7,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.RevisionCauses;
 import heartwood.engine.history.FieldHistory;
 import heartwood.engine.history.HistoryEvent;
@@ -100,28 +100,26 @@ public final class HistoryCommand {
       boolean hasNoValues = false;
       boolean hasAuthors = false;
       boolean hasSenders = false;
-      for (int i = 2; i < args.count(); i++) {
-        boolean hasNext = i + 1 < args.count();
-        if (args.is(i, "field") && hasNext && path == null) {
-          field = args.bytes(++i);
-        } else if (args.is(i, "path")
-            && hasNext
-            && field == null
-            && keyspace.has(Feature.PATH_HISTORY)) {
-          path = args.bytes(++i);
-        } else if (args.is(i, "from") && hasNext) {
-          from = moments.findFirst(args, ++i);
-        } else if (args.is(i, "to") && hasNext) {
-          to = moments.find(args, ++i).revision();
-        } else if (args.is(i, "count") && hasNext) {
-          count = (int) requireCount(args, ++i, MAX_COUNT);
-        } else if (args.is(i, "rev")) {
+      for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {
+        if (path == null && words.tryTake("field", 1)) {
+          field = words.takeBytes();
+        } else if (field == null
+            && keyspace.has(Feature.PATH_HISTORY)
+            && words.tryTake("path", 1)) {
+          path = words.takeBytes();
+        } else if (words.tryTake("from", 1)) {
+          from = moments.findFirst(args, words.take());
+        } else if (words.tryTake("to", 1)) {
+          to = moments.find(args, words.take()).revision();
+        } else if (words.tryTake("count", 1)) {
+          count = (int) takeCount(words, MAX_COUNT);
+        } else if (words.tryTake("rev")) {
           isOldestFirst = true;
-        } else if (args.is(i, "novalues")) {
+        } else if (words.tryTake("novalues")) {
           hasNoValues = true;
-        } else if (args.is(i, "withauthor") && keyspace.has(Feature.AUTHORS)) {
+        } else if (keyspace.has(Feature.AUTHORS) && words.tryTake("withauthor")) {
           hasAuthors = true;
-        } else if (args.is(i, "withconnection") && keyspace.has(Feature.SENDERS)) {
+        } else if (keyspace.has(Feature.SENDERS) && words.tryTake("withconnection")) {
           hasSenders = true;
         } else {
           throw Errors.syntax();
@@ -133,8 +131,8 @@ public final class HistoryCommand {
     }
   }
 
-  static long requireCount(Arguments args, int argument, long max) {
-    long count = Numbers.requireLong(args, argument);
+  static long takeCount(OptionCursor words, long max) {
+    long count = words.takeLong();
     if (count < 1 || count > max) {
       throw new CommandException("ERR COUNT must be between 1 and " + max);
     }

@@ -4,6 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.RevisionCauses;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.history.HistoryPurge;
@@ -108,11 +109,11 @@ public final class PurgeCommand {
       isWanted =
           key -> pattern.matches(key, keyspace.budget()) && keyspace.rights().mayRead(args, key);
       count = defaultCount;
-      for (int i = 3; i < args.count(); i += 2) {
-        if (i + 1 < args.count() && args.is(i, "cursor")) {
-          cursor = cursorIn(args, i + 1, minCursorBytes, maxCursorBytes);
-        } else if (i + 1 < args.count() && args.is(i, "count")) {
-          count = HistoryCommand.requireCount(args, i + 1, MAX_COUNT);
+      for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
+        if (words.tryTake("cursor", 1)) {
+          cursor = cursorIn(args, words.take(), minCursorBytes, maxCursorBytes);
+        } else if (words.tryTake("count", 1)) {
+          count = HistoryCommand.takeCount(words, MAX_COUNT);
         } else {
           throw Errors.syntax();
         }

@@ -6,6 +6,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.RedisText;
 import heartwood.engine.command.SlicedRewind;
 import heartwood.engine.command.Timeline;
@@ -161,8 +162,10 @@ public final class RewindCommand {
             word ->
                 isSliced && keyspace.has(Feature.MERGING_REWIND) && options.isOption(args, word),
             options.rules.selectsParts());
-    for (int i = end + 1; i < args.count(); i++) {
-      i = options.startsAt(args, i) ? options.take(args, i) : i;
+    for (OptionCursor words = new OptionCursor(args, end + 1); words.hasNext(); ) {
+      if (!options.tryTake(words)) {
+        words.take(); // DRYRUN
+      }
     }
     if (!options.keys().isEmpty()) {
       throw new CommandException("ERR KEY needs MATCH or DB");

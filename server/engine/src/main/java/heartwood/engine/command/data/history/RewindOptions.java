@@ -6,6 +6,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.history.rewind.RewindJob;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.version.Feature;
@@ -39,38 +40,31 @@ final class RewindOptions {
     moment = Moment.parse(args.text(time));
     page.count = TimelineCommands.MAX_COUNT;
     boolean canMerge = isSliced && keyspace.has(Feature.MERGING_REWIND);
-    for (int i = time + 1; i < args.count(); i++) {
-      boolean hasNext = i + 1 < args.count();
-      if (args.is(i, "dryrun")) {
+    for (OptionCursor words = new OptionCursor(args, time + 1); words.hasNext(); ) {
+      if (words.tryTake("dryrun")) {
         isDryRun = true;
-      } else if (args.is(i, "confirm") && hasNext) {
-        confirmed = revision(args.text(++i));
-      } else if (isSliced && args.is(i, "until") && hasNext) {
-        until = Moment.parse(args.text(++i));
-      } else if (isSliced && args.is(i, "withkeys")) {
+      } else if (words.tryTake("confirm", 1)) {
+        confirmed = revision(words.takeText());
+      } else if (isSliced && words.tryTake("until", 1)) {
+        until = Moment.parse(words.takeText());
+      } else if (isSliced && words.tryTake("withkeys")) {
         listsKeys = true;
-      } else if (isSliced && keyspace.has(Feature.MISSING_KEYS) && args.is(i, "withmissing")) {
+      } else if (isSliced && keyspace.has(Feature.MISSING_KEYS) && words.tryTake("withmissing")) {
         listsKeys = true;
         listsMissing = true;
-      } else if (isSliced && undo.rules.findsCauses() && args.is(i, "withcauses")) {
+      } else if (isSliced && undo.rules.findsCauses() && words.tryTake("withcauses")) {
         listsCauses = true;
-      } else if (isSliced && keyspace.has(Feature.UNDO_HOLDS) && args.is(i, "space") && hasNext) {
-        earlierBytes = Numbers.requireLong(args, ++i);
-        if (earlierBytes < 0 || earlierBytes > MAX_SPACE_BYTES) {
-          throw new CommandException(Errors.OUT_OF_RANGE);
-        }
-      } else if (isSliced && args.is(i, "onlyrewound")) {
+      } else if (isSliced && keyspace.has(Feature.UNDO_HOLDS) && words.tryTake("space", 1)) {
+        earlierBytes =
+            Numbers.requireRange(words.takeLong(), 0, MAX_SPACE_BYTES, Errors.OUT_OF_RANGE);
+      } else if (isSliced && words.tryTake("onlyrewound")) {
         isOnlyRewound = true;
-      } else if (canMerge && args.is(i, "exclude") && hasNext) {
-        page.exclude(args.bytes(++i));
-      } else if (canMerge && undo.startsAt(args, i)) {
+      } else if (canMerge && words.tryTake("exclude", 1)) {
+        page.exclude(words.takeBytes());
+      } else if (canMerge && undo.tryTake(words)) {
         listsKeys = true;
-        i = undo.take(args, i);
       } else {
-        i = page.take(args, i);
-        if (i == 0) {
-          throw Errors.syntax();
-        }
+        page.takeCursorOrCount(words);
       }
     }
     if (listsCauses && undo.isEmpty()) {

@@ -8,6 +8,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.RedisText;
 import heartwood.engine.command.ReplyParts;
 import heartwood.engine.command.RevisionCauses;
@@ -40,12 +41,12 @@ public final class ShowCommand {
       String cursor = DiffCursor.NONE;
       byte[] key = null;
       boolean hasSender = false;
-      for (int i = 3; i < args.count(); i++) {
-        if (i + 1 < args.count() && args.is(i, "cursor")) {
-          cursor = args.text(++i);
-        } else if (i + 1 < args.count() && args.is(i, "key")) {
-          key = args.bytes(++i);
-        } else if (args.is(i, "withconnection") && keyspace.has(Feature.SENDERS)) {
+      for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
+        if (words.tryTake("cursor", 1)) {
+          cursor = words.takeText();
+        } else if (words.tryTake("key", 1)) {
+          key = words.takeBytes();
+        } else if (keyspace.has(Feature.SENDERS) && words.tryTake("withconnection")) {
           hasSender = true;
         } else {
           throw Errors.syntax();

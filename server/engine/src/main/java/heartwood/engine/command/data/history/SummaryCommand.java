@@ -7,6 +7,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.summary.ChangeSource;
@@ -20,7 +21,6 @@ import heartwood.engine.history.summary.UndoPreview;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.Rights;
-import heartwood.engine.keyspace.name.GlobPattern;
 import heartwood.resp.ReplySink;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -126,29 +126,22 @@ final class SummaryCommand {
   }
 
   private void parse() {
-    for (int i = 4; i < args.count(); i++) {
-      boolean hasValue = i + 1 < args.count();
-      if (options.startsAt(args, i)) {
-        i = options.take(args, i);
-      } else if (hasValue && args.is(i, "match")) {
-        keys.pattern = new GlobPattern(args.bytes(++i));
-      } else if (hasValue && args.is(i, "exclude")) {
-        keys.exclude(args.bytes(++i));
-      } else if (hasValue && args.is(i, "cursor")) {
-        cursor = args.is(++i, "0") ? null : args.bytes(i);
-      } else if (hasValue && args.is(i, "count")) {
-        count = HistoryCommand.requireCount(args, ++i, MAX_COUNT);
-      } else if (args.is(i, "alldbs")) {
+    for (OptionCursor words = new OptionCursor(args, 4); words.hasNext(); ) {
+      if (words.tryTake("cursor", 1)) {
+        cursor = words.tryTake("0") ? null : words.takeBytes();
+      } else if (words.tryTake("count", 1)) {
+        count = HistoryCommand.takeCount(words, MAX_COUNT);
+      } else if (words.tryTake("alldbs")) {
         hasAllDatabases = true;
-      } else if (args.is(i, "onlyrewound")) {
+      } else if (words.tryTake("onlyrewound")) {
         isOnlyRewound = true;
-      } else if (args.is(i, "preview")) {
+      } else if (words.tryTake("preview")) {
         isPreview = true;
-      } else if (args.is(i, "list")) {
+      } else if (words.tryTake("list")) {
         isList = true;
-      } else if (args.is(i, "morekeys")) {
+      } else if (words.tryTake("morekeys")) {
         hasMoreKeys = true;
-      } else {
+      } else if (!options.tryTake(words) && !keys.tryTakePattern(words)) {
         throw Errors.syntax();
       }
     }

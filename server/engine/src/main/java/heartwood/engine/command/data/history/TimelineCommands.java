@@ -7,6 +7,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.command.data.common.ScanOptions;
 import heartwood.engine.history.KeyDiff;
@@ -129,23 +130,27 @@ public final class TimelineCommands {
                       each.matchesAllWith(prefix) || Arrays.equals(each.bytes(), other.bytes()));
     }
 
-    /**
-     * Reads the option at an argument and returns the position of its last word; 0 if there is no
-     * such option.
-     */
-    int take(Arguments args, int argument) {
-      int next = argument + 1;
-      if (next == args.count()) {
-        return 0;
-      }
-      if (args.is(argument, "cursor")) {
-        cursor = ScanOptions.requireCursor(args, next);
-      } else if (args.is(argument, "count")) {
-        count = HistoryCommand.requireCount(args, next, MAX_COUNT);
+    /** Takes MATCH or EXCLUDE with its pattern, if one of them is next. */
+    boolean tryTakePattern(OptionCursor words) {
+      if (words.tryTake("match", 1)) {
+        pattern = new GlobPattern(words.takeBytes());
+      } else if (words.tryTake("exclude", 1)) {
+        exclude(words.takeBytes());
       } else {
-        return 0;
+        return false;
       }
-      return next;
+      return true;
+    }
+
+    /** Takes CURSOR or COUNT with its value. Any other argument is a syntax error. */
+    void takeCursorOrCount(OptionCursor words) {
+      if (words.tryTake("cursor", 1)) {
+        cursor = ScanOptions.requireCursor(words.args(), words.take());
+      } else if (words.tryTake("count", 1)) {
+        count = HistoryCommand.takeCount(words, MAX_COUNT);
+      } else {
+        throw Errors.syntax();
+      }
     }
   }
 
@@ -156,17 +161,13 @@ public final class TimelineCommands {
    */
   private static void diff(Arguments args, Keyspace keyspace, ReplySink reply) {
     PageOptions options = new PageOptions();
-    for (int i = 4; i < args.count(); i++) {
-      boolean hasNext = i + 1 < args.count();
-      if (args.is(i, "match") && hasNext) {
-        options.pattern = new GlobPattern(args.bytes(++i));
-      } else if (args.is(i, "type") && hasNext) {
-        options.type = args.text(++i).toLowerCase(Locale.ROOT);
+    for (OptionCursor words = new OptionCursor(args, 4); words.hasNext(); ) {
+      if (words.tryTake("match", 1)) {
+        options.pattern = new GlobPattern(words.takeBytes());
+      } else if (words.tryTake("type", 1)) {
+        options.type = words.takeText().toLowerCase(Locale.ROOT);
       } else {
-        i = options.take(args, i);
-        if (i == 0) {
-          throw Errors.syntax();
-        }
+        options.takeCursorOrCount(words);
       }
     }
     Moments moments = new Moments(keyspace);

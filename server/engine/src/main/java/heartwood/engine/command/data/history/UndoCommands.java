@@ -5,7 +5,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.RevisionCauses;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.history.KeyAuthors;
@@ -28,7 +28,6 @@ import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.Rights;
 import heartwood.engine.keyspace.author.Author;
 import heartwood.engine.keyspace.author.SenderText;
-import heartwood.engine.keyspace.name.GlobPattern;
 import heartwood.engine.version.Feature;
 import heartwood.resp.ReplySink;
 import heartwood.storage.Sender;
@@ -37,13 +36,11 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The reads that prepare a REWIND: who wrote in an interval, and which conflicts a key has. */
@@ -97,22 +94,14 @@ final class UndoCommands {
       ReplySink reply) {
     TimelineCommands.PageOptions page = new TimelineCommands.PageOptions();
     UndoOptions options = new UndoOptions(keyspace, table);
-    boolean isSummary = options.rules.selectsSenders() && args.count() > 4 && args.is(4, "summary");
+    OptionCursor words = new OptionCursor(args, 4);
+    boolean isSummary = options.rules.selectsSenders() && words.tryTake("summary");
     boolean hasAllDatabases = false;
-    for (int i = isSummary ? 5 : 4; i < args.count(); i++) {
-      if (isSummary && args.is(i, "alldbs")) {
+    while (words.hasNext()) {
+      if (isSummary && words.tryTake("alldbs")) {
         hasAllDatabases = true;
-      } else if (isSummary && options.startsAt(args, i)) {
-        i = options.take(args, i);
-      } else if (args.is(i, "match") && i + 1 < args.count()) {
-        page.pattern = new GlobPattern(args.bytes(++i));
-      } else if (args.is(i, "exclude") && i + 1 < args.count()) {
-        page.exclude(args.bytes(++i));
-      } else {
-        i = page.take(args, i);
-        if (i == 0) {
-          throw Errors.syntax();
-        }
+      } else if (!(isSummary && options.tryTake(words)) && !page.tryTakePattern(words)) {
+        page.takeCursorOrCount(words);
       }
     }
     Interval interval = Interval.at(args, 2, keyspace, page.cursor);
@@ -240,7 +229,7 @@ final class UndoCommands {
     TimelineCommands.PageOptions keys = new TimelineCommands.PageOptions();
     byte[] cursor = {};
     long count = TimelineCommands.DEFAULT_COUNT;
-    for (int i = 5; i < args.count(); i++) {
+    for (OptionCursor words = new OptionCursor(args, 5); words.hasNext(); ) {
       // In a transaction that writes, all nodes run this, so older ones must know the option.
       boolean knowsAll = keyspace.has(Feature.WRITE_MARKS) || !keyspace.isWriting();
       boolean takesForm =
@@ -250,39 +239,29 @@ final class UndoCommands {
               && !findsObstacle
               && !findsGroups
               && judged == null;
-      if (options.startsAt(args, i)) {
-        i = options.take(args, i);
-      } else if (takesForm && args.is(i, "withsums")) {
+      if (takesForm && words.tryTake("withsums")) {
         form = ConflictPage.Form.WITH_SUMS;
-      } else if (takesForm && options.rules.findsCauses() && args.is(i, "withcauses")) {
+      } else if (takesForm && options.rules.findsCauses() && words.tryTake("withcauses")) {
         form = ConflictPage.Form.WITH_CAUSES;
-      } else if (takesForm && args.is(i, "preview")) {
+      } else if (takesForm && words.tryTake("preview")) {
         form = ConflictPage.Form.PREVIEW;
-      } else if (takesForm && args.is(i, "writes")) {
+      } else if (takesForm && words.tryTake("writes")) {
         listsWrites = true;
       } else if (takesForm
-          && args.is(i, "obstacle")
-          && (keyspace.has(Feature.FINISHED_UNDOS) || !keyspace.isWriting())) {
+          && (keyspace.has(Feature.FINISHED_UNDOS) || !keyspace.isWriting())
+          && words.tryTake("obstacle")) {
         findsObstacle = true;
-      } else if (takesForm && args.is(i, "groups") && !keyspace.isWriting()) {
+      } else if (takesForm && !keyspace.isWriting() && words.tryTake("groups")) {
         findsGroups = true; // No budget bounds its search, so it is never logged.
-      } else if (takesForm
-          && args.is(i, "verdict")
-          && i + RESULT_WORDS < args.count()
-          && !keyspace.isWriting()) {
-        judged = parseResult(args, i + 1);
-        i += RESULT_WORDS;
-      } else if (knowsAll && args.is(i, "match") && i + 1 < args.count()) {
-        keys.pattern = new GlobPattern(args.bytes(++i));
-      } else if (knowsAll && args.is(i, "exclude") && i + 1 < args.count()) {
-        keys.exclude(args.bytes(++i));
-      } else if (args.is(i, "onlyrewound")) {
+      } else if (takesForm && !keyspace.isWriting() && words.tryTake("verdict", RESULT_WORDS)) {
+        judged = takeResult(words);
+      } else if (words.tryTake("onlyrewound")) {
         isOnlyRewound = true;
-      } else if (args.is(i, "cursor") && i + 1 < args.count()) {
-        cursor = parseCursor(args.text(++i));
-      } else if (args.is(i, "count") && i + 1 < args.count()) {
-        count = HistoryCommand.requireCount(args, ++i, MAX_CONFLICTS);
-      } else {
+      } else if (words.tryTake("cursor", 1)) {
+        cursor = parseCursor(words.takeText());
+      } else if (words.tryTake("count", 1)) {
+        count = HistoryCommand.takeCount(words, MAX_CONFLICTS);
+      } else if (!options.tryTake(words) && !(knowsAll && keys.tryTakePattern(words))) {
         throw Errors.syntax();
       }
     }
@@ -332,23 +311,22 @@ final class UndoCommands {
     }
   }
 
-  private static KeyJudge.Result parseResult(Arguments args, int first) {
+  private static KeyJudge.Result takeResult(OptionCursor words) {
     return new KeyJudge.Result(
-        parseWord(Outcome.values(), args, first),
-        args.text(first + 1),
-        Numbers.requireLong(args, first + 2),
-        Numbers.requireLong(args, first + 3),
-        parseWord(Cause.values(), args, first + 4));
+        takeConstant(words, Outcome.values()),
+        words.takeText(),
+        words.takeLong(),
+        words.takeLong(),
+        takeConstant(words, Cause.values()));
   }
 
-  private static <T extends Enum<T>> T parseWord(T[] words, Arguments args, int argument) {
-    return Stream.of(words)
-        .filter(each -> args.is(argument, each.name().toLowerCase(Locale.ROOT)))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new CommandException(
-                    "ERR VERDICT takes a key's result, type, conflicts, loss and cause, as REWIND replies them"));
+  private static <T extends Enum<T>> T takeConstant(OptionCursor words, T[] constants) {
+    T constant = words.tryTake(constants);
+    if (constant == null) {
+      throw new CommandException(
+          "ERR VERDICT takes a key's result, type, conflicts, loss and cause, as REWIND replies them");
+    }
+    return constant;
   }
 
   private static void beginOnlyPage(ReplySink reply) {

@@ -3,6 +3,8 @@ package heartwood.engine.command.data.history;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.SlicedRewind;
 import heartwood.engine.history.rewind.ListedKeys;
 import heartwood.engine.history.rewind.OnExpired;
@@ -14,7 +16,6 @@ import heartwood.engine.history.rewind.WriteSelector;
 import heartwood.engine.keyspace.Keyspace;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -54,21 +55,22 @@ final class UndoOptions {
         && (rules.selectsParts() || !SlicedRewind.isPartOption(args, argument));
   }
 
-  /** Whether one of these options begins at an argument. */
-  boolean startsAt(Arguments args, int argument) {
-    return (rules.selectsParts() && SlicedRewind.isFlag(args, argument))
-        || (argument + 1 < args.count() && isOption(args, argument));
+  /** Takes the next option with its value, if it is one of these. */
+  boolean tryTake(OptionCursor words) {
+    if (rules.selectsParts() && words.tryTake("requeue")) {
+      requeues = true;
+    } else if (rules.selectsParts() && words.tryTake("onlydeleted")) {
+      isOnlyDeleted = true;
+    } else if (words.remaining() > 1 && isOption(words.args(), words.position())) {
+      take(words.args(), words.take(2));
+    } else {
+      return false;
+    }
+    return true;
   }
 
-  /**
-   * Reads the option that {@link #startsAt} an argument, and returns the position of its last word.
-   */
-  int take(Arguments args, int argument) {
-    if (SlicedRewind.isFlag(args, argument)) {
-      requeues |= args.is(argument, "requeue");
-      isOnlyDeleted |= args.is(argument, "onlydeleted");
-      return argument;
-    }
+  /** Reads the option at a position. Its value is the next argument. */
+  private void take(Arguments args, int argument) {
     if (args.is(argument, "key")) {
       takeKey(args.bytes(argument + 1));
     } else if (SlicedRewind.isPartOption(args, argument)) {
@@ -86,7 +88,6 @@ final class UndoOptions {
     } else {
       throw new CommandException("ERR ONCONFLICT, BY and CLIENT may each be given only once");
     }
-    return argument + 1;
   }
 
   private void takeKey(byte[] key) {
@@ -99,13 +100,8 @@ final class UndoOptions {
     if (onExpired != null) {
       throw new CommandException("ERR ONEXPIRED may be given only once");
     }
-    for (OnExpired each : OnExpired.values()) {
-      if (args.is(argument, each.toString())) {
-        onExpired = each;
-        return;
-      }
-    }
-    throw new CommandException("ERR ONEXPIRED must be KEEP, DELETE or RENEW");
+    onExpired = args.constant(argument, OnExpired.values());
+    Errors.require(onExpired != null, "ERR ONEXPIRED must be KEEP, DELETE or RENEW");
   }
 
   private static String text(Arguments args, int argument) {
@@ -116,11 +112,9 @@ final class UndoOptions {
   }
 
   private UndoScope.Policy policy(Arguments args, int argument) {
-    for (UndoScope.Policy each : UndoScope.Policy.values()) {
-      boolean isKnown = each != UndoScope.Policy.SUBTRACT || rules.findsCauses();
-      if (isKnown && args.is(argument, each.name().toLowerCase(Locale.ROOT))) {
-        return each;
-      }
+    UndoScope.Policy named = args.constant(argument, UndoScope.Policy.values());
+    if (named != null && (named != UndoScope.Policy.SUBTRACT || rules.findsCauses())) {
+      return named;
     }
     throw new CommandException(
         "ERR ONCONFLICT must be KEEP, RESTORE"

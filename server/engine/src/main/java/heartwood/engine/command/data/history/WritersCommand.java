@@ -9,7 +9,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.RedisText;
 import heartwood.engine.command.RevisionCauses;
 import heartwood.engine.command.Timeline;
@@ -71,20 +71,19 @@ final class WritersCommand {
     long rowCount = DEFAULT_COUNT;
     long maxChanges = DEFAULT_LIMIT;
     boolean isOnlyDeletions = false;
-    for (int i = 4; i < args.count(); i += 2) {
-      boolean hasValue = i + 1 < args.count();
-      if (!hasOptions && (args.is(i, "withoptions") || args.is(i, "deletions"))) {
+    for (OptionCursor words = new OptionCursor(args, 4); words.hasNext(); ) {
+      if (!hasOptions && words.tryTake("withoptions")) {
         hasOptions = true;
-        isOnlyDeletions = args.is(i--, "deletions");
-      } else if (hasValue && args.is(i, "match")) {
-        match = new GlobPattern(args.bytes(i + 1));
-      } else if (hasValue && args.is(i, "count")) {
-        rowCount = HistoryCommand.requireCount(args, i + 1, WriterSearch.MAX_ROWS);
-      } else if (hasValue && args.is(i, "limit")) {
-        maxChanges = Numbers.requireLong(args, i + 1);
-        if (maxChanges < 1) {
-          throw new CommandException("ERR LIMIT must be positive");
-        }
+      } else if (!hasOptions && words.tryTake("deletions")) {
+        hasOptions = true;
+        isOnlyDeletions = true;
+      } else if (words.tryTake("match", 1)) {
+        match = new GlobPattern(words.takeBytes());
+      } else if (words.tryTake("count", 1)) {
+        rowCount = HistoryCommand.takeCount(words, WriterSearch.MAX_ROWS);
+      } else if (words.tryTake("limit", 1)) {
+        maxChanges = words.takeLong();
+        Errors.require(maxChanges >= 1, "ERR LIMIT must be positive");
       } else {
         throw Errors.syntax();
       }

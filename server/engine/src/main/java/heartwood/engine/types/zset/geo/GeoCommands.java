@@ -4,6 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.data.common.GeoPoint;
 import heartwood.engine.command.data.common.LongDouble;
 import heartwood.engine.keyspace.Keyspace;
@@ -48,15 +49,20 @@ public final class GeoCommands {
    * GEOADD key [NX | XX] [CH] longitude latitude member [...]: ZADD with places instead of scores.
    */
   private static void geoadd(Arguments args, Keyspace keyspace, ReplySink reply) {
-    int first = 2;
+    OptionCursor words = new OptionCursor(args, 2);
     boolean isNx = false;
     boolean isXx = false;
-    while (first < args.count() && (args.is(first, "ch") || isCondition(args, first))) {
-      isNx |= args.is(first, "nx");
-      isXx |= args.is(first, "xx");
-      first++;
+    while (words.hasNext()) {
+      if (words.tryTake("nx")) {
+        isNx = true;
+      } else if (words.tryTake("xx")) {
+        isXx = true;
+      } else if (!words.tryTake("ch")) {
+        break;
+      }
     }
-    if ((args.count() - first) % 3 != 0 || (isNx && isXx)) {
+    int first = words.position();
+    if (words.remaining() % 3 != 0 || (isNx && isXx)) {
       throw Errors.syntax();
     }
     List<byte[]> zadd = new ArrayList<>();
@@ -69,10 +75,6 @@ public final class GeoCommands {
       zadd.add(args.bytes(i + 2));
     }
     SortedSetCommands.zadd(Arguments.of(zadd.toArray(new byte[0][])), keyspace, reply);
-  }
-
-  private static boolean isCondition(Arguments args, int argument) {
-    return args.is(argument, "nx") || args.is(argument, "xx");
   }
 
   /** GEODIST key member1 member2 [M | KM | FT | MI]: replies with the distance, or null. */

@@ -3,7 +3,7 @@ package heartwood.engine.types.zset.geo;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
-import heartwood.engine.command.Numbers;
+import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.data.common.FoundBytes;
 import heartwood.engine.command.data.common.GeoPoint;
 import heartwood.engine.keyspace.Keyspace;
@@ -82,9 +82,8 @@ final class GeoRequest {
   static GeoRequest parse(
       Arguments args, Keyspace keyspace, SortedSetValue set, Form form, boolean mayStore) {
     GeoRequest request = new GeoRequest(args, keyspace, set, form, mayStore);
-    int i = request.parseBeginning();
-    while (i < args.count()) {
-      i += 1 + request.parseOption(i, args.count() - i - 1);
+    for (OptionCursor words = new OptionCursor(args, request.parseBeginning()); words.hasNext(); ) {
+      request.takeOption(words);
     }
     request.requireConsistent();
     return request;
@@ -112,72 +111,54 @@ final class GeoRequest {
     }
   }
 
-  /** Reads an option and returns the number of arguments that it has. */
-  private int parseOption(int i, int left) {
-    if (args.is(i, "withdist")) {
+  private void takeOption(OptionCursor words) {
+    if (words.tryTake("withdist")) {
       withDistance = true;
-    } else if (args.is(i, "withhash")) {
+    } else if (words.tryTake("withhash")) {
       withHash = true;
-    } else if (args.is(i, "withcoord")) {
+    } else if (words.tryTake("withcoord")) {
       withPlace = true;
-    } else if (args.is(i, "any")) {
+    } else if (words.tryTake("any")) {
       isAny = true;
-    } else if (args.is(i, "asc")) {
+    } else if (words.tryTake("asc")) {
       order = Order.NEAREST_FIRST;
-    } else if (args.is(i, "desc")) {
+    } else if (words.tryTake("desc")) {
       order = Order.FARTHEST_FIRST;
-    } else if (args.is(i, "count") && left >= 1) {
-      parseCount(i + 1);
-      return 1;
+    } else if (words.tryTake("count", 1)) {
+      count = words.takeLong();
+      Errors.require(count > 0, "ERR COUNT must be > 0");
+    } else if (form == Form.SEARCH) {
+      takeSearchOption(words);
     } else {
-      return form == Form.SEARCH ? parseSearchOption(i, left) : parseStoreOption(i, left);
-    }
-    return 0;
-  }
-
-  private void parseCount(int argument) {
-    count = Numbers.requireLong(args, argument);
-    if (count <= 0) {
-      throw new CommandException("ERR COUNT must be > 0");
+      storesDistance = words.tryTake("storedist");
+      Errors.require(mayStore && (storesDistance || words.tryTake("store")), Errors.SYNTAX);
+      destination = words.take();
     }
   }
 
-  private int parseStoreOption(int i, int left) {
-    boolean isDistance = args.is(i, "storedist");
-    if (!mayStore || left < 1 || !(isDistance || args.is(i, "store"))) {
-      throw Errors.syntax();
-    }
-    destination = i + 1;
-    storesDistance = isDistance;
-    return 1;
-  }
-
-  private int parseSearchOption(int i, int left) {
-    if (args.is(i, "storedist") && mayStore) {
+  private void takeSearchOption(OptionCursor words) {
+    if (mayStore && words.tryTake("storedist")) {
       storesDistance = true;
-      return 0;
-    } else if (args.is(i, "bypolygon") && left >= 2 && keyspace.has(Feature.REDIS_8_OPTIONS)) {
-      return parsePolygon(i + 1);
+    } else if (keyspace.has(Feature.REDIS_8_OPTIONS) && words.tryTake("bypolygon", 2)) {
+      takePolygon(words);
     } else if (polygon != null) {
       throw Errors.syntax();
-    } else if (args.is(i, "frommember") && left >= 1 && !isFromPlace) {
+    } else if (!isFromPlace && words.tryTake("frommember", 1)) {
       isFromMember = true;
+      int member = words.take();
       if (set.exists()) {
-        parseMember(i + 1);
+        parseMember(member);
       }
-      return 1;
-    } else if (args.is(i, "fromlonlat") && left >= 2 && !isFromMember) {
+    } else if (!isFromMember && words.tryTake("fromlonlat", 2)) {
       isFromPlace = true;
-      centre = GeoArguments.requirePoint(args, i + 1);
-      return 2;
-    } else if (args.is(i, "byradius") && left >= 2 && !isBox) {
-      parseRadius(i + 1);
-      return 2;
-    } else if (args.is(i, "bybox") && left >= 3 && !isCircle) {
-      parseBox(i + 1);
-      return 3;
+      centre = GeoArguments.requirePoint(args, words.take(2));
+    } else if (!isBox && words.tryTake("byradius", 2)) {
+      parseRadius(words.take(2));
+    } else if (!isCircle && words.tryTake("bybox", 3)) {
+      parseBox(words.take(3));
+    } else {
+      throw Errors.syntax();
     }
-    throw Errors.syntax();
   }
 
   private void parseMember(int argument) {
@@ -207,22 +188,21 @@ final class GeoRequest {
     isBox = true;
   }
 
-  /** Reads {@code count longitude latitude ...}, and returns the number of these arguments. */
-  private int parsePolygon(int argument) {
+  /** Takes {@code count longitude latitude ...}. */
+  private void takePolygon(OptionCursor words) {
     if (isFromMember || isFromPlace || isCircle || isBox) {
       throw Errors.syntax();
     }
-    long vertexCount = Numbers.requireLong(args, argument, "ERR invalid number of vertices");
-    if (vertexCount < 3 || vertexCount > (args.count() - argument - 1) / 2) {
+    long vertexCount = words.takeLong("ERR invalid number of vertices");
+    if (vertexCount < 3 || vertexCount > words.remaining() / 2) {
       throw new CommandException("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices");
     }
     new FoundBytes(keyspace).add(vertexCount * VERTEX_BYTES);
     List<GeoPoint> vertices = new ArrayList<>();
     for (int i = 0; i < vertexCount; i++) {
-      vertices.add(GeoArguments.requirePoint(args, argument + 1 + 2 * i));
+      vertices.add(GeoArguments.requirePoint(args, words.take(2)));
     }
     polygon = GeoPolygon.of(vertices);
-    return 1 + 2 * vertices.size();
   }
 
   private void requireConsistent() {
