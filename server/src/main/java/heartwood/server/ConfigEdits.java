@@ -43,7 +43,10 @@ final class ConfigEdits {
 
   private static final String DEFAULT_USER = USER + Login.DEFAULT_NAME;
 
-  /** Precedes the recorded key of a difference that no start has applied. */
+  /**
+   * In the record of the last configuration, the prefix of a setting or user that differs from the
+   * stored value, and that no start has applied.
+   */
   private static final String UNAPPLIED = "unapplied ";
 
   private final NodeCore core;
@@ -52,7 +55,10 @@ final class ConfigEdits {
   private final Logins logins;
   private final ReplicatedKeyspace state;
 
-  /** The default user may be off, or lack the rights. */
+  /**
+   * The entry with the edits. It runs as the rescue user, because the default user may be off, or
+   * lack the rights.
+   */
   private final ConfigEntry entry = new ConfigEntry(User.RESCUE.number());
 
   ConfigEdits(NodeCore core, LastConfiguration file) {
@@ -102,7 +108,11 @@ final class ConfigEdits {
     }
   }
 
-  /** Its settings are first values. They are only recorded, in case a drop-in takes the data. */
+  /**
+   * Applies the edited users of a node that is not a drop-in. Its shared settings are not applied,
+   * because they are only initial values (see {@link FirstValues}). They are still recorded, in
+   * case a drop-in later runs on the same data.
+   */
   private void applyToServer(
       Map<String, List<String>> users, Map<String, String> last, Map<String, String> now)
       throws ConfigException {
@@ -121,7 +131,10 @@ final class ConfigEdits {
     return users;
   }
 
-  /** Returns false if the node has failed. It then stops, and says why. */
+  /**
+   * Waits until the node leads and has applied its log. Returns false if the node has failed; it
+   * then stops, and logs the reason.
+   */
   private boolean awaitLog() {
     core.tickUntil(
         () ->
@@ -158,7 +171,10 @@ final class ConfigEdits {
     file.write(now);
   }
 
-  /** Without a record no line counts as edited, except a cache or a rollback that was never set. */
+  /**
+   * The record to assume if the last start left none. No line counts as edited, except the settings
+   * of the cache and of rollbacks if the state never had them.
+   */
   private Map<String, String> assumedRecord(Map<String, String> now) {
     Map<String, String> assumed = new TreeMap<>(now);
     if (state.cache().status().settings().isUnset()) {
@@ -235,7 +251,7 @@ final class ConfigEdits {
         "To change a value, add its line with the new value, and restart.");
   }
 
-  /** Returns when the entry has failed, or is applied. */
+  /** Proposes the entry, and blocks until it has failed or is applied. */
   private void commit() {
     AtomicLong index = new AtomicLong(Long.MAX_VALUE);
     Proposal proposal =
@@ -249,7 +265,10 @@ final class ConfigEdits {
     NodeCore.await(core.threads.apply(), () -> {});
   }
 
-  /** Returns the differences that a start without a record has found, as long as they last. */
+  /**
+   * Warns of settings and users that differ from the stored ones while no record shows which is
+   * newer, and returns their names. A later start repeats the warning for those that still differ.
+   */
   private List<String> warnOfDifferences(
       Map<String, List<String>> users,
       Map<SharedSetting, String> settings,

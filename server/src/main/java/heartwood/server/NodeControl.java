@@ -49,7 +49,10 @@ public record NodeControl(ServerNode node) {
     return isConnected.get();
   }
 
-  /** The Raft ticks since the node's start. Its timeouts count these, and not the time. */
+  /**
+   * The number of Raft ticks since the node's start. Raft's timeouts are measured in ticks, not by
+   * a clock.
+   */
   public long tickCount() {
     return node.tickCount.get();
   }

@@ -129,13 +129,16 @@ final class NodeCore {
 
   final Outboxes replies;
 
-  /** Threads, state machine and transport report their failures to Raft. */
+  /** Lets the threads, the state machine and the transport report their failures to Raft. */
   private final Relay<RaftNode> toRaft = new Relay<>();
 
-  /** Raft asks for checks of the state. */
+  /** Lets Raft request checks of the state. */
   private final Relay<DiskUpkeep> toDisk = new Relay<>();
 
-  /** Raft reports its events to the engine, and the transport asks it which peers to refuse. */
+  /**
+   * Lets Raft report its events to the engine, and the transport ask the engine which peers to
+   * refuse.
+   */
   private final Relay<CommandEngine> toEngine = new Relay<>();
 
   private final EngineState state;
@@ -153,7 +156,7 @@ final class NodeCore {
 
   /**
    * @param gossip must be connected before {@link #start}
-   * @param side what the node answers to surveys
+   * @param side how the node describes its cluster to a peer that looks for a rival cluster
    * @param onFailure called on the raft loop when the node cannot go on
    */
   NodeCore(
@@ -428,7 +431,10 @@ final class NodeCore {
     return NodeData.isAlone(node.status().configuration(), self.id());
   }
 
-  /** Runs a node alone during its start, until a condition holds on the raft loop. */
+  /**
+   * Ticks a node that is alone during its start, until a condition holds on the raft loop or the
+   * node has failed.
+   */
   void tickUntil(BooleanSupplier condition) {
     AtomicBoolean holds = new AtomicBoolean();
     while (true) {
@@ -467,7 +473,10 @@ final class NodeCore {
     }
   }
 
-  /** The leader must stop delaying its sweeps at once, not at the next regular gossip. */
+  /**
+   * Sends gossip at once when this node gets its first client that listens for expiries, so that
+   * the leader stops delaying its sweeps.
+   */
   private void maybeAnnounceListeners() {
     boolean hasListeners = engine.expiryListeners().areLocal();
     if (hasListeners && !hadExpiryListeners) {
@@ -477,9 +486,9 @@ final class NodeCore {
   }
 
   /**
-   * Ticks the node from now on.
+   * Starts the regular ticks of Raft and of the other parts.
    *
-   * @param ownerTick gets the count of {@link Ticker.Host#tick}
+   * @param ownerTick called after the parts have ticked, with the number of ticks that have passed
    */
   void startTicks(IntConsumer ownerTick, BooleanSupplier ownerNeedsTicks) {
     Ticker started = new Ticker(node, TICK_NANOS, new Ticks(ownerTick, ownerNeedsTicks));
@@ -497,7 +506,10 @@ final class NodeCore {
     isStopping = true;
   }
 
-  /** Follows each tick of Raft. A part that needs the next tick must say so in {@link Ticks}. */
+  /**
+   * Ticks the other parts after Raft. A part that needs every tick must say so in {@link
+   * Ticks#idleTicks}.
+   */
   private void tick(int count) {
     node.setSnapshotBytesPerTick(NodeSettings.snapshotBytesPerTick(config.current()));
     node.setDiskHeadroomBytes(disk.space.disk().headroomBytes());
@@ -516,7 +528,10 @@ final class NodeCore {
     priority.tick(count);
   }
 
-  /** A node asks for no leadership while it could not keep up with writes. */
+  /**
+   * The configured priority, or 0 while the disk is low or is being defragmented, because the node
+   * could not keep up with writes then.
+   */
   int leaderPriority() {
     int configured = config.get(Directives.LEADER_PRIORITY);
     return configured == 0 || disk.space.isLow() || disk.defrag.present().isRunning()
@@ -524,7 +539,10 @@ final class NodeCore {
         : configured;
   }
 
-  /** Other voters can repair the log. Without a state, this node does not know the members. */
+  /**
+   * Tells the log whether the other voters form a majority, so that they can repair it. Does
+   * nothing until the state is loaded, because the members may be unknown before that.
+   */
   private void noteWhetherLogIsRepairable() {
     if (engine.state().applied().isAtFloor()) {
       data.log()
@@ -618,7 +636,10 @@ final class NodeCore {
     threads.closeReaders();
   }
 
-  /** Sends only what the peer can take. Called on the raft loop. */
+  /**
+   * Drops the messages that a peer cannot accept: see {@code PeerAdmission}. Called on the raft
+   * loop.
+   */
   private final class AdmittingTransport implements Transport {
     private final Transport links;
 

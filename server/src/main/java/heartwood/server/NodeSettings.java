@@ -43,7 +43,10 @@ final class NodeSettings {
         .build();
   }
 
-  /** 100 ms, or more if the operator expects long stalls of the disk or the leader. */
+  /**
+   * The interval between the watchdog's samples: 100 ms, or more if the operator expects long
+   * stalls of the disk or the leader.
+   */
   static int watchdogSampleTicks(ServerConfig config) {
     int millis =
         Math.max(

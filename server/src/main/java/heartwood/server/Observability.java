@@ -130,7 +130,10 @@ final class Observability {
         core.clock);
   }
 
-  /** Without an admin port, or with one that may admit no user, INFO has all warnings. */
+  /**
+   * The warnings for INFO. They include the status page's urgent warnings if there is no admin
+   * port, or if it serves the dashboard, which may admit no user.
+   */
   private NodeServices.Warnings warnings() {
     List<Warning> all =
         adminPort() == 0 || core.config.get(Directives.DASHBOARD) ? status.urgentWarnings() : null;

@@ -51,7 +51,10 @@ final class RivalWatch {
   private final ExecutorService asker = Daemons.worker("rivals", 5);
   private final AtomicBoolean isAsking = new AtomicBoolean();
 
-  /** From before Raft starts. A cluster without clients still logs entries, such as expiries. */
+  /**
+   * The timestamp of the last entry before Raft starts. A later one would be misleading, because a
+   * cluster without clients still logs entries, such as expiries.
+   */
   private final long lastWriteAtStartMillis;
 
   private volatile boolean isServing;
@@ -126,7 +129,8 @@ final class RivalWatch {
   }
 
   /**
-   * Runs the first rounds, when the peer port listens. Returns whether the client ports are open.
+   * Runs the first rounds, after the peer port has opened. Returns whether the client ports are
+   * open.
    */
   boolean start() {
     try {
@@ -171,7 +175,10 @@ final class RivalWatch {
     return new ProbeTls(core.config.current());
   }
 
-  /** Returns whether a longer round must follow. */
+  /**
+   * Opens the client ports if the answers allow it, and updates the warnings. Returns whether a
+   * round with a longer timeout must follow.
+   */
   private synchronized boolean onAnswers(Map<PeerAddress, Answer> answers) {
     if (isClosed) {
       return false;
@@ -225,7 +232,7 @@ final class RivalWatch {
   }
 
   /**
-   * @param text has a %s for the nodes. Without nodes, the warning ends
+   * @param text has a %s for the nodes. If {@code nodes} is empty, the warning is removed
    */
   private void warnOf(List<PeerAddress> nodes, String name, String text, String remedy) {
     if (nodes.isEmpty()) {
@@ -236,7 +243,7 @@ final class RivalWatch {
     core.data.warnings().put(name, Severity.WARNING, text.replace("%s", names), remedy);
   }
 
-  /** No port opens after this. Probes in flight end by their timeouts. */
+  /** Stops the rounds, so that no port opens afterwards. Probes in flight end by their timeouts. */
   synchronized void close() {
     isClosed = true;
     asker.shutdownNow();

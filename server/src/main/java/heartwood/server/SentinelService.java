@@ -41,7 +41,10 @@ final class SentinelService {
   private final NodeNetwork network;
   private final ClientService service;
 
-  /** The request for a failover that the peers have last got from this node. */
+  /**
+   * The {@link #unwantedMaster} in this node's last gossip about it, so that a change is sent at
+   * once.
+   */
   private @Nullable NamedMaster toldUnwanted;
 
   SentinelService(NodeCore core, ClusterState cluster) {
@@ -138,7 +141,10 @@ final class SentinelService {
     return isolation.needsTicks() || failover.needsTicks();
   }
 
-  /** Without Sentinel ports, clients have nowhere else to go, so they keep their connections. */
+  /**
+   * Disconnects clients of an isolated node, so that they ask a Sentinel for another. Without
+   * Sentinel ports they have nowhere else to go, and keep their connections.
+   */
   private void maybeDisconnect(IsolationDetector.Disconnect which) {
     if (which == IsolationDetector.Disconnect.NONE || !choice.hasSentinels()) {
       return;

@@ -555,7 +555,9 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
-  /** Called on an event loop, which cannot wait for its own end. */
+  /**
+   * Handles SHUTDOWN on a new thread, because the calling event loop cannot wait for its own end.
+   */
   private void onShutdownCommand(String client, Set<String> options) {
     if (!isShutdownRequested.getAndSet(true)) {
       shutdownOptions = options;
@@ -590,7 +592,9 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
-  /** Called on the raft loop, which cannot wait for its own end. */
+  /**
+   * Stops a failed node on a new thread, because the calling raft loop cannot wait for its own end.
+   */
   private void onFailure(Throwable failure) {
     hasFailed = true;
     beforeFailedStop.run();
@@ -599,7 +603,10 @@ public final class ServerNode implements AutoCloseable {
     started.thenRun(stopper::start); // A start in progress would open ports behind the stopper.
   }
 
-  /** The end is always reported. A process that stayed would not be restarted. */
+  /**
+   * Closes the parts, and releases {@link #awaitEnd} even if that fails. Otherwise the process
+   * would not exit, and so would not be restarted.
+   */
   private void closeNow() {
     try {
       closeParts();
@@ -646,7 +653,7 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
-  /** With this checkpoint, the next start has nothing to replay. */
+  /** Writes a last checkpoint if that is possible, so that the next start has nothing to replay. */
   private void maybeWriteFinalCheckpoint() {
     VersionedStore store = core.engine.state().store();
     // A node may apply committed entries before they are in its own log. A checkpoint would wait

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * CommandObserver}. Confined to the apply thread.
  */
 public final class BatchReplies {
-  /** Whether the log lines of this thread have a trace id now. */
+  /** Whether this thread currently adds a trace id to its log lines. */
   private boolean isTracing;
 
   private final Replies replies;
@@ -30,12 +30,12 @@ public final class BatchReplies {
     calls.watchForStalls();
   }
 
-  /** The listener for the keyspace of the apply thread. */
+  /** Records the commands that run on the apply thread, for the statistics and the slow log. */
   public CallRecorder calls() {
     return calls;
   }
 
-  /** A listener for the keyspace of another thread. */
+  /** Creates a recorder like {@link #calls} for another thread. */
   public CallRecorder newRecorder() {
     return new CallRecorder(observer, table);
   }
@@ -172,7 +172,7 @@ public final class BatchReplies {
     replies.end(reply);
   }
 
-  /** For replies that the observer need not hear of. */
+  /** The underlying replies, for those that must not be reported to the observer. */
   public Replies unobserved() {
     return replies;
   }

@@ -25,7 +25,8 @@ public interface Client extends Caller {
   }
 
   /**
-   * Whether the client has closed its sending side. It may have gone, or still read. Any thread.
+   * Whether the client has closed its sending side. It may have disconnected, or may still read
+   * replies. Any thread.
    */
   default boolean isLeaving() {
     return false;
@@ -42,12 +43,16 @@ public interface Client extends Caller {
 
   void lastReadIndex(long index);
 
-  /** Whether the client's reads are no use of a cache key (CLIENT NO-TOUCH). Any thread. */
+  /**
+   * Whether the client's reads must not count as uses of a cache key (CLIENT NO-TOUCH). Any thread.
+   */
   default boolean isNoTouch() {
     return false;
   }
 
-  /** The client's connection and address, as its own node has given them. */
+  /**
+   * The client's connection number and address, as reported by the node to which it is connected.
+   */
   default Sender sender() {
     return Sender.UNKNOWN;
   }

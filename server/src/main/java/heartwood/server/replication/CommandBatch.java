@@ -38,21 +38,24 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class CommandBatch {
-  /** Goes through the log. */
+  /** The kind of an operation that goes through the log. */
   private static final byte WRITE = 0;
 
-  /** Only this node executes it, in order with the other operations. */
+  /** The kind of an operation that only this node executes, in order with the others. */
   private static final byte READ = 1;
 
   /** Where the first write begins in the write bytes. */
   public static final int FIRST_WRITE = EntryFormat.HEADER_BYTES;
 
   /**
-   * The most scripts in a batch or an entry. Each needs a microsecond of the entry's millisecond.
+   * The most scripts in a batch or an entry. Each script sees a TIME of its own, and these must all
+   * lie within the millisecond of the entry's timestamp.
    */
   public static final int MAX_SCRIPTS = 1000;
 
+  /** A limit or a bug has discarded the write's revision. */
   private static final byte UNDONE = 2;
+
   private static final byte RESP3 = 4;
   private static final byte SILENT = 8;
 
@@ -68,12 +71,15 @@ public final class CommandBatch {
   /** A write that may change nothing, and is its client's only unanswered command. */
   private static final byte LONE = (byte) 128;
 
-  /** From this size on, it matters that a command is not copied again. */
+  /** A command of at least this size is large: the batch avoids copying it again. */
   private static final int LARGE_BYTES = 64 << 10;
 
   private byte[] writeBytes = new byte[1024];
   private int writeEnd = FIRST_WRITE;
+
+  /** Whether {@link #writeBytes} has become an entry's payload, and so must not change. */
   private boolean isPayloadTaken;
+
   private int writeCount;
   private int maxScriptCount;
 
@@ -91,10 +97,16 @@ public final class CommandBatch {
   private long begunNanos;
   private long arrivedNanos;
   private Client[] clients = new Client[16];
+
+  /** For each operation, WRITE or READ combined with the flags above. */
   private byte[] kinds = new byte[16];
+
   private CommandSpec[] specs = new CommandSpec[16];
 
-  /** A copy, because the apply thread reads a write from its entry and not from the write bytes. */
+  /**
+   * The database of each operation. A write's header has it too, but the apply thread reads a write
+   * from its entry and not from the write bytes.
+   */
   private int[] databases = new int[16];
 
   /** Where an operation begins: a write in the write bytes, a read in the side bytes. */
@@ -106,6 +118,7 @@ public final class CommandBatch {
    */
   private @Nullable ReadReplyOrder replyOrder;
 
+  /** This batch's number in {@link #replyOrder}. */
   private long turn;
 
   /** The spans of traced writes, by operation; null if there are none. */
@@ -114,7 +127,7 @@ public final class CommandBatch {
   /** The term in which the writes may be executed, or 0 for any term. */
   private long term;
 
-  /** The write of a client for which this batch has one step; null for an ordinary batch. */
+  /** The sliced write of which this batch holds one step; null for an ordinary batch. */
   private @Nullable SlicedWrite sliced;
 
   /** Null unless this batch is a write that has changed nothing: see {@link #answered}. */
@@ -123,10 +136,13 @@ public final class CommandBatch {
   /** The executed writes whose clients had left before their replies; null if there are none. */
   private @Nullable BitSet undelivered;
 
-  /** What the leader expects the operations to cost. Belongs to the raft loop. */
+  /** The steps that the leader expects the operations to cost. Confined to the raft loop. */
   private long estimatedSteps;
 
-  /** What each executed write has cost, unless it is quick; null if there is no such write. */
+  /**
+   * The steps that each executed write has cost, except for quick commands such as SET; null until
+   * there is one.
+   */
   private int @Nullable [] steps;
 
   /** When the oldest operation reached the leader's queue, by the node's clock. Raft loop. */
@@ -146,7 +162,7 @@ public final class CommandBatch {
     estimatedSteps = estimate;
   }
 
-  /** Records what a write has cost. Called on the apply thread. */
+  /** Records the steps that a write has cost. Called on the apply thread. */
   public void onExecuted(int operation, long usedSteps) {
     if (!spec(operation).isQuick()) {
       if (steps == null) {
@@ -156,7 +172,9 @@ public final class CommandBatch {
     }
   }
 
-  /** What an operation has cost; 0 unless it is an executed write that is not quick. */
+  /**
+   * The steps that an executed write has cost; 0 for a quick command, and for any other operation.
+   */
   public int steps(int operation) {
     return steps == null ? 0 : steps[operation];
   }
@@ -176,7 +194,10 @@ public final class CommandBatch {
     turn = order.takeTurn();
   }
 
-  /** Runs the ending when it is the batch's turn. Called once, on the apply thread. */
+  /**
+   * Runs the action that answers this batch, once the earlier batches are answered. Called once, on
+   * the apply thread.
+   */
   public void endInTurn(Runnable ending) {
     ReadReplyOrder joined = replyOrder;
     if (joined == null) {
@@ -255,13 +276,17 @@ public final class CommandBatch {
   }
 
   /**
-   * Whether it must not be copied: it is a step of a sliced write, answered, or one large command.
+   * Whether the batch must not be split or copied: it holds a step of a sliced write, a write whose
+   * reply is known, or one large command.
    */
   public boolean staysWhole() {
     return sliced != null || knownReply != null || (count == 1 && bytes() >= LARGE_BYTES);
   }
 
-  /** Walks over a batch to copy its operations into other batches. It never asks their clients. */
+  /**
+   * Walks over a batch to copy its operations into other batches. It does not call the operations'
+   * clients, which belong to their event loops.
+   */
   public static final class Cursor {
     private final CommandBatch batch;
     private int operation;
@@ -348,7 +373,11 @@ public final class CommandBatch {
     return hasSenders;
   }
 
-  /** The bytes that a large write has left for the names. If they fill these, it is not copied. */
+  /**
+   * The free bytes that a large write has reserved at the end of the write bytes for the entry's
+   * names; otherwise 0. If the names fill them exactly, the array becomes the payload without a
+   * copy.
+   */
   int reservedNameBytes() {
     boolean isReserved = writeEnd >= LARGE_BYTES && writeBytes.length - writeEnd == maxNameBytes;
     return isReserved ? maxNameBytes : 0;
@@ -413,7 +442,7 @@ public final class CommandBatch {
 
   /**
    * Returns a new batch with one write whose reply is known, and which changes nothing. It counts
-   * as a read, so it waits for an entry without being in it.
+   * as a read, so it is answered in order with an entry's commands, but is not logged.
    */
   public CommandBatch answered(int operation, byte[] reply) {
     CommandBatch write = copyOfRange(operation, operation + 1);
@@ -443,7 +472,7 @@ public final class CommandBatch {
     return changed;
   }
 
-  /** The write for which this batch has one step; null for an ordinary batch. */
+  /** The sliced write of which this batch holds one step; null for an ordinary batch. */
   public @Nullable SlicedWrite sliced() {
     return sliced;
   }
@@ -562,7 +591,9 @@ public final class CommandBatch {
     }
   }
 
-  /** An earlier entry that has these bytes as its payload must not change. */
+  /**
+   * Returns the write bytes for a change. Copies them first if they are an earlier entry's payload.
+   */
   private byte[] changeableWriteBytes() {
     if (isPayloadTaken) {
       writeBytes = writeBytes.clone();
@@ -582,7 +613,9 @@ public final class CommandBatch {
     }
   }
 
-  /** A write's trial has ended, and it is to be logged with this cap. */
+  /**
+   * Records that a write's trial run has ended, and sets the cap with which the write is logged.
+   */
   public void onTried(int operation, int cap) {
     kinds[operation] |= TRIED;
     if (steps != null) {
@@ -595,12 +628,15 @@ public final class CommandBatch {
     return (kinds[operation] & TRIED) != 0;
   }
 
-  /** A limit has undone an executed write. Called on the apply thread. */
+  /** Records that a limit or a bug has discarded a write's revision. Called on the apply thread. */
   public void onUndone(int operation) {
     kinds[operation] |= UNDONE;
   }
 
-  /** A write has taken effect, and is about to be answered. Called on the apply thread. */
+  /**
+   * Called on the apply thread before a write is answered, unless it was undone. Records whether
+   * its client has left: see {@link #isUndelivered}.
+   */
   public void onTookEffect(int operation) {
     if (!spec(operation).isQuick() && clients[operation].hasLeft()) {
       if (undelivered == null) {

@@ -55,9 +55,10 @@ public final class ConfigEntry {
   }
 
   /**
-   * Ends the entry.
+   * Finishes the payload, and returns its proposal.
    *
-   * @param onEnd is told on the raft loop whether the entry is known to be committed
+   * @param onEnd called on the raft loop: with true if the entry is committed, and with false if it
+   *     was not executed or its outcome is unknown
    */
   public Proposal seal(int version, long stampMillis, long seed, Consumer<Boolean> onEnd) {
     if (!isEmpty()) {

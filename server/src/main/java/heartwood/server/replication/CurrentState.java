@@ -17,7 +17,7 @@ import heartwood.storage.version.VersionedStore;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The present state, on which commands run. Confined to the apply thread, except {@link #store}.
+ * The current state, on which commands run. Confined to the apply thread, except {@link #store}.
  */
 public final class CurrentState implements ReadableState {
   /**
@@ -86,8 +86,8 @@ public final class CurrentState implements ReadableState {
   }
 
   /**
-   * Loads the users after a command that may have changed them. A change asks for a checkpoint,
-   * because a node without a quorum has only that after a restart.
+   * Loads the users after a command that may have changed them. A change requests a checkpoint,
+   * because a restarted node without a quorum knows only the users in its last checkpoint.
    */
   public void loadUsers() {
     if (users.load(store.read())) {

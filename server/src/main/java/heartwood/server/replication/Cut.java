@@ -8,7 +8,7 @@ import java.util.Set;
  * How a cut of the log has divided one of this node's entries. The cut may be at the entry's end,
  * or in an earlier entry. Immutable.
  *
- * @param unserved the entry's blocked clients that it has not answered
+ * @param unserved the blocked clients that the entry was to retry, and has not answered
  * @param isOverCap whether the first skipped operation has made the cut, by passing its cap
  */
 public record Cut(
@@ -17,7 +17,7 @@ public record Cut(
     List<ScheduledRetry> unserved,
     boolean isOverCap) {
 
-  /** Divides an entry after so many operations of its batches. */
+  /** Divides an entry: the first {@code operationCount} operations of its batches were executed. */
   public static Cut after(
       int operationCount, EntryProposal entry, Set<ScheduledRetry> served, boolean isOverCap) {
     List<CommandBatch> executed = new ArrayList<>();

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits in the order in which they end, so that a tick visits only those that are due. The owner
- * chooses the unit. Confined to one thread.
+ * A queue of deadlines, the earliest first, so that a tick visits only those that are due. The
+ * caller chooses the unit. Confined to one thread.
  */
 public final class Deadlines<T> {
   /** The deadline of a wait without a timeout. */
@@ -26,19 +26,24 @@ public final class Deadlines<T> {
   private final TreeSet<Deadline<T>> deadlines = new TreeSet<>();
   private long addedCount;
 
-  /** When a wait ends, by the monotonic clock. A timeout of 0 means {@link #NEVER}. */
+  /** The deadline of a wait, by the monotonic clock. A timeout of 0 gives {@link #NEVER}. */
   public static long after(long beginNanos, long timeoutMillis) {
     return timeoutMillis == 0 || timeoutMillis > MAX_TIMEOUT_MILLIS
         ? NEVER
         : beginNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
   }
 
-  /** The time from a moment to a deadline: 0 if it has passed, and the maximum for none. */
+  /**
+   * The time from {@code since} to a deadline: 0 if it has passed, and {@code Long.MAX_VALUE} for
+   * {@link #NEVER}.
+   */
   public static long until(long deadline, long since) {
     return deadline == NEVER ? Long.MAX_VALUE : Math.max(0, deadline - since);
   }
 
-  /** Returns null for {@link #NEVER}. */
+  /**
+   * Adds a deadline and returns its handle. For {@link #NEVER} it adds nothing, and returns null.
+   */
   public @Nullable Deadline<T> add(long at, T owner) {
     if (at == NEVER) {
       return null;

@@ -30,8 +30,8 @@ public interface DeferredReply {
   }
 
   /**
-   * Reserves the heap for all that a read may collect, until the reply ends. A node has enough for
-   * one such read at a time.
+   * Reserves enough heap for the largest possible read, until the reply ends. Returns false if that
+   * memory is not free; a node has enough for one such read at a time.
    */
   default boolean tryReserveHeap() {
     return true;

@@ -41,13 +41,22 @@ public final class EntryNames {
   /** The most bytes that a command's sender takes. */
   public static final int MAX_SENDER_BYTES = 1 + Long.BYTES + 1 + Sender.MAX_ADDRESS_LENGTH;
 
-  /** The names that the entry has spelled out so far. */
+  /**
+   * The distinct names that were read from the entry so far. A name's place is its position plus 1.
+   */
   private final List<String> names = new ArrayList<>();
 
-  /** A copy, so that a large payload is not kept. Null if the entry has no names. */
+  /**
+   * The unread part of the entry's names; null if it has none. It is a copy, so that a large
+   * payload can be freed.
+   */
   private @Nullable ByteBuffer rest;
 
+  /**
+   * Whether the entry's version records names, so that a missing name means a client without one.
+   */
   private boolean areKnown;
+
   private boolean hasSenders;
   private Sender sender = Sender.UNKNOWN;
 
@@ -133,8 +142,8 @@ public final class EntryNames {
   }
 
   /**
-   * The name for the next command. It is unknown in an entry of an older version, which may still
-   * follow the entry that raised the version.
+   * The client's name for the next command; empty if it has none. Null in an entry of a version
+   * without names, which may still follow the entry that raised the version.
    */
   public @Nullable String next() {
     if (rest == null) {

@@ -44,10 +44,10 @@ public final class EntryProposal implements Proposal {
     private static final Tries NONE = new Tries(0, List.of(), List.of());
   }
 
-  /** A larger entry is left to the apply thread. */
+  /** A larger entry is not quick: the apply thread applies it, never the raft loop. */
   private static final int MAX_QUICK_BYTES = 16 << 10;
 
-  /** An entry with more operations is left to the apply thread. */
+  /** An entry with more operations is not quick either. */
   private static final int MAX_QUICK_OPERATIONS = 64;
 
   private static final byte[] NO_NAMES = {};
@@ -59,12 +59,12 @@ public final class EntryProposal implements Proposal {
   private final List<Runnable> followUps = new ArrayList<>();
 
   private final List<CommandBatch> batches;
-  private final Consumer<EntryProposal> onFate;
+  private final Consumer<EntryProposal> onOutcome;
   private final long madeNanos = System.nanoTime();
   private Outcome outcome = Outcome.OPEN;
   private boolean wasCommitted;
 
-  /** Written before {@link #isApplied}. */
+  /** Where the log was cut, if it was. Written before {@link #isApplied}, which publishes it. */
   private @Nullable Cut cut;
 
   private volatile boolean isApplied;
@@ -77,24 +77,24 @@ public final class EntryProposal implements Proposal {
       int version,
       long stampMillis,
       long seed,
-      Consumer<EntryProposal> onFate) {
-    this(batches, List.of(), new EntryHeader(flags, version, stampMillis, seed), true, onFate);
+      Consumer<EntryProposal> onOutcome) {
+    this(batches, List.of(), new EntryHeader(flags, version, stampMillis, seed), true, onOutcome);
   }
 
   /**
    * @param tries the retries, ordered by their position in the entry
    * @param logsAddresses whether the entry may contain the addresses of clients
-   * @param onFate called on the raft loop after each change of the fate
+   * @param onOutcome called on the raft loop after each change of the {@link Outcome}
    */
   public EntryProposal(
       List<CommandBatch> batches,
       List<Tries> tries,
       EntryHeader header,
       boolean logsAddresses,
-      Consumer<EntryProposal> onFate) {
+      Consumer<EntryProposal> onOutcome) {
     this.batches = new ArrayList<>(batches);
     this.tries = tries;
-    this.onFate = onFate;
+    this.onOutcome = onOutcome;
     long bytes = EntryFormat.HEADER_BYTES;
     int count = 0;
     for (CommandBatch batch : batches) {
@@ -116,10 +116,10 @@ public final class EntryProposal implements Proposal {
   }
 
   /** Creates a proposal without commands from its sealed payload. */
-  public EntryProposal(byte[] payload, Consumer<EntryProposal> onFate) {
+  public EntryProposal(byte[] payload, Consumer<EntryProposal> onOutcome) {
     this.batches = new ArrayList<>();
     this.tries = List.of();
-    this.onFate = onFate;
+    this.onOutcome = onOutcome;
     this.payload = payload;
   }
 
@@ -259,7 +259,7 @@ public final class EntryProposal implements Proposal {
   }
 
   /**
-   * Hands the entry back to the raft loop, after its replies.
+   * Marks the entry as applied, and notifies the listener. Called after its replies were sent.
    *
    * @param found null unless the log is cut after this entry
    */
@@ -273,7 +273,10 @@ public final class EntryProposal implements Proposal {
     return isApplied;
   }
 
-  /** Null unless the entry is applied, and the log was cut then. */
+  /**
+   * Which operations were executed and which skipped; null unless the entry is applied, and the log
+   * was cut after it.
+   */
   public @Nullable Cut cut() {
     return isApplied ? cut : null;
   }
@@ -348,13 +351,12 @@ public final class EntryProposal implements Proposal {
     return wasCommitted && outcome == Outcome.UNKNOWN;
   }
 
-  private void end(Outcome newFate) {
-    if (!outcome.mayBecome(newFate)) {
-      throw new IllegalStateException(
-          "fate: " + newFate + " (expected: none after " + outcome + ")");
+  private void end(Outcome next) {
+    if (!outcome.mayBecome(next)) {
+      throw new IllegalStateException("fate: " + next + " (expected: none after " + outcome + ")");
     }
-    wasCommitted |= newFate == Outcome.COMMITTED;
-    outcome = newFate;
-    onFate.accept(this);
+    wasCommitted |= next == Outcome.COMMITTED;
+    outcome = next;
+    onOutcome.accept(this);
   }
 }

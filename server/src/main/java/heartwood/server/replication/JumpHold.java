@@ -21,13 +21,16 @@ final class JumpHold {
   private final long startMillis;
   private boolean isAlone;
 
-  /** The part of {@link NodeClock#suspendedMillis} that can explain no further jump. */
+  /**
+   * The part of {@link NodeClock#suspendedMillis} that log time has already caught up with, and
+   * that therefore cannot explain a new jump.
+   */
   private long forgottenMillis;
 
-  /** The size of the present jump when it was first seen; 0 if there is none. */
+  /** The size of the current jump when it was first seen; 0 if there is none. */
   private long firstJumpMillis;
 
-  /** When its hold ends, by the monotonic clock. */
+  /** When the hold of that jump ends, by the monotonic clock. */
   private long untilMillis;
 
   private long heldMillis;

@@ -64,12 +64,20 @@ public final class LogClock {
   /** The latest log time that a peer has sent. */
   private long peerMillis;
 
-  /** Whether log time is more than a stored stamp: a majority's clocks or a peer have given it. */
+  /**
+   * Whether a majority's clocks or a peer have confirmed the log time since the start. Before that,
+   * it rests only on the last stored timestamp.
+   */
   private boolean isEstablished;
 
   private boolean isAlone;
+
+  /** Whether a jump was held at the last {@link #refresh}. */
   private boolean wasHeld;
+
+  /** Whether this node's clock was wrong at the last {@link #refresh}. */
   private boolean wasOff;
+
   private boolean hasWarned;
 
   public LogClock(NodeId self, NodeClock clock) {
@@ -215,7 +223,7 @@ public final class LogClock {
     wasOff = isOff;
   }
 
-  /** Moves log time on, and returns it. */
+  /** Advances log time by the time since the last call, and returns it. */
   private long runOn() {
     long nanos = clock.monotonicNanos();
     long ownMillis = clock.wallMillis();

@@ -17,7 +17,7 @@ public enum NoResult {
     this.error = error;
   }
 
-  /** The error that the client gets if no node finds a result. */
+  /** The error that the client gets unless a node can still find out the command's outcome. */
   public String error() {
     return error;
   }

@@ -9,23 +9,23 @@ import java.util.Map;
  * that fails at once waits for the batches before it.
  */
 public final class ReadReplyOrder {
-  /** The last turn that was taken. Confined to the event loop. */
+  /** The number of the last batch that was handed over. Confined to the event loop. */
   private long lastTurn;
 
-  /** The turn that may end next. Confined to the apply thread, like the fields below. */
+  /** The number of the batch to answer next. Confined to the apply thread, like the field below. */
   private long nextTurn = 1;
 
-  /** The endings of batches that still wait for earlier ones. */
+  /** By number, the actions that answer batches which still wait for earlier ones. */
   private final Map<Long, Runnable> early = new HashMap<>();
 
-  /** Called on the event loop. */
+  /** Returns the number for the next batch. Called on the event loop. */
   long takeTurn() {
     return ++lastTurn;
   }
 
   /**
-   * Runs a batch's ending now or, if earlier batches are unanswered, after them. Called on the
-   * apply thread.
+   * Runs the action that answers a batch, either now or, if earlier batches are unanswered, after
+   * them. Called on the apply thread.
    */
   void end(long turn, Runnable ending) {
     if (turn != nextTurn) {

@@ -18,16 +18,16 @@ public interface ReadableState {
 
   Past past();
 
-  /** The last revision. */
+  /** The number of the last revision that this state contains. */
   long revision();
 
-  /** The log's time. */
+  /** The log's time: the latest timestamp of an applied entry, in milliseconds since 1970. */
   long stampMillis();
 
-  /** The counter for the executors of other views of this state. */
+  /** The node's count of commands that have failed because of a bug. All executors share it. */
   LongAdder internalErrors();
 
-  /** Begins a read that is no command, and returns the keyspace. */
+  /** Prepares the keyspace for a read outside of any command, and returns it. */
   default Keyspace reading() {
     keyspace().begin(rows(), new CommandContext(stampMillis(), 0, revision()));
     return keyspace();

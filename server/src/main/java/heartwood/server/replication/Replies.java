@@ -44,7 +44,9 @@ public interface Replies {
   /** Completes a deferred reply, which may be empty, and sends it at once. */
   void end(DeferredReply reply);
 
-  /** Makes a place for replies that are passed to {@link #ready} later. Any thread. */
+  /**
+   * Creates a buffer that encodes replies, which are passed to {@link #ready} later. Any thread.
+   */
   ReplyCapture newCapture();
 
   /**

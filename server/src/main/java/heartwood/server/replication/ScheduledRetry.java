@@ -16,17 +16,20 @@ public interface ScheduledRetry {
   byte[] logCommand(int keyIndex);
 
   /**
-   * The entry was applied. Apply thread.
+   * Called on the apply thread when the entry with the retry was applied.
    *
    * @param isDone whether the client was answered; if not, it keeps waiting
    */
   void tried(boolean isDone);
 
-  /** The log was cut, so the retry may not have run. Replaces {@link #tried}. Raft loop. */
+  /**
+   * Called on the raft loop instead of {@link #tried} if the log was cut, so that the retry may not
+   * have run.
+   */
   void skipped();
 
   /**
-   * The entry has failed. Raft loop.
+   * Called on the raft loop when the entry with the retry has failed.
    *
    * @param isUnknown whether the entry may still take effect, or already has
    */

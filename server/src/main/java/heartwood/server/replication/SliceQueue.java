@@ -39,12 +39,14 @@ public final class SliceQueue {
     this.refusalOfData = refusalOfData;
   }
 
-  /** The error that ends a write instead of its next slice, or null. */
+  /**
+   * The error with which a write must end before its next slice because space is short, or null.
+   */
   @Nullable String refusal() {
     return refusalOfData.get();
   }
 
-  /** Any thread. */
+  /** How full the state is. Any thread. */
   SpaceUse space() {
     return space.get();
   }

@@ -24,9 +24,9 @@ public final class SlicedWrite {
   /** How far the write has come. */
   public enum Progress {
     RUNNING,
-    /** Its client gets the result, or it has failed. */
+    /** The write has failed, or has finished while its client still waited. */
     ENDED,
-    /** It has taken effect after its client had left. */
+    /** The write has taken effect after its client had left. */
     UNDELIVERED
   }
 
@@ -41,7 +41,10 @@ public final class SlicedWrite {
   /** The time that its steps have taken to apply. */
   private long workNanos;
 
-  /** Whether it began above max-data-bytes. Only a dry run then gets a second step. */
+  /**
+   * Whether the data exceeded max-data-bytes when the write began. If so, a rewind gets a second
+   * step only if it is a dry run.
+   */
   private final boolean isOverQuota;
 
   /**
@@ -58,7 +61,7 @@ public final class SlicedWrite {
     return logged.id() == SlicedRewind.BEGIN || logged.id() == InternalCommand.DROP_BEGIN.id();
   }
 
-  /** Whether it is one of the later steps. */
+  /** Whether a logged command is a step of a sliced write after the first. */
   public static boolean isSlice(CommandSpec logged) {
     return logged.id() == SlicedRewind.SLICE || logged.id() == InternalCommand.DROP_SLICE.id();
   }
@@ -86,7 +89,10 @@ public final class SlicedWrite {
     return request.withStep(this, spec, step);
   }
 
-  /** Whether it is FT.DROPINDEX, and not REWIND. Then each step takes effect, and frees space. */
+  /**
+   * Whether the command is FT.DROPINDEX and not REWIND. Each step of a drop takes effect at once,
+   * and frees space.
+   */
   private boolean isDrop() {
     return request.spec(0).id() == SlicedDrop.DROPINDEX;
   }
@@ -101,7 +107,7 @@ public final class SlicedWrite {
     return progress;
   }
 
-  /** Whether it only reports what it would change. Any thread. */
+  /** Whether the command is a REWIND that only reports what it would change. Any thread. */
   public boolean isDryRun() {
     return !isDrop() && SlicedRewind.isDryRun(request.arguments(0));
   }
@@ -111,13 +117,16 @@ public final class SlicedWrite {
     return job != 0;
   }
 
-  /** The last step was not applied here, so no step follows. */
+  /** Ends the write, because its latest step was not applied on this node. */
   public void onFailed() {
     progress = Progress.ENDED;
     queue.onStepEnded(this);
   }
 
-  /** A step was just applied. Sends the reply that it has written, or goes on. */
+  /**
+   * Called after a step was applied. If the job has ended or failed, sends that step's reply to the
+   * client. Otherwise it drops the reply, and queues the next step unless space is short.
+   */
   public void onApplied(CurrentState state, BatchReplies replies, long beginNanos) {
     if (hasBegun()) {
       replies.calls().onBackground();

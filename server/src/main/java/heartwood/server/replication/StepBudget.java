@@ -32,12 +32,15 @@ public record StepBudget(int scale) {
         : (budgetSteps << cap) >> BUDGET_CAP;
   }
 
-  /** The same for this budget. */
+  /** The steps that a command's scripts may take under this budget and a cap. */
   public long capSteps(int cap) {
     return capSteps(stepsOf(scale), cap);
   }
 
-  /** The lowest cap above an earlier one that allows twice these steps, if there is any. */
+  /**
+   * The lowest cap above {@code earlierCap} that allows twice these steps; {@link #UNCAPPED} if
+   * none does.
+   */
   public int capAfter(int earlierCap, long steps) {
     for (int cap = earlierCap + 1; cap <= MAX_CAP; cap++) {
       if (capSteps(cap) / 2 >= steps) {

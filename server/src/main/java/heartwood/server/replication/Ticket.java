@@ -1,7 +1,7 @@
 package heartwood.server.replication;
 
 /**
- * Names a forwarded command in the log: see {@code ForwardOutcomes}. Immutable.
+ * Identifies a forwarded command in the log: see {@code ForwardOutcomes}. Immutable.
  *
  * @param number unique in the cluster; 0 for a command that is not logged
  * @param term only the leader of this term may execute the command; 0: any leader

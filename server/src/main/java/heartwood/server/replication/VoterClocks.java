@@ -23,25 +23,27 @@ final class VoterClocks {
   private static final long NEVER = Long.MAX_VALUE / 4;
 
   private final NodeId self;
+
+  /** For each peer, its wall clock minus this machine's monotonic clock. */
   private final Map<NodeId, Long> distances = new HashMap<>();
 
-  /** When each of the {@link #distances} was heard, by the monotonic clock. */
+  /** When each peer last reported its clock, by the monotonic clock. */
   private final Map<NodeId, Long> heardMillis = new HashMap<>();
 
   private Set<NodeId> voters = Set.of();
 
   private boolean isMajorityKnown;
 
-  /** The time that a majority has reached without this node. */
+  /** The latest clock distance that a majority has reached, without counting this node. */
   private long reachedByOthers = -NEVER;
 
-  /** The time that a majority has reached if this node has reached it, too. */
+  /** The same if this node counts as one of that majority. */
   private long reachedWithSelf = -NEVER;
 
-  /** The time that a majority has not passed without this node. */
+  /** The earliest clock distance that a majority has not passed, without counting this node. */
   private long notPassedByOthers = NEVER;
 
-  /** The time that a majority has not passed if this node has not passed it, either. */
+  /** The same if this node counts as one of that majority. */
   private long notPassedWithSelf = NEVER;
 
   VoterClocks(NodeId self) {

@@ -58,7 +58,8 @@ public final class AppliedView {
 
   /**
    * Whether the state exists, and has at least {@link ClusterVersion#FLOOR}. Only then may commands
-   * use it. The entry that founds or raises it has been applied whole.
+   * use the state. This becomes true only after the whole entry that founds or raises it is
+   * applied.
    */
   public boolean isAtFloor() {
     return isAtFloor;
@@ -91,7 +92,10 @@ public final class AppliedView {
     return sharedLimits;
   }
 
-  /** Final once the state {@link #isBorn}. */
+  /**
+   * The traits that the cluster's first entry has set. They never change once the state {@link
+   * #isBorn}.
+   */
   public DataTraits traits() {
     return traits;
   }

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * thread, except where noted.
  */
 public final class BlockedExecution {
-  /** Enough for the batches that CLAIM scans. A look at all keys may read more for each key. */
+  /**
+   * The most rows that a check may read, which is enough for the batches that CLAIM scans. A
+   * command with very many arguments may read ROWS_AN_ARGUMENT for each.
+   */
   public static final int MAX_ROWS = 60_000;
 
   private static final int ROWS_AN_ARGUMENT = 2;
@@ -101,7 +104,10 @@ public final class BlockedExecution {
         });
   }
 
-  /** Whether a command has something to record when it begins to wait. */
+  /**
+   * Whether a command must write something when it begins to wait: see {@link
+   * BlockingRequest#arrival}.
+   */
   public boolean isArrivalDue(
       BlockingRequest asked, Arguments args, int database, long clockMillis) {
     BlockingRequest.Arrival arrival = asked.arrival();
@@ -191,7 +197,10 @@ public final class BlockedExecution {
     }
   }
 
-  /** On a reader. Returns what the apply thread does next. */
+  /**
+   * Looks for a key that can serve the read, on a reader thread. Returns what the apply thread does
+   * next.
+   */
   private Runnable checkKeys(ReadableState snapshot, Attempt read) {
     Arguments args = read.batch().arguments(0);
     for (int i = 0; i < read.asked().keyCount(); i++) {
@@ -226,7 +235,8 @@ public final class BlockedExecution {
   }
 
   /**
-   * On the thread of the state in which no key was ready. Returns what the apply thread does next.
+   * Prepares a read to keep waiting, because no key was ready in {@code seen}. Runs on the thread
+   * of that state, and returns what the apply thread does next.
    */
   private Runnable prepareWait(ReadableState seen, Attempt read) {
     CommandBatch rest = read.isFirst() ? withResolvedIds(seen, read) : read.batch();
@@ -237,7 +247,10 @@ public final class BlockedExecution {
     return mayHaveExpiredIds ? () -> retryAtLaterTime(read) : () -> read.then().accept(rest);
   }
 
-  /** The log may have reached that time since a snapshot. */
+  /**
+   * Tries the read again once the log's time has reached its arrival, which may have happened since
+   * the snapshot.
+   */
   private void retryAtLaterTime(Attempt read) {
     if (state.stampMillis() >= read.sinceMillis()) {
       readBlocked(read);

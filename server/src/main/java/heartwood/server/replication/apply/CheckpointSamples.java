@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Remembers what a number was at the last checkpoint, because the pages show only that moment.
- * Confined to the apply thread.
+ * Remembers the value that a counter had at the last checkpoint, so that it can be compared with
+ * the size of the pages on disk, which also dates from then. Confined to the apply thread.
  */
 final class CheckpointSamples {
   private static final int MAX_SAMPLES = 4096;
@@ -19,7 +19,10 @@ final class CheckpointSamples {
     samples.add(new Sample(index, value));
   }
 
-  /** Records the number after an entry, if it has changed by more than a step. */
+  /**
+   * Records the value after the entry at an index, if it differs from the last sample by more than
+   * {@code step}.
+   */
   void add(long index, long value, long step) {
     if (Math.abs(value - samples.getLast().value) > step) {
       if (samples.size() == MAX_SAMPLES) {
@@ -29,7 +32,10 @@ final class CheckpointSamples {
     }
   }
 
-  /** The number after the last entry of a checkpoint. Drops what no later checkpoint needs. */
+  /**
+   * The value after the entry at a checkpoint's index. Drops the samples that no later checkpoint
+   * needs.
+   */
   long at(long index) {
     Sample found = samples.removeFirst();
     while (!samples.isEmpty() && samples.getFirst().index <= index) {

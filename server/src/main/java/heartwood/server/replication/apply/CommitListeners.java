@@ -42,10 +42,13 @@ public final class CommitListeners {
 
   private volatile @Nullable Consumer<List<PastFlushes.Flush>> pastFlushes;
 
-  /** The listener may not know the flushes after this revision. Long.MAX_VALUE if it knows all. */
+  /**
+   * Flushes after this revision may still have to be reported to {@link #pastFlushes};
+   * Long.MAX_VALUE if there are none.
+   */
   private long reportedRevision = Long.MAX_VALUE;
 
-  /** The slow log has no value that was purged up to this revision. */
+  /** The revision at which purged values were last removed from the slow log. */
   private long purgedRevision;
 
   /** Gets the flushes, rewinds and purges that this node applies. Called on the apply thread. */
@@ -79,7 +82,7 @@ public final class CommitListeners {
     state.keyspace().changes().listenToWrites(listener);
   }
 
-  /** New rules may give a blocked client a reply. */
+  /** Makes all blocked clients check again, because a new cluster version may give one a reply. */
   void onVersionRaised() {
     if (writes != null) {
       IntStream.range(0, Keyspace.DEFAULT_DATABASES).forEach(writes::onReplaced);
@@ -98,7 +101,7 @@ public final class CommitListeners {
     }
   }
 
-  /** Called regularly. */
+  /** Lets {@link MassDeletions} do the work that it has put off. Called regularly. */
   public void updateMassDeletions() {
     try {
       deletions.onTick();
@@ -107,7 +110,7 @@ public final class CommitListeners {
     }
   }
 
-  /** A notice must not stop the node. */
+  /** Only logs the failure, because a notice of a mass deletion is not worth stopping the node. */
   private static void onNoticeFailure(RuntimeException e) {
     logger.warn("cannot follow the mass deletions", e);
   }
@@ -161,7 +164,10 @@ public final class CommitListeners {
     pastFlushes = listener;
   }
 
-  /** Called regularly. Reads the history only after a start, a snapshot or an undecided flush. */
+  /**
+   * Reports the flushes in the history to their listener. Called regularly, but reads the history
+   * only after a start, a snapshot or an undecided flush.
+   */
   public void maybeReportPastFlushes() {
     Consumer<List<PastFlushes.Flush>> listener = pastFlushes;
     if (reportedRevision == Long.MAX_VALUE || listener == null) {
@@ -180,7 +186,10 @@ public final class CommitListeners {
     }
   }
 
-  /** Called after each write, with the number of its user. */
+  /**
+   * Reports the flushes, rewinds, purges and deletions of the last write to their listeners. {@code
+   * user} is the number of the write's user.
+   */
   void reportDestructiveWrites(int user) {
     if (state.keyspace().destructiveWrites().takeUndecidedFlush()) {
       reportedRevision = Math.min(reportedRevision, state.revision() - 1);
@@ -221,7 +230,10 @@ public final class CommitListeners {
     purgedRevision = state.revision();
   }
 
-  /** Called after each write, which may have changed the flags. */
+  /**
+   * Applies the shared flags for keyspace notifications. Called after each write, which may have
+   * changed them.
+   */
   void followFlags() {
     KeyspaceEvents current = state.keyspace().events();
     NotificationFlags shared = current.shared();

@@ -24,7 +24,7 @@ public final class FeedReader {
 
   boolean isDone;
 
-  /** Null until the first slice. */
+  /** The progress of the read; null until the reader's first turn. */
   @Nullable FeedRead read;
 
   // Set when the reader first waits.

@@ -47,10 +47,13 @@ public final class FeedReaders {
   /** While unfinished replies hold more than this, they are finished one by one. */
   private static final long MAX_UNFINISHED_BYTES = 8 << 20;
 
+  /** The {@link Effort} that each turn of a reader costs, besides what it reads. */
   private static final int UNITS_A_TURN = 50;
+
+  /** The {@link Effort} that a check of the rights for one key costs. */
   private static final int UNITS_A_RIGHTS_CHECK = 10;
 
-  /** The result of a reader's turn. */
+  /** The result of a reader's turn. REAL_KEY means that an ordinary key has the feed's name. */
   private enum Turn {
     ANSWERED,
     UNFINISHED,
@@ -68,10 +71,10 @@ public final class FeedReaders {
   private final FeedWatch<FeedReader> watch = new FeedWatch<>();
   private final Deadlines<FeedReader> timeouts = new Deadlines<>();
 
-  /** The readers that have waited, by the revisions of their cursors. */
+  /** The readers that have begun to wait, the oldest cursor revision first. */
   private final Deadlines<FeedReader> ages = new Deadlines<>();
 
-  /** Readers whose earlier replies fill their share of the memory. */
+  /** Readers that must pause, because their clients' unsent replies have used up their memory. */
   private final List<FeedReader> stalled = new ArrayList<>();
 
   private @Nullable Executor apply;
@@ -173,7 +176,10 @@ public final class FeedReaders {
     }
   }
 
-  /** Finds timeouts and aged cursors. To be called regularly. */
+  /**
+   * Wakes the readers that have timed out or whose cursors are too old, and retries the stalled
+   * ones. To be called regularly.
+   */
   public void sweep(long nowNanos) {
     ready.addAll(stalled);
     stalled.clear();
@@ -325,7 +331,10 @@ public final class FeedReaders {
     }
   }
 
-  /** The rights are looked up at each turn, because they may change during a wait. */
+  /**
+   * The keys that the reader may see. Its rights are looked up at each turn, because they may
+   * change during a wait.
+   */
   private Predicate<byte[]> readableKeys(FeedReader reader, Rights rights, Effort effort) {
     require(rights, reader);
     if (rights.mayReadAnyKey(reader.args)) {

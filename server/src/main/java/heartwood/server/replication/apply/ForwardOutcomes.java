@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Reads are not logged. A read that is sent again would see the later writes of its client. So
  * this node runs an unanswered read just before that client's next write.
  *
- * <p>Such a write is sent again. If this node installs a snapshot instead, or learns nothing within
- * {@code leader-wait-ms}, the client gets UNCERTAIN. The leader's reply has a field that says
- * whether the write ran. A follower never infers that from an error's text, because a script can
- * return any text.
+ * <p>A write that was not executed is sent again. If this node installs a snapshot instead, or
+ * learns nothing within {@code leader-wait-ms}, the client gets UNCERTAIN. The leader's reply has a
+ * field that says whether the write ran. A follower never infers that from an error's text, because
+ * a script can return any text.
  */
 public final class ForwardOutcomes {
   /** What the applied entries say about a write. */
@@ -134,7 +134,10 @@ public final class ForwardOutcomes {
     }
   }
 
-  /** As in {@code SlicedWrite}. The job is not known if a snapshot has replaced the first step. */
+  /**
+   * Whether a step has ended its sliced write, by an error or by finishing the job. False if a
+   * snapshot has replaced the first step, because the job is unknown then.
+   */
   private boolean isLastStep(WatchedCommand write, byte[] reply) {
     boolean isError = reply.length > 0 && reply[0] == '-';
     return write.job != 0
@@ -172,7 +175,7 @@ public final class ForwardOutcomes {
     return appliedTerm;
   }
 
-  /** A snapshot has replaced entries that this node never applied. */
+  /** Called when a snapshot has replaced entries that this node never applied. */
   void onSnapshot(long lastIncludedTerm) {
     origins.forEach(Origin::onSnapshot);
     onApplied(lastIncludedTerm);

@@ -42,7 +42,7 @@ public final class HiddenFeeds {
         .anyMatch(each -> keyspace.find(each.database(), name).exists());
   }
 
-  /** Whether the last sample found such a key. Any thread. */
+  /** Whether the last {@link #sample} found an ordinary key with the name of a feed. Any thread. */
   public boolean isAny() {
     return isAny;
   }

@@ -31,20 +31,27 @@ import java.nio.ByteBuffer;
  * key's space within seconds.
  */
 public record HistoryFactor(int percent) {
-  /** The factor until the log has set one, and the lowest. */
+  /** The history factor starts at this value, and never falls below it. */
   public static final HistoryFactor ONE = new HistoryFactor(100);
 
   private static final int MAX_PERCENT = 100 * ONE.percent;
 
-  // After a rise, history can grow by RISE / USED_SHARE. From ROOMY_SHARE, that just fits.
+  // The factor rises by RISE once history spans USED_SHARE of what it may, and takes at most
+  // ROOMY_SHARE of the limit on disk. History can then grow by RISE / USED_SHARE, which just fits.
   private static final double RISE = 1.125;
   private static final double USED_SHARE = 0.9;
   private static final double ROOMY_SHARE = 0.8;
 
-  /** Smaller steps would take many entries to free a run. */
+  /**
+   * A fall multiplies the factor by at most this. Smaller steps would take many entries to free a
+   * run.
+   */
   private static final double LEAST_FALL = 15.0 / 16;
 
-  /** Above this share of the limit, a fall does not wait for the sweeps. */
+  /**
+   * If history takes more than this multiple of its limit, the factor falls even while sweeps are
+   * still freeing space.
+   */
   private static final double URGENT_SHARE = 1.5;
 
   static HistoryFactor read(ReadTxn txn) {
@@ -64,7 +71,7 @@ public record HistoryFactor(int percent) {
   }
 
   /**
-   * The factor that suits this node's disk; this one if it should stay.
+   * The factor that suits this node's disk, which may be the current one.
    *
    * @param maxBytes above 0
    * @param isSweeping whether values that the horizon has passed still count in the size

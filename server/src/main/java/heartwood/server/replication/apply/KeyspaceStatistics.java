@@ -17,7 +17,10 @@ import java.util.function.LongSupplier;
 
 /** Figures about the keyspace, for INFO. The apply thread updates them, and any thread may read. */
 public final class KeyspaceStatistics {
-  /** More functions are counted only by {@link #sample}, or loading many would be quadratic. */
+  /**
+   * Above this many functions, only {@link #sample} counts them. Counting after each entry would
+   * make loading many libraries take quadratic time.
+   */
   private static final int FEW_FUNCTIONS = 1000;
 
   private final CurrentState state;

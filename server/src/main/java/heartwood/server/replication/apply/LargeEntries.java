@@ -4,18 +4,20 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * How much memory the large entries have needed that this process has applied. A peer needs as much
+ * Records how much memory this process has needed to apply each large entry. A peer needs as much
  * to apply them. The apply thread adds entries, and any thread may read.
  */
 public final class LargeEntries {
   private static final long MEGABYTE = 1 << 20;
 
-  /** Every heap with which a node starts affords this much. */
+  /**
+   * An entry that needs at most this much is not recorded, because any node's heap can apply it.
+   */
   private static final long SMALL_BYTES = 4 * MEGABYTE;
 
   /**
-   * Bytes by index. Invariant: they are whole megabytes, and fall as the index rises, so the map
-   * has at most as many items as the budget has megabytes.
+   * The memory that entries have needed, by their index. Invariant: the values are whole megabytes,
+   * and fall as the index rises, so the map has at most as many items as the budget has megabytes.
    */
   private final ConcurrentSkipListMap<Long, Long> needed = new ConcurrentSkipListMap<>();
 
@@ -28,7 +30,7 @@ public final class LargeEntries {
     needed.headMap(index).values().removeIf(earlier -> earlier <= rounded);
   }
 
-  /** The most that an entry after this index has needed; 0 if none was large. */
+  /** The most memory that an entry after this index has needed; 0 if none was large. */
   public long bytesAfter(long index) {
     Map.Entry<Long, Long> first = needed.isEmpty() ? null : needed.higherEntry(index);
     return first == null ? 0 : first.getValue();

@@ -32,14 +32,14 @@ import java.util.function.Supplier;
 public final class MassDeletions {
   public static final int MAX_NOTICES = 10;
 
-  /** The check of a notice reads so many changes at a time. */
+  /** How many changes one step reads when it checks whether a notice's keys are still missing. */
   private static final int CHECKED_CHANGES = 10_000;
 
   /** Gets a mass deletion when it is noticed, when it grows, and when it is undone. */
   @FunctionalInterface
   public interface Listener {
     /**
-     * @param replaced its earlier reports
+     * @param replaced the earlier reports of the same deletion, which this one replaces
      */
     void onChanged(
         MassDeletion deletion, List<MassDeletion> replaced, String user, boolean isUndone);
@@ -55,7 +55,7 @@ public final class MassDeletions {
   /** The mass deletions that are not undone, the newest first. */
   private final List<Notice> notices = new ArrayList<>();
 
-  /** The notices whose keys may be back. */
+  /** The notices to check, because a rewind, a purge or a snapshot may have settled them. */
   private final List<Notice> unchecked = new ArrayList<>();
 
   private final List<DestructiveWrites.Undo> undos = new ArrayList<>();
@@ -65,7 +65,7 @@ public final class MassDeletions {
   private volatile Listener listener = (deletion, replaced, user, isUndone) -> {};
 
   /**
-   * @param reading opens the present state for reads
+   * @param reading opens the current state for reads
    */
   MassDeletions(CommandTable table, Supplier<Keyspace> reading) {
     this.table = table;
@@ -77,12 +77,15 @@ public final class MassDeletions {
     listener = newListener;
   }
 
-  /** Those that are not undone, and that history still has, the newest first. Any thread. */
+  /**
+   * The mass deletions that are not undone and that end after the horizon, the newest first. Any
+   * thread.
+   */
   public List<MassDeletion> open(long horizonRevision) {
     return open.stream().filter(each -> each.revision() > horizonRevision).toList();
   }
 
-  /** Takes a committed revision of a client, which is not a rewind. */
+  /** Records the keys that a client's committed write has deleted. Not called for rewinds. */
   void onWrite(DeletedKeys keys, Sender sender, long revision, long stampMillis) {
     List<DeletedKeys.Counts> all = keys.counts();
     for (int i = 0; i < all.size(); i++) {
@@ -167,7 +170,10 @@ public final class MassDeletions {
     return author == null ? "unknown" : author.user();
   }
 
-  /** Takes a completed rewind of a whole database. */
+  /**
+   * Records a completed rewind of a whole database. It can end notices only if it has left no key
+   * damaged.
+   */
   void onUndo(DestructiveWrites.Undo undo) {
     if (undo.leftCount() == 0) {
       undos.add(undo);
@@ -175,7 +181,10 @@ public final class MassDeletions {
     }
   }
 
-  /** Such an undo leaves out the deleted keys that are younger than its moment, and rightly so. */
+  /**
+   * Ends the notices whose revisions a rewind has undone, without checking their keys. Keys that
+   * were created after the rewind's moment rightly stay missing.
+   */
   private void endCovered(DestructiveWrites.Undo undo) {
     for (Notice each : List.copyOf(notices)) {
       if (each.report.database() == undo.database()

@@ -27,7 +27,9 @@ public final class Origin {
   private volatile AtomicReferenceArray<@Nullable WatchedCommand> ring =
       new AtomicReferenceArray<>(MIN_PLACES);
 
-  /** No write with a ticket up to this number follows the applied entries. */
+  /**
+   * The highest ticket of an applied fence. No later entry contains a write with a ticket up to it.
+   */
   private volatile long fencedNumber;
 
   Origin(ForwardOutcomes outcomes, long random, ReplyCapture capture) {
@@ -102,8 +104,9 @@ public final class Origin {
   }
 
   /**
-   * Only the numbers issued so far count. A wider range could include those of another loop or
-   * node, and a write that has run would then be taken for one that has not.
+   * Whether this loop has issued a ticket number. Numbers that it has not issued yet do not count:
+   * they could belong to another loop or node, and a write that has run would then be taken for one
+   * that has not.
    */
   boolean owns(long number) {
     return number > firstNumber && number <= lastNumber;

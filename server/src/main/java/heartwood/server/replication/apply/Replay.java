@@ -59,12 +59,12 @@ public final class Replay {
     state.commandApplier().captureReplies(resp2, resp3);
   }
 
-  /** Sees each logged command, after what it has read. */
+  /** Is notified of the reads of each logged command, and then of the command's end. */
   public interface Observer extends Keyspace.ReadObserver {
     void onCommandEnd(CommandSpec spec, Arguments arguments, int database);
   }
 
-  /** Holds until the next {@link #reload}. */
+  /** Sets the observer of logged commands. It must be set again after {@link #reload}. */
   public void observe(Observer observer) {
     state.commandApplier().observe(observer);
   }

@@ -273,7 +273,10 @@ public final class ReplicatedKeyspace implements StateMachine {
     return state.isCut();
   }
 
-  /** How many of the last entry's commands were executed. They are its first ones. */
+  /**
+   * How many commands of the last entry were executed, counted from its start. The rest were
+   * skipped.
+   */
   public int executedCount() {
     return executedCount;
   }
@@ -293,7 +296,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   /**
-   * An index may have to read a large document: for a write, or for the sweep that ends its entry.
+   * False if a search index may have to read a large document: for one of the entry's writes, or
+   * for the sweep that ends it.
    */
   @Override
   public boolean appliesQuickly(Proposal proposal) {
@@ -429,9 +433,10 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   /**
-   * Measures what an entry would take in a replay. That shares the processors with no client, and
-   * waits for few pages if the state can be preloaded. Counting these waits would make checkpoints
-   * small, which writes more pages for each row.
+   * The clock that estimates how long an entry would take in a replay after a restart. If the state
+   * can be preloaded, a replay competes with no client and waits for few pages, so CPU time is
+   * used. Counting this run's waits would make checkpoints small, which writes more pages for each
+   * row.
    */
   private LongSupplier replayClock() {
     return state.store().preloader().isPossible() ? CPU_CLOCK : System::nanoTime;

@@ -19,8 +19,8 @@ import java.util.List;
  */
 final class Retention {
   /**
-   * An entry just to move the horizon is worth it when the horizon can move by this fraction of the
-   * retention.
+   * An entry only to move the horizon is worthwhile once the horizon can move by 1/PARTS of the
+   * retention time, or of the bytes that history may span.
    */
   private static final int PARTS = 64;
 
@@ -55,7 +55,10 @@ final class Retention {
     return past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon());
   }
 
-  /** What keeps history now, under the rules of a cluster version. */
+  /**
+   * The settings, limits and pins that currently decide how much history is kept, under the rules
+   * of a cluster version.
+   */
   Keeping keeping(int version) {
     HistorySettings settings = settings();
     Past past = store.past();
@@ -98,7 +101,10 @@ final class Retention {
     return Feature.DISK_LIMIT.isIn(version) ? Control.LIMIT : Control.NONE;
   }
 
-  /** Moves the horizon to the end of a revision's millisecond, but not beyond what is held. */
+  /**
+   * Moves the horizon to the end of a revision's millisecond, but not beyond a job, a hold or an
+   * administrator's pin.
+   */
   void cut(long revision) {
     Past past = store.past();
     if (revision > past.horizon()) {
@@ -120,7 +126,10 @@ final class Retention {
             .noneMatch(pin -> pin.isUnbounded() && !pin.isHold() && pin.revision() <= oldest);
   }
 
-  /** Whether a job, a hold or an administrator's pin is at the horizon. Other pins give way. */
+  /**
+   * Whether a job, a hold or an administrator's pin is at the horizon. Other pins do not stop the
+   * horizon when space is short.
+   */
   private boolean isHeld() {
     return endOfEntry(store.past(), lowestHeld(store.applied().stamp())) <= store.past().horizon();
   }
@@ -151,7 +160,10 @@ final class Retention {
     return Math.min(horizon, endOfEntry(past, pinned));
   }
 
-  /** The horizon that keeps the versions since a time, but at most some bytes; 0 is no limit. */
+  /**
+   * The horizon that keeps the versions since a time, but at most {@code maxBytes} written bytes; 0
+   * is no limit.
+   */
   private long horizonKeeping(long sinceMillis, long maxBytes) {
     long horizon = store.past().revisionAt(sinceMillis);
     return maxBytes > 0 ? Math.max(horizon, store.past().revisionKeeping(maxBytes)) : horizon;
@@ -200,7 +212,7 @@ final class Retention {
     return past.revisionAt(stampMillis) == revision ? revision : past.revisionAt(stampMillis - 1);
   }
 
-  /** Whether an entry just to move the horizon is worth it now. */
+  /** Whether the horizon could move far enough to justify an entry of its own. */
   boolean wantsEntry(long clockMillis) {
     HistorySettings settings = settings();
     Past past = store.past();

@@ -48,10 +48,13 @@ public final class SpaceLimiter {
   private final SpaceLog log = new SpaceLog();
   private SpaceMeter meter;
 
-  /** Null until the present store is measured. */
+  /** The last measurement; null until the current store is measured. */
   private volatile @Nullable Measurement measured;
 
-  /** It outlives its store, so that a snapshot from a leader ends no refusal. */
+  /**
+   * The last decision. It stays when a snapshot replaces the store, so that writes that were
+   * refused stay refused until the next measurement.
+   */
   private volatile @Nullable Decision decision;
 
   private volatile CacheLimits cacheLimits = CacheLimits.NONE;
@@ -81,7 +84,7 @@ public final class SpaceLimiter {
     cache.limitTo(SpaceLimit.NONE);
   }
 
-  /** Renews the decision. */
+  /** Measures the state and the disk, and makes a new decision. */
   public void measure(Disk disk, NodeId self, long nowNanos) {
     sample();
     Measurement now = meter.measure(disk, nowNanos);
@@ -103,7 +106,8 @@ public final class SpaceLimiter {
   }
 
   /**
-   * What this node would log as the leader. The last measurement must be of the last entry.
+   * The disk limits that this node would log if it were the leader. The last measurement must be of
+   * the last entry.
    *
    * @param isConfigured whether the node's configuration sets history-max-bytes to its default. A
    *     cluster that was founded at version 0 could not record that in its first entry
@@ -119,7 +123,7 @@ public final class SpaceLimiter {
     return sweeper.historySettings().isOff() ? List.of() : voters.toLog(now, own, otherVoters);
   }
 
-  /** Takes a peer's gossip. Any thread. */
+  /** Records the offer in a peer's gossip. Any thread. */
   public void heard(NodeId peer, @Nullable Offer theirs) {
     Measurement now = measured;
     Offer own = offer();
@@ -128,12 +132,15 @@ public final class SpaceLimiter {
     }
   }
 
-  /** Takes a voter's {@link #cacheReport}. Any thread. */
+  /** Records a voter's {@link #cacheReport}. Any thread. */
   public void heardOfCache(NodeId voter, long limitBytes, long nowNanos) {
     voters.heardOfCache(voter, limitBytes, nowNanos);
   }
 
-  /** Null until the node has measured its state. Any thread. */
+  /**
+   * How much history this node's disk can keep, for its gossip; null until the node has measured
+   * its state. Any thread.
+   */
   public @Nullable Offer offer() {
     Decision last = decision;
     return measured == null || last == null ? null : last.offer();

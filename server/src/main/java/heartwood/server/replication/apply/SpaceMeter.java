@@ -17,19 +17,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the {@link Measurement} of one store. Confined to the apply thread. */
 final class SpaceMeter {
-  /** A change of the cache by this part of its size gets a sample. */
+  /** The cache's size is sampled when it has changed by more than 1/SAMPLE_SHARE. */
   private static final int SAMPLE_SHARE = 256;
 
-  /** To add up so many deleted values takes about a millisecond. */
+  /** Limits the sum over the deleted values behind the horizon to about a millisecond of work. */
   private static final GarbageSize.Bound PASSED_VALUES =
       new GarbageSize.Bound(4096, Long.MAX_VALUE);
 
   private final CurrentState state;
   private final Sweeper sweeper;
   private final Cache cache;
+
+  /** {@link Sweeper#releasedBytes} after recent entries. */
   private final CheckpointSamples swept;
 
-  /** Null unless the cache is counted and has a limit. */
+  /** The cache's size after recent entries; null unless the cache is counted and has a limit. */
   private @Nullable CheckpointSamples cacheSizes;
 
   private CacheSettings sampledSettings = CacheSettings.NONE;
@@ -46,7 +48,10 @@ final class SpaceMeter {
     swept = new CheckpointSamples(state.appliedIndex(), sweeper.releasedBytes());
   }
 
-  /** To be called after each entry. Returns whether the cache that was measured last is gone. */
+  /**
+   * To be called after each entry. Returns true if the cache's settings have changed so that its
+   * last measurement is no longer valid.
+   */
   boolean sample() {
     long index = state.appliedIndex();
     swept.add(index, sweeper.releasedBytes(), 0);

@@ -16,10 +16,13 @@ import java.util.Map;
  * @param keptBytes what the runs and the lists take after the horizon
  */
 record StoredPieces(VersionedStore store, long keptBytes) implements HistoryPieces {
-  /** To read so many sizes of deleted values takes about ten milliseconds. */
+  /** The most deleted values whose sizes one call reads, which takes about ten milliseconds. */
   private static final int MAX_VALUES = 65_536;
 
-  /** The lists shrink evenly with the written bytes, in so many pieces. */
+  /**
+   * The lists of changes are assumed to shrink evenly with the written bytes, and are divided into
+   * this many pieces.
+   */
   private static final int LIST_PIECES = 32;
 
   @Override

@@ -56,16 +56,25 @@ public final class Sweeper {
   /** How many items an entry may remove for each key or element that it has stored. */
   private static final int SHARE_PER_ITEM = 2;
 
-  /** Sweep entries keep up with entries that store fewer items. */
+  /**
+   * An entry that stores fewer items does no cleanup in proportion, because sweep entries keep up
+   * with it.
+   */
   private static final int MIN_STORED_ITEMS = 8;
 
-  /** The largest share of one entry. */
+  /** The most items that one entry removes in proportion to what it has stored. */
   private static final int MAX_SHARE = 64 * SWEEP_ITEMS;
 
-  /** By default a slice has 8,192 rows of work, which is about 700 small documents. */
+  /**
+   * Converts a step budget into the rows of one backfill slice. The default budget gives 8,192
+   * rows, which is about 700 small documents.
+   */
   private static final int BUDGET_STEPS_A_BACKFILL_ROW = 2048;
 
-  /** To expect less history would cause a checkpoint after very few writes. */
+  /**
+   * The least history that a small disk makes the store expect. Less would cause a checkpoint after
+   * very few writes.
+   */
   private static final long MIN_EXPECTED_BYTES = 32 << 20;
 
   private final CurrentState state;
@@ -74,15 +83,24 @@ public final class Sweeper {
   private volatile HistorySettings historySettings = HistorySettings.DEFAULT;
   private volatile boolean isSweepUnfinished;
 
-  /** The {@link DiskLimit} at the last sweep. It only sizes this node's runs. */
+  /**
+   * The {@link DiskLimit} at the last sweep. It affects only the size of this node's runs of
+   * history.
+   */
   private long diskSpanBytes;
 
-  /** The quota and the disk's target at the last measurement. They too only size the runs. */
+  /**
+   * The quota and the disk's target at the last measurement. They too affect only the size of the
+   * runs.
+   */
   private long quotaBytes = Long.MAX_VALUE;
 
   private long diskTargetBytes = Long.MAX_VALUE;
 
-  /** A horizon at which all authors were in use, or -1. They stay so until it moves. */
+  /**
+   * The last horizon at which no author was unused, or -1. The check need not be repeated until the
+   * horizon moves.
+   */
   private long horizonOfAuthors = -1;
 
   private long sweepCount;
@@ -177,8 +195,8 @@ public final class Sweeper {
   }
 
   /**
-   * A small entry measures only if it has deleted something, and goes on with no large value: its
-   * clients must not wait for pages on disk.
+   * Adds up the sizes of deleted values. A small entry does so only if it has deleted something,
+   * and does not continue a large value, so that its clients do not wait for pages on disk.
    */
   private void measureGarbage(WriteTxn txn, int rows, boolean isLargeEntry) {
     boolean hasDeleted = state.keyspace().writer().takeNewGarbage();
@@ -195,7 +213,7 @@ public final class Sweeper {
   }
 
   /**
-   * The factor that this node would log as the leader; null if the present one should stay.
+   * The factor that this node would log as the leader; null if the current one should stay.
    *
    * @param mayRise whether the disk has space for more history
    */
@@ -259,7 +277,7 @@ public final class Sweeper {
         : 0;
   }
 
-  /** Deletes the victims of an entry, and returns how many keys it has evicted. */
+  /** Deletes the cache keys that an eviction entry lists, and returns how many it has evicted. */
   long evict(ByteBuffer victims, long seed) {
     Keyspace keyspace = begin(RevisionCauses.EVICTED, seed);
     Eviction eviction = new Eviction(keyspace);
@@ -318,7 +336,7 @@ public final class Sweeper {
     return sweepCount;
   }
 
-  /** About how large the rows were that they have removed. */
+  /** The approximate size of the rows that this process's sweeps and evictions have removed. */
   public long sweptBytes() {
     return sweptBytes;
   }
@@ -333,7 +351,7 @@ public final class Sweeper {
     return hasExpired(Math.max(state.stampMillis(), clockMillis.getAsLong()));
   }
 
-  /** Whether keys or fields will have expired after this time. */
+  /** Whether any key or field expires within this many milliseconds from now. */
   public boolean expiresWithin(long millis) {
     return state.isInitialized() && hasExpired(clockMillis.getAsLong() + millis);
   }
@@ -343,7 +361,10 @@ public final class Sweeper {
         && state.reading().databases().nextExpiry() <= millis;
   }
 
-  /** Whether no rows are left of purged values, and of those that were deleted up to a revision. */
+  /**
+   * Whether all rows of purged values are removed, and all rows of values that were deleted up to a
+   * revision.
+   */
   public boolean hasSwept(long horizon) {
     return !state.reading().hasDead(horizon + 1);
   }
@@ -371,7 +392,10 @@ public final class Sweeper {
     return false;
   }
 
-  /** No readable moment contains a value that was deleted before this revision. */
+  /**
+   * The first revision after the horizon. A value that was deleted before it is in no readable
+   * moment, so its rows may be removed.
+   */
   private long forgotten() {
     return state.store().past().horizon() + 1;
   }

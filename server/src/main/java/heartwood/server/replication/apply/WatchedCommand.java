@@ -21,7 +21,7 @@ public final class WatchedCommand {
   /** For a write: the client's unanswered reads since its previous write, in order. */
   final List<WatchedCommand> readsBefore;
 
-  /** Set once, before the apply thread can find the command. A read has none. */
+  /** A write's ticket; NONE for a read. Set once, before the apply thread can find the command. */
   Ticket ticket = Ticket.NONE;
 
   /** Whether a snapshot has replaced entries that may have contained the command. */
@@ -30,7 +30,7 @@ public final class WatchedCommand {
   /** The job of a sliced write whose first step was applied; otherwise 0. */
   volatile long job;
 
-  /** Invariant: set once at most. */
+  /** The reply that this node has made. Invariant: set once at most. */
   private volatile byte @Nullable [] reply;
 
   private boolean isForgotten;
@@ -56,7 +56,7 @@ public final class WatchedCommand {
     return isForgotten;
   }
 
-  /** Returns false if the command has been forgotten. */
+  /** Stores the reply. Returns false, and stores nothing, if the command has been forgotten. */
   synchronized boolean tryKeep(byte[] made) {
     if (!isForgotten) {
       reply = made;
@@ -64,7 +64,7 @@ public final class WatchedCommand {
     return !isForgotten;
   }
 
-  /** Returns the size of the reply that it has kept. */
+  /** Stops further replies from being stored. Returns the size of the stored one, or 0. */
   synchronized int forget() {
     isForgotten = true;
     byte[] kept = reply;

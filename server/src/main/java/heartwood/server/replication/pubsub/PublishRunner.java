@@ -29,7 +29,10 @@ public final class PublishRunner {
   private final Executor apply;
   private final Consumer<Throwable> onFailure;
 
-  /** The requests about many names. Only the first one runs, because its answer may be large. */
+  /**
+   * The PUBSUB requests that may list many names. They run one at a time, because each answer may
+   * be large.
+   */
   private final ArrayDeque<Large> large = new ArrayDeque<>();
 
   private record Large(Call call, Client client, boolean isSilent, DeferredReply reply) {}
@@ -116,7 +119,10 @@ public final class PublishRunner {
     }
   }
 
-  /** On a reader. */
+  /**
+   * Adds this node's answer to those of the other nodes, and writes the reply. Runs on a reader
+   * thread.
+   */
   private void finishLarge(Large first, SubscriberCounts ofOthers) {
     try {
       SubscriberCounts sum = exchange.answer(first.call().request());

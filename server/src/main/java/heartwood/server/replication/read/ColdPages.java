@@ -20,10 +20,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The hint works only on 64-bit Linux.
  */
 final class ColdPages {
-  /** Counting takes two system calls. So while pages are warm, most work is not counted. */
+  /**
+   * While pages are in memory, disk reads are counted only once in this many bytes of commands,
+   * because counting takes two system calls.
+   */
   private static final int BYTES_BETWEEN_SAMPLES = 32 << 10;
 
-  /** So many lookups must have been warm before the counting pauses. */
+  /** The counting pauses only after this many lookups with few disk reads. */
   private static final int SAMPLE_LOOKUPS = 64;
 
   private final CurrentState state;
@@ -31,6 +34,8 @@ final class ColdPages {
   private final Sample ofApply = new Sample();
   private final Sample ofReaders = new Sample();
   private long bytesUntilSample;
+
+  /** How many more lookups must avoid the disk before {@link #haveReadsWaited} turns false. */
   private long missingWarmLookups;
 
   ColdPages(CurrentState state, CommandTable table) {
@@ -43,7 +48,7 @@ final class ColdPages {
     run(batch.count(), batch.bytes(), rows -> rows.addReads(batch), reads, true);
   }
 
-  /** Runs a look at the lone writes of a batch. */
+  /** Runs the dry runs of a batch's lone writes: see {@link DryRuns}. */
   void look(CommandBatch batch, Runnable look) {
     run(batch.count(), batch.bytes(), rows -> rows.addAll(batch, batch::isLone), look, false);
   }
@@ -58,7 +63,7 @@ final class ColdPages {
     return ofReaders.isCold;
   }
 
-  /** A reader has run a batch. */
+  /** Counts the lookups and disk reads of a batch that a reader thread has run. */
   void onReader(int lookups, long diskReads) {
     ofReaders.add(lookups, diskReads);
     onLookups(lookups, diskReads, true);
@@ -75,7 +80,8 @@ final class ColdPages {
   }
 
   /**
-   * Applies an entry. A write reads its old row too.
+   * Runs {@code entry}, which applies an entry. The keys of its writes are requested too, because a
+   * write reads its old row.
    *
    * @param payload must be intact
    * @param proposal has the reads that run with the entry; null if this node did not propose it

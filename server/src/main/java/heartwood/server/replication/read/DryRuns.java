@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * NoOpWrites}. The caller decides when a reply is linearizable. Confined to the apply thread.
  */
 public final class DryRuns {
-  /** No no-op has a longer reply, so a longer one is not built. */
+  /** The longest reply of a write that changes nothing. A dry run does not build a longer one. */
   private static final int MAX_REPLY_BYTES = 128;
 
   /**
@@ -34,7 +34,7 @@ public final class DryRuns {
   private final LongSupplier clockMillis;
   private final Arguments arguments = new Arguments();
 
-  /** Null until it is needed, which it never is in a replay. */
+  /** Collects the reply of a dry run. Created on first use, because a replay cannot create one. */
   private @Nullable ReplyCapture capture;
 
   /** The log time of the runs in progress. */
@@ -65,7 +65,10 @@ public final class DryRuns {
     }
   }
 
-  /** Returns null if the write needs an entry. Its lookups are uses of cache keys. */
+  /**
+   * Runs a write without changing the state. Returns its result if it is a no-op, and null if it
+   * needs an entry. Its lookups count as uses of cache keys.
+   */
   public @Nullable NoOp judge(CommandBatch batch, int operation) {
     if (!state.isInitialized()) {
       return null;

@@ -29,7 +29,10 @@ final class LongRead {
   private static final long ROOM_CHECK_NANOS = 1_000_000;
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-  /** CPU time, or a pause of the machine would make a short read wait for the long ones. */
+  /**
+   * The CPU time that a read may use without a slot. With elapsed time, a pause of the machine
+   * would make a short read wait for the long ones.
+   */
   private static final long NANOS_WITHOUT_SLOT = 250_000_000;
 
   private final CommandBatch batch;

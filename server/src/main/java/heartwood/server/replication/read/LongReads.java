@@ -69,7 +69,7 @@ final class LongReads {
     return waiting.get() >= Readers.MAX_WAITING_LONG_READS;
   }
 
-  /** The limits for a read that begins to wait now. */
+  /** Creates the time limit of a long read, which starts now and includes its wait for a thread. */
   ReadLimit limit(Client client) {
     return new ReadLimit(client, readers.longReadMaxMillis().getAsLong());
   }

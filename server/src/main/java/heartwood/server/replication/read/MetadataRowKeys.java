@@ -20,7 +20,7 @@ final class MetadataRowKeys {
   /** Bounds the memory of the list, and of the pages that are requested at once. */
   private static final int MAX_KEYS = 16_384;
 
-  /** A longer key is not worth a copy. */
+  /** Longer keys are skipped, because the hint is not worth copying them. */
   private static final int MAX_KEY_BYTES = 1024;
 
   private final Keyspace keyspace;

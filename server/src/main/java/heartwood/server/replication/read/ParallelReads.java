@@ -29,19 +29,23 @@ final class ParallelReads {
   private final ColdPages coldPages;
   private final ReadScheduler scheduler;
 
-  /** Invariant: between two calls, the first is with a reader. */
+  /**
+   * The batches that have a snapshot, in order. Invariant: between two calls, a reader has not
+   * finished the first.
+   */
   private final ArrayDeque<ReadBatch> started = new ArrayDeque<>();
 
   /**
-   * The batches after those. They have no snapshot yet, and the limit on pending commands bounds
-   * them. Invariant: between two calls, this is empty if {@link #started} is.
+   * The batches that wait to be started. They have no snapshot yet, and the limit on pending
+   * commands bounds them. Invariant: between two calls, this is empty if {@link #started} is.
    */
   private final ArrayDeque<ReadBatch> unstarted = new ArrayDeque<>();
 
   /**
    * Whether the next snapshot waits until the started batches are answered. A read whose reply is
-   * dropped runs on the present state, and so outdates its client's replies in all older snapshots.
-   * Without a pause, that would go on for as long as the client has reads in flight.
+   * dropped runs on the current state, so its client's prepared replies from all older snapshots
+   * must be dropped too. Without a pause, that would go on for as long as the client has reads in
+   * flight.
    */
   private boolean isDraining;
 

@@ -12,16 +12,24 @@ final class PendingRead {
   final ReadBatch batch;
   final int operation;
 
-  /** Whether the log's time is known to be late enough, whatever the read finds. */
+  /** Whether the read need not wait for the log's time, whatever keys it finds. */
   boolean isTimeSettled;
 
-  /** Whether its reply has turned out not to be small. */
+  /**
+   * Whether a run with little memory has failed, so that the read must wait until memory is free.
+   */
   boolean isLarge;
 
-  /** Its reserved place among its client's replies. Invariant: with one, its time is settled. */
+  /**
+   * The place that is reserved for its reply among its client's replies, or null. Invariant: if
+   * there is one, {@link #isTimeSettled} is true.
+   */
   @Nullable DeferredReply reply;
 
-  /** Answers it instead of running it. Invariant: then it has no reserved place. */
+  /**
+   * If not null, this answers the read instead of running it. Invariant: {@link #reply} is null
+   * then.
+   */
   @Nullable ObjIntConsumer<CommandBatch> refusal;
 
   PendingRead(ReadBatch batch, int operation) {

@@ -48,7 +48,10 @@ final class PreparedReads {
   private final long appliedIndex;
   private final ReadRunner runner;
 
-  /** By operation, as of the snapshot; null for an operation that the reader must not run. */
+  /**
+   * The rights for each operation when the snapshot was taken; null for an operation that the
+   * reader must not run.
+   */
   private final @Nullable Rights[] rights;
 
   private final @Nullable Result[] results;

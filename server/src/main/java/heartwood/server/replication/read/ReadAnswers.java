@@ -44,6 +44,10 @@ final class ReadAnswers {
             state, replies, exchange, readers.forLongReads(), readers.apply(), readers.onFailure());
   }
 
+  /**
+   * Answers a read that needs no keys: a refused one, PUBLISH or PUBSUB, or any before the state
+   * exists.
+   */
   boolean tryAnswerWithoutState(PendingRead read) {
     CommandBatch commands = read.batch.commands;
     if (read.refusal != null) {
@@ -154,7 +158,10 @@ final class ReadAnswers {
     return true;
   }
 
-  /** Reserves a place for the reply of a read that has not run, unless it may need a later time. */
+  /**
+   * Reserves a place for the reply of a read that has not run. Returns false if the read may first
+   * have to wait for the log's time.
+   */
   boolean tryReserve(PendingRead read) {
     if (read.isTimeSettled || !runner.mayBeOutdated(read, false)) {
       reserve(read);

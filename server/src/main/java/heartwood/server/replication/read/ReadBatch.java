@@ -8,16 +8,19 @@ import org.jspecify.annotations.Nullable;
 /** A batch whose reads may run. Its mutable fields are confined to the apply thread. */
 final class ReadBatch {
   /**
-   * How long a follower waits for a timestamp from after a read's arrival. An older one may be that
-   * of an entry that was in flight then. After this time, it shows that the leader's clock is
-   * behind.
+   * How long a read on a follower waits for an entry whose timestamp is later than the read's
+   * arrival. An earlier timestamp may belong to an entry that was already in flight. After this
+   * time, it means that the leader's clock is behind.
    */
   private static final long MAX_FOLLOWER_WAIT_MILLIS = 1500;
 
   final CommandBatch commands;
   final Mode mode;
 
-  /** The replies must still be true at this time; 0 if they need no later log time. */
+  /**
+   * The time of the reads' arrival: a key that has expired by then must not appear in a reply. 0 if
+   * the reads never wait for log time.
+   */
   final long sinceMillis;
 
   private final long arrivalMillis;
@@ -28,7 +31,9 @@ final class ReadBatch {
   /** When that entry was applied, by the monotonic clock. */
   private long firstStampNanos;
 
+  /** Whether a reader thread has yet to compute the replies. */
   boolean awaitsReader;
+
   @Nullable PreparedReads prepared;
 
   ReadBatch(CommandBatch commands, Mode mode, long arrivalMillis) {
@@ -39,12 +44,12 @@ final class ReadBatch {
   }
 
   /**
-   * An entry was applied while the reads waited. Returns whether they accept its timestamp,
-   * although it may be from before their arrival.
+   * Called when an entry was applied while the reads waited. Returns whether they accept its
+   * timestamp, although it may be from before their arrival.
    *
    * <p>The wait must be over by both nodes' clocks. The leader's timestamps may jump between two
-   * entries in flight, and the follower may pause between them. The follower's log time is no
-   * measure, because it jumps too.
+   * entries in flight, and the follower may pause between them. The follower's log time cannot
+   * measure the wait, because it jumps too.
    */
   boolean tryEndWaitAt(long stampMillis, long nanos) {
     if (firstStampMillis == 0) {
@@ -57,9 +62,10 @@ final class ReadBatch {
   }
 
   /**
-   * Remaining times are counted from this time, if it is later than the log's. Not where another
-   * node may lead next, whose clock could make them longer again. Nor in a script or transaction:
-   * its TIME could then be later than that of a write that follows it.
+   * The time from which a read computes TTLs if it is later than the log's; 0 to use the log's
+   * time. Only stale reads and the plain reads of a node that is alone use the node's clock. In a
+   * cluster, the next leader's clock could make a TTL grow again. In a script or transaction, TIME
+   * could be later than that of a write that follows.
    */
   long clockMillis(int operation) {
     boolean usesClock =

@@ -34,7 +34,7 @@ final class ReadLimit {
     isEnded = true;
   }
 
-  /** SCRIPT KILL. Any thread. */
+  /** Ends the read at its next check, for SCRIPT KILL. Any thread. */
   void kill() {
     isKilled = true;
   }

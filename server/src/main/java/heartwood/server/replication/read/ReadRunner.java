@@ -56,10 +56,13 @@ final class ReadRunner {
 
   private long historyRevision;
 
-  /** Whether the running read names a moment. Any node answers it, so it gets no cursors. */
+  /**
+   * Whether the running read names a moment. Such a read gets no cursors, because any node may get
+   * its next page.
+   */
   private boolean hasMoment;
 
-  /** Whether the last read has counted from the node's clock, not from the log's time. */
+  /** Whether the last read has computed TTLs from the node's clock, and not from the log's time. */
   private boolean hasClock;
 
   /** The keyspace of the last read; null if that ran no command. */
@@ -82,12 +85,15 @@ final class ReadRunner {
     return new ReadRunner(snapshot, cursors, times, seeds.nextLong());
   }
 
-  /** Lets a read that needs much memory go on, once this action has returned. */
+  /**
+   * Sets the action that runs when a read needs much memory. The read continues if the action
+   * returns. By default it throws {@link LongReadException}.
+   */
   void onLarge(Runnable action) {
     onLarge = action;
   }
 
-  /** The state was replaced, or its horizon has moved. */
+  /** Drops the cached rows of history, because the state or its horizon has changed. */
   void forgetHistory() {
     historyRows = null;
   }
@@ -118,7 +124,7 @@ final class ReadRunner {
     }
   }
 
-  /** The same for a command in an entry's format. */
+  /** Runs a read of the current state that is encoded as in an entry, and writes its reply. */
   void run(CommandSpec spec, byte[] command, Rights rights, ReplySink reply) {
     CommandHeader.decodeArguments(command, 0, arguments);
     runCurrent(spec, CommandHeader.database(command, 0), rights, 0, reply);
@@ -227,7 +233,10 @@ final class ReadRunner {
     }
   }
 
-  /** Counts a row for each argument, because commands such as MGET read one for each. */
+  /**
+   * Makes a read with very many arguments a long read. Each argument counts as a row, because
+   * commands such as MGET read one for each.
+   */
   private void requireFewArguments(CommandSpec spec) {
     CarriedCommands carried = spec.carried();
     long count = arguments.count();
@@ -255,7 +264,7 @@ final class ReadRunner {
     return last == null ? 0 : last.missedCount();
   }
 
-  /** The same for cache keys. */
+  /** How many lookups of the last read found a cache key. */
   int cacheFoundCount() {
     return last == null ? 0 : last.cache().foundCount();
   }
@@ -271,8 +280,9 @@ final class ReadRunner {
   }
 
   /**
-   * Whether the last read's reply may be false at its arrival, which the log has not reached. A
-   * stamp later than the arrival is always late enough, however long the read has waited.
+   * Whether the last read must be repeated at a later log time: the log's time is before the read's
+   * arrival, and the reply involves a key that had expired by then, or a time that is too old. A
+   * timestamp after the arrival is always late enough, however long the read has waited.
    */
   boolean isOutdated(ReadBatch batch) {
     long sinceMillis = batch.sinceMillis;
@@ -287,7 +297,8 @@ final class ReadRunner {
    * Whether {@link #isOutdated} might be true at the end of a read that is not finished. The read
    * may still find a key that expires, reply with a remaining time, or name a recent moment.
    *
-   * @param hasBegun whether it was the last read. A plain command finds its moments first
+   * @param hasBegun whether this runner has just run a part of the read. A plain command has
+   *     resolved its moments by then
    */
   boolean mayBeOutdated(PendingRead read, boolean hasBegun) {
     CommandBatch commands = read.batch.commands;

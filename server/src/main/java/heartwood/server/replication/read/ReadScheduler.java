@@ -44,10 +44,16 @@ final class ReadScheduler {
     /** Why the first read waits; TAKEN while the queue runs, so that no wake-up runs it twice. */
     ReadOutcome reason = TAKEN;
 
-    /** How many reads precede a write or a message. They run even without memory. */
+    /**
+     * How many of these reads precede a write or a PUBLISH of their client. They run even if the
+     * memory for replies is full.
+     */
     int urgentCount;
 
-    /** A client's unanswered reads share one lane, so the first stands for all. */
+    /**
+     * Whether these reads arrived with entries. A client's unanswered reads all take the same
+     * route, so the first one decides.
+     */
     boolean isFromEntries() {
       return reads.getFirst().batch.mode == Mode.IN_ENTRY;
     }
@@ -117,7 +123,10 @@ final class ReadScheduler {
     queue.reads.addLast(read);
   }
 
-  /** Takes a blocking read, unless it needs a later log time. Then it may have to block again. */
+  /**
+   * Answers a blocking read, or queues it until memory is free. Returns false if it needs a later
+   * log time, after which it may have to block again.
+   */
   boolean tryAddBlocked(PendingRead read) {
     ReadOutcome outcome = attempt(read, false);
     if (outcome == AWAITS_MEMORY && answers.tryReserve(read)) {
@@ -158,7 +167,10 @@ final class ReadScheduler {
     return answers.tryAnswer(read, false) ? TAKEN : AWAITS_TIME;
   }
 
-  /** Large replies to other clients must not stop small reads, so each read is tried once. */
+  /**
+   * Tries a read once with a small reply while memory is short, so that large replies to other
+   * clients do not stop small reads.
+   */
   private ReadOutcome attemptWithoutRoom(PendingRead read) {
     if (answers.tryDropAbandoned(read)) {
       return TAKEN;
@@ -182,7 +194,10 @@ final class ReadScheduler {
     return replies.hasRoom(client);
   }
 
-  /** A read of a past time waits while a future entry could still have that stamp; otherwise 0. */
+  /**
+   * The log time that a read of a past time must wait for, so that no future entry can still fall
+   * into that millisecond; 0 for other reads.
+   */
   private static long stampAfterMoment(PendingRead read) {
     CommandBatch commands = read.batch.commands;
     return read.batch.sinceMillis > 0
@@ -224,7 +239,10 @@ final class ReadScheduler {
     answers.flush();
   }
 
-  /** An entry was applied, which may have moved the log's time. */
+  /**
+   * Called after each entry. Wakes the reads that wait for the log's time, if it has moved far
+   * enough.
+   */
   void onApplied() {
     if (state.stampMillis() < wantedMillis) {
       return;
@@ -238,7 +256,7 @@ final class ReadScheduler {
     endWaitForTime().forEach(read -> read.retry().run());
   }
 
-  /** No leader moves the log's time. */
+  /** Fails the reads that wait for the log's time, because no leader advances it. */
   void failAwaitingTime(ObjIntConsumer<CommandBatch> refusal) {
     for (ClientQueue queue : queuesWith(each -> each.reason == AWAITS_TIME)) {
       queue.reads.forEach(read -> read.refusal = refusal);

@@ -24,7 +24,10 @@ final class ReadSlots {
     return pool.threads();
   }
 
-  /** Larger reads run one at a time. The memory of a pool does not grow with its slots. */
+  /**
+   * The size above which a read must wait until no other large read runs. It falls as the slots
+   * rise, so that a pool's memory stays the same.
+   */
   long largeReadBytes() {
     return (long) MemoryBounds.LARGE_READ_BYTES
         * Readers.LONG_READ_SLOTS
@@ -37,11 +40,17 @@ final class ReadSlots {
     return isFree;
   }
 
+  /**
+   * Queues a read that needs a slot. Returns the read that the calling thread runs next, or null.
+   */
   synchronized @Nullable LongRead await(LongRead read) {
     awaitingSlot.add(read);
     return nextWithSlot();
   }
 
+  /**
+   * Frees the slot of a finished read. Returns the read that the calling thread runs next, or null.
+   */
   synchronized @Nullable LongRead passOn(LongRead read) {
     freeSlots += read.hasSlot() ? 1 : 0;
     return nextWithSlot();

@@ -9,8 +9,9 @@ import java.util.function.LongUnaryOperator;
  */
 final class ReadTimes implements LongUnaryOperator {
   /**
-   * A stale read takes its time from the node's clock. If that clock was wrong and has been set
-   * back by more than this, the scripts follow it, or they would stay in the future.
+   * How far the last TIME may be ahead of the node's clock before TIME goes back. A stale read
+   * takes its time from that clock, so scripts would otherwise stay in the future after a wrong
+   * clock was corrected.
    */
   private static final long MAX_LEAD_MICROS = 60_000_000;
 

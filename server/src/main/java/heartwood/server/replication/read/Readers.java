@@ -28,11 +28,15 @@ public record Readers(
   /** With fewer reads, a batch saves less time than its snapshot and two thread switches cost. */
   public static final int MIN_LARGE_READS = 48;
 
-  /** Reads stay with the readers until so many lookups in a row have not waited for the disk. */
+  /**
+   * After a wait for the disk, batches go to the readers until this many lookups in a row have not
+   * waited for the disk.
+   */
   public static final int WARM_LOOKUPS = 1000;
 
   /**
-   * How many long reads other than searches may run for more than a moment, or take much memory.
+   * How many long reads other than searches may use more than 250 ms of CPU time, or much memory,
+   * at the same time.
    */
   static final int LONG_READ_SLOTS = 2;
 
@@ -46,7 +50,8 @@ public record Readers(
    * Threads for long reads.
    *
    * @param threads must be more than the slots, so that shorter reads pass the longest ones
-   * @param slots how many reads may run for more than a moment
+   * @param slots how many reads may use more than 250 ms of CPU time, or much memory, at the same
+   *     time
    */
   public record Pool(Executor threads, int slots) {}
 

@@ -34,9 +34,15 @@ public final class Reads {
   public enum Mode {
     /** This node has confirmed that it leads, and has applied the read index. */
     LEADER,
-    /** The same, and it is the only member. So its clock gives remaining times without an entry. */
+    /**
+     * Like LEADER, and this node is the only member. So it can compute a TTL from its own clock,
+     * without an entry.
+     */
     ALONE,
-    /** Its entry is being applied. Only then can a read's client have later writes in flight. */
+    /**
+     * The read runs between the writes of an entry. Only then can its client have later writes in
+     * flight.
+     */
     IN_ENTRY,
     /** This node has applied a read index from its leader. */
     FOLLOWER,
@@ -59,7 +65,10 @@ public final class Reads {
   private final Set<StateView> views = ConcurrentHashMap.newKeySet();
   private final Set<Trial> trials = ConcurrentHashMap.newKeySet();
 
-  /** Only the oldest check runs, so that long reads and trials keep their threads. */
+  /**
+   * The pending checks of blocking reads' keys. Only the oldest runs, so that long reads and trials
+   * keep their threads.
+   */
   private final Map<ReaderSnapshot, Runnable> checks = new LinkedHashMap<>();
 
   public Reads(
@@ -109,7 +118,7 @@ public final class Reads {
     replies.flush();
   }
 
-  /** The same, but the refusal answers each operation. */
+  /** Answers each read of a batch with {@code refusal}, after the earlier reads of its client. */
   public void refuse(CommandBatch commands, ObjIntConsumer<CommandBatch> refusal) {
     scheduler.add(new ReadBatch(commands, Mode.STALE, 0), refusal);
   }
@@ -142,8 +151,9 @@ public final class Reads {
   }
 
   /**
-   * The same, called on the thread that reads. A failed apply thread runs no task. So whoever comes
-   * second to the result closes the view.
+   * Like {@link #openView}, but called on the thread that will read. It runs {@code check} while it
+   * waits, because a failed apply thread runs no task. If the caller gives up, the view is closed
+   * by whichever of the two threads comes second.
    */
   public StateView awaitView(Executor apply, Runnable check) throws InterruptedException {
     CompletableFuture<StateView> opened = new CompletableFuture<>();
@@ -215,7 +225,7 @@ public final class Reads {
 
   // ---- For the state machine ----
 
-  /** Lets batches hold PUBLISH and the other commands that involve all nodes. */
+  /** Enables PUBLISH and the other commands in batches of reads that involve all nodes. */
   public void attachTo(MessageExchange exchange) {
     answers.attachTo(exchange, readers);
   }
@@ -230,7 +240,10 @@ public final class Reads {
     }
   }
 
-  /** Answers a blocking read, unless its reply may be false at the time of its arrival. */
+  /**
+   * Answers a blocking read. Returns false if it must first wait, for example until the log's time
+   * has reached its arrival.
+   */
   public boolean tryExecuteBlocked(CommandBatch blocked, long sinceMillis) {
     ThreadCheck.requireOn(readers.apply());
     ReadBatch batch = new ReadBatch(blocked, Mode.LEADER, sinceMillis);
@@ -318,24 +331,27 @@ public final class Reads {
     scheduler.hurry(client);
   }
 
-  /** The same before an entry without batches. It may have writes that this node has given up. */
+  /**
+   * Like {@link #beforeWriteOf} for all clients, before an entry that is applied without its
+   * proposal. Such an entry may contain writes whose outcome this node has reported as unknown.
+   */
   public void beforeUnknownWrites() {
     scheduler.hurryAllFromEntries();
   }
 
-  /** The state or its horizon has changed. */
+  /** Called when the state or its horizon has changed. Drops the cached view of history. */
   public void onChanged() {
     runner.forgetHistory();
   }
 
-  /** An entry was applied, which may have moved the log's time. */
+  /** Called after each entry. Wakes the reads that wait for the log's time. */
   public void onApplied() {
     scheduler.onApplied();
   }
 
   /**
-   * The state was replaced. Waiting reads run on the new one, unless it may have their clients'
-   * later writes.
+   * Called when a snapshot has replaced the state. Waiting reads run on the new state. Those from
+   * entries fail instead, because the new state may contain later writes of their clients.
    */
   public void onLoaded() {
     runner.forgetHistory();

@@ -28,7 +28,10 @@ public final class StateView implements AutoCloseable {
     snapshot.keyspace().cache().listener(null); // An export is no use of a key.
   }
 
-  /** Begins to read. A read throws a {@link CommandException} if the store must be closed. */
+  /**
+   * Returns the keyspace to read. Its reads throw a {@link CommandException} once the store must be
+   * closed.
+   */
   public Keyspace begin() {
     return snapshot.reading();
   }
@@ -40,7 +43,10 @@ public final class StateView implements AutoCloseable {
     }
   }
 
-  /** A reader that waits must call this regularly, because the apply thread may wait for it. */
+  /**
+   * Throws if the view must be closed. A reader that pauses must call this regularly, because the
+   * apply thread may be waiting for it.
+   */
   public void requireNotEnded() {
     if (isEnded) {
       throw new CommandException(ReadLimit.REPLACED);

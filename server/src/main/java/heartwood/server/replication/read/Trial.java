@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class Trial {
   private static final Logger logger = LoggerFactory.getLogger(Trial.class);
 
-  /** A shorter trial leaves no log line, unless it has starved. */
+  /** A shorter trial leaves no log line, unless it has lacked memory or disk space. */
   private static final long LOGGED_MILLIS = 1000;
 
   private static final String STARVED_AGAIN =
@@ -69,7 +69,10 @@ public final class Trial {
   private final long seed;
   private final LongSupplier keptBytes;
 
-  /** The first verdict holds. So this leader never logs a write whose kill it has confirmed. */
+  /**
+   * Null while the trial runs. Only the first verdict counts, so this leader never logs a write
+   * after it has confirmed its kill.
+   */
   private final AtomicReference<@Nullable Verdict> verdict = new AtomicReference<>();
 
   private Runnable onEnded = () -> {};
@@ -86,7 +89,7 @@ public final class Trial {
   private long garbageBytes;
 
   /**
-   * @param keptBytes what idle clients keep on the heap
+   * @param keptBytes the heap memory that idle clients hold
    */
   public Trial(CommandBatch batch, int operation, long seed, LongSupplier keptBytes) {
     spec = batch.spec(operation);
@@ -108,12 +111,15 @@ public final class Trial {
     return requireNonNull(verdict.get());
   }
 
-  /** The steps of its scripts. */
+  /** The steps that the write's scripts have taken. */
   public long steps() {
     return steps;
   }
 
-  /** Answers a batch's only write, which this trial keeps from running. Apply thread. */
+  /**
+   * Replies with this trial's error to a batch's only write, which will not be logged. Apply
+   * thread.
+   */
   void fail(CommandBatch write, BatchReplies replies) {
     String error =
         switch (verdict()) {
@@ -164,7 +170,7 @@ public final class Trial {
             });
   }
 
-  /** Blocks until the snapshot is closed, because its store will be. */
+  /** Ends the trial, and blocks until its snapshot is closed. Called before the store is closed. */
   void cancel() {
     tryEnd(Verdict.CANCELLED);
     ReaderSnapshot opened = requireNonNull(snapshot);
@@ -245,7 +251,8 @@ public final class Trial {
   }
 
   /**
-   * A trial reserves no memory, but gives way. So no read waits for it, and no reply is dropped.
+   * Whether the trial's memory fits beside that of reads and replies. A trial reserves none, and
+   * ends if it does not fit. So no read waits for it, and no reply is dropped.
    */
   private boolean fits(RevisionMeter meter, LongSupplier otherBytes) {
     long heldBytes = meter.heldBytes();
