@@ -154,7 +154,8 @@ final class CommandApplier {
 
   /**
    * Takes the next revision for a user's command. The command gets the rights that the user has at
-   * this position of the log, which may differ from those at its arrival.
+   * this position of the log, which may differ from those at its arrival. {@code CommandCall.run}
+   * checks them.
    */
   private CommandContext beginRevisionAs(int user) {
     Rights rights = state.users().rightsOf(user, calls.caller(), state.store().rules());
