@@ -45,7 +45,7 @@ import heartwood.server.disk.export.DropInDumps;
 import heartwood.server.disk.export.NodeExports;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.EngineState;
-import heartwood.server.dispatch.EngineThreads;
+import heartwood.server.dispatch.consensus.EngineThreads;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.PeerTransport;
 import heartwood.server.net.connection.ClientService;

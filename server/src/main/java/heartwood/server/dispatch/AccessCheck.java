@@ -43,23 +43,20 @@ public final class AccessCheck {
   private final AppliedView applied;
   private final LeaderWait leaderWait;
   private final LocalReplies localReplies;
-  private final TransactionPath transactions;
-  private final UserChangePath changes;
+  private final UserChangeRoute changes;
 
   AccessCheck(
       Logins logins,
       AppliedView applied,
       LeaderWait leaderWait,
       LocalReplies localReplies,
-      TransactionPath transactions,
-      UserChangePath changes) {
+      UserChangeRoute changes) {
     this.changes = changes;
     this.logins = logins;
     this.users = logins.users();
     this.applied = applied;
     this.leaderWait = leaderWait;
     this.localReplies = localReplies;
-    this.transactions = transactions;
   }
 
   /**
@@ -98,7 +95,7 @@ public final class AccessCheck {
       }
       if (!spec.has(CommandFlag.NO_AUTH)) {
         client.userState().endWait();
-        return transactions.refuse(client, spec, Logins.LOADING);
+        return localReplies.rejectAndAbort(client, spec, Logins.LOADING);
       }
     }
     client.userState().endWait();
@@ -160,7 +157,7 @@ public final class AccessCheck {
     }
     Place place = client.transaction().isOpen() ? Place.MULTI : Place.TOPLEVEL;
     users.report(denial, user.name(), place, client);
-    return transactions.refuse(client, spec, denial.error(user.name(), place));
+    return localReplies.rejectAndAbort(client, spec, denial.error(user.name(), place));
   }
 
   /**

@@ -1,10 +1,8 @@
 package heartwood.server.dispatch;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.ClientPause;
 import heartwood.engine.command.ClientState;
 import heartwood.engine.command.CommandAction.InTransaction;
-import heartwood.engine.command.CommandAction.InTransaction.Step;
 import heartwood.engine.command.CommandAction.OnConnection;
 import heartwood.engine.command.CommandAction.OnKeyspace;
 import heartwood.engine.command.CommandAction.ReadPast;
@@ -13,10 +11,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.MomentCheck;
 import heartwood.engine.command.spec.CommandFlag;
 import heartwood.engine.command.spec.CommandTrait;
-import heartwood.engine.command.transaction.QueuedCommand;
 import heartwood.resp.Request;
-import heartwood.server.cluster.leadership.LeadershipView;
-import heartwood.server.dispatch.ScriptExemptions.Verdict;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.Outcome;
@@ -28,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checks that every command passes before it is queued, run or routed, in their order. Confined
  * to an event loop. Checks that depend on the route, such as slots and free disk space, are in
- * {@link LoopDispatcher}, because they are repeated for a new leader.
+ * {@link SendCheck} and {@link SpaceCheck}, because they are repeated for a new leader.
  */
 public final class Admission {
   private static final String SENTINEL_FAILOVER = "sentinel|failover";
@@ -46,32 +41,26 @@ public final class Admission {
   private final AppliedView applied;
   private final PendingBytes pendingBytes;
   private final LocalReplies localReplies;
-  private final TransactionPath transactions;
-  private final ClientPause pause;
-  private final LeadershipView leadership;
   private final AccessCheck access;
   private final VersionCheck versions;
+  private final PauseCheck pauses;
   private volatile boolean isStopping;
 
   Admission(
       CommandTable table,
       AppliedView applied,
-      ClientPause pause,
-      LeadershipView leadership,
       PendingBytes pendingBytes,
       AccessCheck access,
       VersionCheck versions,
-      LocalReplies localReplies,
-      TransactionPath transactions) {
+      PauseCheck pauses,
+      LocalReplies localReplies) {
     this.table = table;
     this.applied = applied;
     this.pendingBytes = pendingBytes;
     this.localReplies = localReplies;
-    this.transactions = transactions;
-    this.pause = pause;
-    this.leadership = leadership;
     this.access = access;
     this.versions = versions;
+    this.pauses = pauses;
   }
 
   /** Admits no more commands of this node's clients. Any thread. */
@@ -118,7 +107,7 @@ public final class Admission {
     }
     String refusal = refusal(client, spec, request.count());
     if (refusal != null && !client.hasBegunCommand()) {
-      return transactions.refuse(client, spec, refusal);
+      return localReplies.rejectAndAbort(client, spec, refusal);
     }
     boolean isChecked = commands == table || needsRightsAtSentinel(spec);
     // Rules cannot grant a command that only the Sentinel port has.
@@ -135,10 +124,10 @@ public final class Admission {
     boolean isLocal =
         spec.action() instanceof OnConnection || spec.action() instanceof InTransaction;
     if (!isLocal && CommandBatch.commandBytes(request) > applied.maxCommandBytes()) {
-      return transactions.refuse(client, spec, ErrorReplies.TOO_LARGE);
+      return localReplies.rejectAndAbort(client, spec, ErrorReplies.TOO_LARGE);
     }
     String mistyped = spec.isWrite() ? MomentCheck.refusal(spec, request) : null;
-    return mistyped == null ? null : transactions.refuse(client, spec, mistyped);
+    return mistyped == null ? null : localReplies.rejectAndAbort(client, spec, mistyped);
   }
 
   /** Every user may find the master. Moving it, or listing other clients, needs the right. */
@@ -149,33 +138,15 @@ public final class Admission {
   }
 
   /**
-   * Whether CLIENT PAUSE makes an admitted command wait. A node that has lost its leadership lets
-   * forwarded commands pass, so that they return to their node and go to the new leader.
+   * The last step, for a request that {@link #refuse} has let pass, without its ONCE. Holds it
+   * during a pause, or gives it back to the node that has forwarded it. Null if it may be routed.
    */
-  boolean isPaused(
-      DispatchedClient client, CommandSpec spec, Request request, ScriptExemptions exemptions) {
-    ClientPause.Mode mode = pause.mode();
-    if (mode == ClientPause.Mode.NONE
-        || client.commands(table) != table
-        || client.hasBegunCommand()
-        || (client.isForwarded() && !leadership.present().isSelf())) {
-      return false;
+  @Nullable Outcome holdOrGiveBack(DispatchedClient client, CommandSpec spec, Request request) {
+    if (!client.ticket().isValidIn(client.inFlight().term())) {
+      // The client's node may already have concluded from its log that the command never runs.
+      return localReplies.giveBack(client, spec);
     }
-    if (mode == ClientPause.Mode.ALL) {
-      return true;
-    }
-    PausedWrites writes = new PausedWrites();
-    if (spec.action() instanceof InTransaction action && action.step() == Step.EXEC) {
-      for (QueuedCommand each : client.transaction().commands()) {
-        writes.add(each.spec(), each.arguments());
-        if (writes.isAny()) {
-          break; // A held EXEC comes here at each tick.
-        }
-      }
-    } else {
-      writes.add(spec, request);
-    }
-    return writes.isAny() || exemptions.fromPause(client, writes.scripts()) != Verdict.EXEMPT;
+    return pauses.hold(client, spec, request);
   }
 
   /** The node that has forwarded a command has checked which port it came from. */

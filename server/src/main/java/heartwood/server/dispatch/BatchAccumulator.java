@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchAccumulator {
   private final LoopThreads threads;
-  private final Routes routes;
+  private final Destinations to;
 
   private CommandBatch log = new CommandBatch();
   private CommandBatch reads = new CommandBatch();
@@ -28,9 +28,9 @@ final class BatchAccumulator {
   private final Map<NodeId, PeerReads> peerReads = new HashMap<>();
   private boolean isHandOverDue;
 
-  BatchAccumulator(LoopThreads threads, Routes routes) {
+  BatchAccumulator(LoopThreads threads, Destinations to) {
     this.threads = threads;
-    this.routes = routes;
+    this.to = to;
   }
 
   /**
@@ -78,7 +78,7 @@ final class BatchAccumulator {
     if (localReads.count() > 0) {
       CommandBatch batch = localReads;
       localReads = new CommandBatch();
-      threads.apply().execute(() -> routes.completion().read(batch, Reads.Mode.STALE));
+      threads.apply().execute(() -> to.completion.read(batch, Reads.Mode.STALE));
     }
     // This is decided here and not on the raft loop, because an empty batch stays with this loop.
     boolean hasLog = log.count() > 0;
@@ -101,20 +101,18 @@ final class BatchAccumulator {
       boundedReads.join(boundedReadOrder);
       boundedReads = new CommandBatch();
     }
-    threads
-        .raftLoop()
-        .execute(
-            () -> {
-              if (hasLog) {
-                routes.writes().submit(nextLog);
-              }
-              if (hasReads) {
-                routes.reads().read(nextReads, null, 0);
-              }
-              if (hasBoundedReads) {
-                routes.staleReads().read(nextBoundedReads);
-              }
-            });
+    to.raftLoop.execute(
+        () -> {
+          if (hasLog) {
+            to.writes.submit(nextLog);
+          }
+          if (hasReads) {
+            to.reads.read(nextReads, null, 0);
+          }
+          if (hasBoundedReads) {
+            to.staleReads.read(nextBoundedReads);
+          }
+        });
   }
 
   /** The reads that one peer forwards. They often need no round, so they have their own order. */
@@ -147,7 +145,7 @@ final class BatchAccumulator {
       long sentInTerm = term;
       batch = null;
       full.join(order);
-      threads.raftLoop().execute(() -> routes.reads().read(full, peer, sentInTerm));
+      to.raftLoop.execute(() -> to.reads.read(full, peer, sentInTerm));
     }
   }
 }

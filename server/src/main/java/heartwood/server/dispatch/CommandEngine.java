@@ -26,25 +26,24 @@ import heartwood.server.cluster.leadership.Leadership;
 import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.command.ClientRegistry;
 import heartwood.server.dispatch.blocking.BlockedClients;
-import heartwood.server.dispatch.blocking.FeedWaits;
-import heartwood.server.dispatch.blocking.ReplicationWaits;
+import heartwood.server.dispatch.blocking.QueueChecks;
+import heartwood.server.dispatch.blocking.Waiters;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.consensus.AddressSetting;
 import heartwood.server.dispatch.consensus.BatchCompletion;
-import heartwood.server.dispatch.consensus.BoundedStaleness;
 import heartwood.server.dispatch.consensus.CacheBackpressure;
 import heartwood.server.dispatch.consensus.ClusterUpgrade;
+import heartwood.server.dispatch.consensus.EngineThreads;
+import heartwood.server.dispatch.consensus.EntryStamps;
 import heartwood.server.dispatch.consensus.Evictor;
 import heartwood.server.dispatch.consensus.LogTimeAdvancer;
 import heartwood.server.dispatch.consensus.MemberLimits;
-import heartwood.server.dispatch.consensus.MembershipRequests;
 import heartwood.server.dispatch.consensus.PeerAdmission;
-import heartwood.server.dispatch.consensus.ReadPath;
 import heartwood.server.dispatch.consensus.SubscriberSync;
 import heartwood.server.dispatch.consensus.SweepThrottle;
 import heartwood.server.dispatch.consensus.WritePath;
+import heartwood.server.dispatch.turns.TrialHost;
 import heartwood.server.replication.LogClock;
-import heartwood.server.replication.SliceQueue;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.HistoryFactor;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
@@ -99,7 +98,7 @@ public final class CommandEngine {
 
   private final AddressSetting addressSetting;
   private final ExpiryListeners expiryListeners;
-  private final Routes routes;
+  private final Destinations destinations;
   private final LogTimeAdvancer logTimeAdvancer;
   private final MemberLimits memberLimits;
   private final PeerAdmission peerAdmission;
@@ -168,27 +167,14 @@ public final class CommandEngine {
     Executor raftLoop = threads.raftLoop();
     Executor apply = threads.apply();
     BatchCompletion completion = local.completion;
-    Relay<WritePath.Retries> retries = new Relay<>();
     Relay<WritePath> toWrites = new Relay<>();
     CacheBackpressure backpressure = new CacheBackpressure(clock::monotonicNanos);
     addressSetting =
         new AddressSetting(node, state, local.table, settings.firstValues(), logClock::millis);
-    writes =
-        new WritePath(
-            node,
-            addressSetting,
-            retries,
-            raftLoop,
-            apply,
-            logClock::millis,
-            clock::wallMicros,
-            () -> state.store().isFull(),
-            completion,
-            new TrialRunner(local, freeSpace, pause, toWrites, seed),
-            backpressure,
-            state.reads().dryRuns(),
-            state.applied(),
-            seed);
+    EntryStamps stamps =
+        new EntryStamps(state.applied(), addressSetting, logClock::millis, clock::wallMicros, seed);
+    TrialHost trials = new TrialRunner(local, freeSpace, pause, toWrites, seed);
+    writes = new WritePath(node, state, threads, completion, stamps, trials, backpressure);
     toWrites.connect(writes);
     evictor =
         new Evictor(
@@ -202,19 +188,18 @@ public final class CommandEngine {
 
     state.applied().onProgress(state.spaceLimiter()::sample);
     state.applied().onProgress(evictor::maybeStart);
-    BlockedClients blocked =
-        new BlockedClients(
-            node,
-            raftLoop,
-            apply,
-            completion,
-            writes,
+    QueueChecks checks =
+        new QueueChecks(
+            threads,
             state,
-            local.table,
+            logClock::millis,
             () -> freeSpace.refusal() == null,
-            blockedMemory,
-            local.counters().missedWakeUps);
-    retries.connect(blocked);
+            local.counters().missedWakeUps,
+            writes::maybePropose);
+    Waiters waiters = new Waiters(node, threads, completion, blockedMemory, checks);
+    BlockedClients blocked =
+        new BlockedClients(node, threads, completion, writes, state, local.table, waiters);
+    writes.carryRetriesOf(blocked);
     subscribers =
         new SubscriberSync(
             node, writes, state.applied(), local.exchange.registry(), raftLoop, seed);
@@ -233,31 +218,14 @@ public final class CommandEngine {
     upgrade =
         new ClusterUpgrade(
             node,
-            writes,
+            stamps,
             state,
             memberLimits,
             local.table,
             settings.firstValues(),
             settings.firstTraits());
     state.applied().onProgress(this::maybeHastenUpgrade);
-    ReadPath reads = new ReadPath(node, apply, completion, settings.readsAtFollowers(), leaderWait);
-    routes =
-        new Routes(
-            writes,
-            reads,
-            new BoundedStaleness(
-                node, clock, raftLoop, apply, completion, settings.maxStalenessMillis()),
-            new ReplicationWaits(node, self, clock, apply, completion),
-            blocked,
-            new FeedWaits(state.feeds(), reads, apply, clock.monotonicNanos()),
-            new SliceQueue(
-                local.table,
-                step -> raftLoop.execute(() -> writes.submit(step)),
-                freeSpace::refusal,
-                state.spaceLimiter()::use),
-            new MembershipRequests(node, self, apply, completion),
-            completion,
-            state.applied());
+    destinations = new Destinations(node, local, freeSpace, leaderWait, writes, blocked);
   }
 
   /** The first clients of a cluster should not wait for a tick. Apply thread. */
@@ -297,11 +265,7 @@ public final class CommandEngine {
       ReplyScratch scratch,
       PendingBytes pendingBytes) {
     return new LoopDispatcher(
-        this,
-        new LoopThreads(loop, timer, threads.raftLoop(), threads.apply()),
-        forwarding,
-        scratch,
-        pendingBytes);
+        this, new LoopThreads(loop, timer, threads.apply()), forwarding, scratch, pendingBytes);
   }
 
   /**
@@ -315,7 +279,7 @@ public final class CommandEngine {
           trackingTable.onOutOfTouch();
           action.run();
         };
-    threads.raftLoop().execute(() -> routes.reads().catchUp(action, giveUp));
+    threads.raftLoop().execute(() -> destinations.reads.catchUp(action, giveUp));
   }
 
   /** See {@link ReplicatedKeyspace#cacheWantedScripts}. Any thread. */
@@ -330,15 +294,15 @@ public final class CommandEngine {
     tickNanos = clock.monotonicNanos();
     tickIndex = state.appliedIndex();
     hasSlept = count > 1;
-    routes.reads().tick();
+    destinations.reads.tick();
     logTimeAdvancer.tick();
     upgrade.tick();
 
     addressSetting.tick();
     subscribers.tick(count);
-    routes.waits().check();
-    routes.blocked().tick(tickNanos);
-    routes.feeds().tick(tickNanos);
+    destinations.waits.check();
+    destinations.blocked.tick(tickNanos);
+    destinations.feeds.tick(tickNanos);
     writes.tick();
     if (trackingTable.isOverfull()) { // CONFIG SET has lowered the limit.
       threads.apply().execute(() -> trackingTable.evict(MAX_EVICTED_KEYS));
@@ -358,7 +322,7 @@ public final class CommandEngine {
   /** How many ticks after the last one may be skipped. Each part of {@link #tick} has its say. */
   public int idleTicks() {
     if (tickIndex != node.core().lastIndex()
-        || routes.reads().needsTicks()
+        || destinations.reads.needsTicks()
         || logTimeAdvancer.needsTicks()
         || subscribers.needsTicks()
         || writes.needsTicks()
@@ -369,8 +333,9 @@ public final class CommandEngine {
     Cadence next = node.isLeader() && sweptIndex != tickIndex ? sweeps : idleSweeps;
     long idleNanos =
         Math.min(
-            routes.blocked().idleNanos(tickNanos),
-            Math.min(routes.waits().idleNanos(tickNanos), routes.feeds().idleNanos(tickNanos)));
+            destinations.blocked.idleNanos(tickNanos),
+            Math.min(
+                destinations.waits.idleNanos(tickNanos), destinations.feeds.idleNanos(tickNanos)));
     return (int) Math.min(next.idleTicks(), idleNanos / (TICK_MILLIS * 1_000_000L));
   }
 
@@ -414,7 +379,7 @@ public final class CommandEngine {
         hasSpaceToDelete()
             && (backfills || factor != null || !limits.isEmpty() || state.sweeper().wantsSweep());
     // A blocked XREADGROUP gets an error when its stream is swept.
-    boolean hasListeners = expiryListeners.exist() || routes.blocked().groupKeyCount() > 0;
+    boolean hasListeners = expiryListeners.exist() || destinations.blocked.groupKeyCount() > 0;
     boolean mayWait = sweepThrottle.mayWait(clock.monotonicNanos()) && hasSpace && !hasListeners;
 
     boolean isNear =
@@ -486,7 +451,7 @@ public final class CommandEngine {
 
   /** To be called after each message of a peer, since the peer may hold more entries now. */
   public void onPeerHeard() {
-    routes.waits().check();
+    destinations.waits.check();
   }
 
   public void onRoleChanged(Role role, long term, @Nullable NodeId leaderId) {
@@ -505,8 +470,8 @@ public final class CommandEngine {
       writes.proposeTime(0); // A new leader's first entry sets log time.
     }
     if (former.isSelf() && role != Role.LEADER) {
-      routes.waits().onLeadershipLost();
-      routes.blocked().onLeadershipLost();
+      destinations.waits.onLeadershipLost();
+      destinations.blocked.onLeadershipLost();
     }
   }
 
@@ -623,7 +588,7 @@ public final class CommandEngine {
 
   /** The number of clients that are blocked on this leader. */
   public int waitingCount() {
-    return routes.waits().count() + routes.blocked().count();
+    return destinations.waits.count() + destinations.blocked.count();
   }
 
   /**
@@ -634,18 +599,18 @@ public final class CommandEngine {
     Blocking more = own.totals().notBlockedHere();
     return new Blocking(
         waitingCount() + state.feeds().blockedCount() + more.clients(),
-        routes.blocked().keyCount() + more.keys(),
-        routes.blocked().groupKeyCount() + more.groupKeys());
+        destinations.blocked.keyCount() + more.keys(),
+        destinations.blocked.groupKeyCount() + more.groupKeys());
   }
 
   /** The cache key that a client has last blocked on, if any. Any thread. */
   public @Nullable CacheQueue cacheQueue() {
-    return routes.blocked().cacheQueue();
+    return destinations.blocked.cacheQueue();
   }
 
   /** How many reads after READONLY were refused because the state was too old. */
   public long refusedStaleReads() {
-    return routes.staleReads().refusedCount();
+    return destinations.staleReads.refusedCount();
   }
 
   public CommandTable table() {
@@ -676,7 +641,15 @@ public final class CommandEngine {
     return leaderWait;
   }
 
-  Routes routes() {
-    return routes;
+  LeaderAvailability leader() {
+    return new LeaderAvailability(leadership, leaderWait, state.applied());
+  }
+
+  ScriptExemptions exemptions() {
+    return new ScriptExemptions(state, freeSpace, threads.apply());
+  }
+
+  Destinations destinations() {
+    return destinations;
   }
 }

@@ -10,6 +10,7 @@ import heartwood.raft.node.NodeClock;
 import heartwood.server.cluster.leadership.Leadership;
 import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.consensus.BatchCompletion;
+import heartwood.server.dispatch.consensus.EngineThreads;
 import heartwood.server.dispatch.consensus.LogTimeAdvancer;
 import heartwood.server.replication.LogClock;
 import heartwood.server.replication.Replies;

@@ -2,9 +2,7 @@ package heartwood.server.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.cluster.leadership.LeaderWait;
 import heartwood.server.cluster.leadership.Leadership;
-import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.replication.apply.AppliedView;
@@ -21,43 +19,26 @@ import java.util.concurrent.Executor;
  */
 final class HeldClients {
   private final Executor loop;
-  private final LeadershipView leadership;
+  private final LeaderAvailability leader;
   private final AppliedView applied;
-  private final LeaderWait leaderWait;
-
   private final Set<DispatchedClient> withoutLeader = new LinkedHashSet<>();
-  private final Set<DispatchedClient> aheadOfTime = new LinkedHashSet<>();
-  private final Set<DispatchedClient> retrying = new LinkedHashSet<>();
+  private final Set<DispatchedClient> awaitingProgress = new LinkedHashSet<>();
+  private final Set<DispatchedClient> awaitingTick = new LinkedHashSet<>();
 
-  /** Whether any client waits for a future moment. The apply thread reads this. */
-  private volatile boolean hasAheadOfTime;
+  /** Whether {@link #awaitingProgress} has a client. The apply thread reads this. */
+  private volatile boolean isAnyAwaitingProgress;
 
-  HeldClients(
-      Executor loop, LeadershipView leadership, AppliedView applied, LeaderWait leaderWait) {
+  HeldClients(Executor loop, LeaderAvailability leader, AppliedView applied) {
     this.loop = loop;
-    this.leadership = leadership;
+    this.leader = leader;
     this.applied = applied;
-    this.leaderWait = leaderWait;
     applied.onProgress(
         () -> {
-          if (hasAheadOfTime) {
-            loop.execute(this::resumeAheadOfTime);
+          if (isAnyAwaitingProgress) {
+            loop.execute(this::resumeAwaitingProgress);
           }
         });
-    leadership.onChange(() -> loop.execute(this::resumeWithoutLeader));
-  }
-
-  /** Whether a command may still wait for a leader. */
-  boolean mayAwaitLeader(Leadership present) {
-    return !leaderWait.isOver(present.sinceNanos());
-  }
-
-  /**
-   * Whether a read must wait until a new cluster has its initial state. The first leader sends the
-   * first entry at once, so the time limit is the same as for waiting for a leader.
-   */
-  boolean mustAwaitFirstEntry() {
-    return !applied.isBorn() && mayAwaitLeader(leadership.present());
+    leader.view().onChange(() -> loop.execute(this::resumeWithoutLeader));
   }
 
   /**
@@ -73,7 +54,7 @@ final class HeldClients {
           client.ensure(client.unansweredCount() > 0, "a reply will wake the held command");
       case AWAITS_LEADER -> withoutLeader.add(client);
       case AWAITS_PROGRESS -> awaitProgress(client, reached);
-      case AWAITS_TICK -> retrying.add(client);
+      case AWAITS_TICK -> awaitingTick.add(client);
       case AWAITS_SCRIPT_FLAGS ->
           requireNonNull(client.scriptLookup).flags().thenRun(() -> loop.execute(client::wake));
       case AWAITS_RATE, AWAITS_SOCKET ->
@@ -83,11 +64,11 @@ final class HeldClients {
   }
 
   private void awaitProgress(DispatchedClient client, AppliedView.Point reached) {
-    aheadOfTime.add(client);
-    hasAheadOfTime = true;
+    awaitingProgress.add(client);
+    isAnyAwaitingProgress = true;
     // The apply thread may have checked just before this client was held.
     if (!applied.present().equals(reached)) {
-      loop.execute(this::resumeAheadOfTime);
+      loop.execute(this::resumeAwaitingProgress);
     }
   }
 
@@ -96,21 +77,21 @@ final class HeldClients {
    * error.
    */
   void onTick() {
-    resumeAheadOfTime();
-    resume(retrying);
-    Leadership present = leadership.present();
-    if (!withoutLeader.isEmpty() && !present.isKnown() && leaderWait.isOver(present.sinceNanos())) {
+    resumeAwaitingProgress();
+    resume(awaitingTick);
+    Leadership present = leader.present();
+    if (!withoutLeader.isEmpty() && !present.isKnown() && !leader.mayAwait(present)) {
       resumeWithoutLeader();
     }
   }
 
-  private void resumeAheadOfTime() {
-    hasAheadOfTime = false;
-    resume(aheadOfTime);
+  private void resumeAwaitingProgress() {
+    isAnyAwaitingProgress = false;
+    resume(awaitingProgress);
   }
 
   private void resumeWithoutLeader() {
-    resume(retrying);
+    resume(awaitingTick);
     resume(withoutLeader);
   }
 

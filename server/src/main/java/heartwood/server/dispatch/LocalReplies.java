@@ -1,8 +1,12 @@
 package heartwood.server.dispatch;
 
 import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandAction.InTransaction;
+import heartwood.engine.command.CommandAction.InTransaction.Step;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.script.ScriptMentions;
+import heartwood.engine.keyspace.RecentScripts;
 import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
 import heartwood.server.dispatch.client.DispatchedClient;
@@ -11,6 +15,7 @@ import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.client.ReplyQueue;
+import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.NoResult;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.report.CommandObserver;
@@ -32,11 +37,17 @@ final class LocalReplies {
   private final ReplyScratch scratch;
   private final PendingBytes backlog;
   private final CommandObserver observer;
+  private final RecentScripts recentScripts;
 
-  LocalReplies(ReplyScratch scratch, PendingBytes backlog, CommandObserver observer) {
+  LocalReplies(
+      ReplyScratch scratch,
+      PendingBytes backlog,
+      CommandObserver observer,
+      RecentScripts recentScripts) {
     this.scratch = scratch;
     this.backlog = backlog;
     this.observer = observer;
+    this.recentScripts = recentScripts;
   }
 
   /**
@@ -176,6 +187,48 @@ final class LocalReplies {
     observer.returned(spec, forwarded, ErrorReplies.NOT_EXECUTED);
     forwarded.write(NoResult.NOT_EXECUTED, 1);
     return Outcome.TAKEN;
+  }
+
+  /** Rejects a request that was not admitted. EXEC then aborts the open transaction, if any. */
+  Outcome rejectAndAbort(DispatchedClient client, CommandSpec spec, String error) {
+    if (!isExec(spec)) {
+      client.transaction().spoil();
+      return reject(client, spec, error);
+    }
+    String reason = error.startsWith("ERR ") ? error.substring(4) : error;
+    return rejectExec(client, spec, "EXECABORT Transaction discarded because of: " + reason);
+  }
+
+  /** Replies LOADING. EXEC gets the plain error too, because clients do not retry EXECABORT. */
+  Outcome rejectWhileLoading(DispatchedClient client, CommandSpec spec) {
+    return isExec(spec)
+        ? rejectExec(client, spec, CurrentState.LOADING)
+        : rejectAndAbort(client, spec, CurrentState.LOADING);
+  }
+
+  private static boolean isExec(CommandSpec spec) {
+    return spec.action() instanceof InTransaction action && action.step() == Step.EXEC;
+  }
+
+  /** Rejects EXEC, and discards its transaction. */
+  Outcome rejectExec(DispatchedClient client, CommandSpec exec, String error) {
+    if (mustWait(client)) {
+      return Outcome.AWAITS_REPLIES;
+    }
+    client.endTransaction();
+    return reject(client, exec, error);
+  }
+
+  /**
+   * Rejects a valid command that may succeed later. The texts of its scripts are cached, because
+   * clients such as ioredis send a text once for each connection, even if it was refused.
+   */
+  Outcome rejectForRetry(DispatchedClient client, CommandSpec spec, Request request, String error) {
+    if (ScriptMentions.arePossibleIn(spec)) {
+      ScriptMentions.forEachText(
+          spec, request, eval -> ScriptMentions.cacheText(eval, recentScripts));
+    }
+    return reject(client, spec, error);
   }
 
   /** Answers with an error, and counts the command as rejected. */

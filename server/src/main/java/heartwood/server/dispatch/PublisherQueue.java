@@ -1,12 +1,15 @@
 package heartwood.server.dispatch;
 
 import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.engine.pubsub.MessageExchange;
 import heartwood.engine.pubsub.MessagePace;
 import heartwood.resp.Request;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.apply.CommitListeners;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +30,8 @@ final class PublisherQueue {
   private final LoopThreads threads;
   private final MessageExchange exchange;
   private final MessagePace pace;
+  private final LeadershipView leadership;
+  private final CommitListeners listeners;
   private final Set<DispatchedClient> waiting = new LinkedHashSet<>();
 
   /** The client that is being resumed, and so may pass those that wait. */
@@ -34,9 +39,15 @@ final class PublisherQueue {
 
   private boolean isTimerSet;
 
-  PublisherQueue(LoopThreads threads, MessageExchange exchange) {
+  PublisherQueue(
+      LoopThreads threads,
+      MessageExchange exchange,
+      LeadershipView leadership,
+      CommitListeners listeners) {
     this.threads = threads;
     this.exchange = exchange;
+    this.leadership = leadership;
+    this.listeners = listeners;
     pace = exchange.pace();
   }
 
@@ -65,6 +76,19 @@ final class PublisherQueue {
     if (spec.publishes()) {
       client.inFlight().countMessage(pace, CommandBatch.commandBytes(request));
     }
+  }
+
+  /**
+   * A write's messages reach the followers in the log, and that of PUBLISH on a link of its own. So
+   * a write that may publish waits until the followers have its client's earlier messages.
+   */
+  boolean couldOvertakeMessage(DispatchedClient client, CommandSpec write) {
+    return client.inFlight().hasMessage()
+        && !leadership.isAlone()
+        && (write.carried() != null
+            || write.has(CommandTrait.RUNS_SCRIPT)
+            || write.has(CommandTrait.TAKES_EFFECT_LOCALLY)
+            || listeners.isNotifying());
   }
 
   private void retryLater() {

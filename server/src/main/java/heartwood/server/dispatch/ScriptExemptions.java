@@ -16,29 +16,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Decides whether a script's flags let it run while writes are refused or paused. Confined to an
- * event loop.
+ * Decides whether a script's flags let it run while writes are refused or paused. Called on the
+ * client's event loop.
  *
  * <p>Scripts and functions are part of the state, so the apply thread looks their flags up while
  * the client is held. That happens only during such a refusal or pause.
  */
-final class ScriptExemptions {
+record ScriptExemptions(ReplicatedKeyspace state, FreeSpace space, Executor apply) {
   /** Whether a command may run. */
   enum Verdict {
     EXEMPT,
     NOT_EXEMPT,
     /** The client is resumed when the flags are known. */
     PENDING
-  }
-
-  private final ReplicatedKeyspace state;
-  private final FreeSpace space;
-  private final Executor apply;
-
-  ScriptExemptions(ReplicatedKeyspace state, FreeSpace space, Executor apply) {
-    this.state = state;
-    this.space = space;
-    this.apply = apply;
   }
 
   Verdict fromPause(DispatchedClient client, List<Call> calls) {

@@ -7,7 +7,6 @@ import heartwood.engine.command.CommandAction.InTransaction.Step;
 import heartwood.engine.command.CommandAction.OnConnection;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.version.ClusterVersion;
-import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.Outcome;
@@ -15,26 +14,7 @@ import heartwood.server.replication.apply.AppliedView;
 import org.jspecify.annotations.Nullable;
 
 /** The part of {@link Admission} that concerns the cluster version. Confined to an event loop. */
-final class VersionCheck {
-  private final AppliedView applied;
-  private final LeadershipView leadership;
-  private final HeldClients held;
-  private final LocalReplies localReplies;
-  private final TransactionPath transactions;
-
-  VersionCheck(
-      AppliedView applied,
-      LeadershipView leadership,
-      HeldClients held,
-      LocalReplies localReplies,
-      TransactionPath transactions) {
-    this.applied = applied;
-    this.leadership = leadership;
-    this.held = held;
-    this.localReplies = localReplies;
-    this.transactions = transactions;
-  }
-
+record VersionCheck(AppliedView applied, LeaderAvailability leader, LocalReplies localReplies) {
   /** Holds or refuses a command that the state's version does not allow, or returns null. */
   @Nullable Outcome refuse(DispatchedClient client, CommandSpec spec) {
     int needed = spec.facts().clusterVersion();
@@ -46,12 +26,12 @@ final class VersionCheck {
     // A follower may learn of an upgrade before the leader does. It sends the command again.
     return client.isForwarded()
         ? localReplies.giveBack(client, spec)
-        : transactions.refuse(client, spec, ErrorReplies.needsVersion(spec));
+        : localReplies.rejectAndAbort(client, spec, ErrorReplies.needsVersion(spec));
   }
 
   /** A follower without a state passes commands on, and its leader checks them. */
   private boolean needsFloor(CommandSpec spec) {
-    return usesData(spec.action()) && (applied.isBelowFloor() || leadership.present().isSelf());
+    return usesData(spec.action()) && (applied.isBelowFloor() || leader.present().isSelf());
   }
 
   /** As in a Redis that is loading, a transaction may begin and be discarded. */
@@ -66,8 +46,8 @@ final class VersionCheck {
    * A new leader founds or raises the state at once, so a command waits as it does for a leader.
    */
   private Outcome awaitFloor(DispatchedClient client, CommandSpec spec) {
-    return held.mayAwaitLeader(leadership.present())
+    return leader.mayAwait(leader.present())
         ? Outcome.AWAITS_PROGRESS
-        : transactions.refuseWhileLoading(client, spec);
+        : localReplies.rejectWhileLoading(client, spec);
   }
 }

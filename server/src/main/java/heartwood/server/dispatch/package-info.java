@@ -2,14 +2,15 @@
  * Routes each command from its client to where it runs, and routes the reply back.
  *
  * <pre>
- *   event loop              raft loop                  apply thread           event loop
- *   LoopDispatcher ──batch─► WritePath ──entry─► log ──► ReplicatedKeyspace ──► replies
- *        ├── a lone write that changes nothing ─► LoneWrites ─► a round ─────────┤
- *        ├── reads ─► ReadPath ─► a round, a lease, or a question to the leader ─┤
- *        ├── after READONLY: at once, or by BoundedStaleness ────────────────────┤
- *        ├── reads of the past, on any node: HistoryReadPath ───────────────────────────┤
- *        │                                    reads of many rows: LongReads, a thread beside
- *        └── at once: commands about the connection, redirects, errors
+ *   event loop                                       raft loop            apply thread
+ *   LoopDispatcher ─► Admission ─► Router
+ *     WriteRoute ───────── BatchAccumulator ───────► WritePath ─► log ──► ReplicatedKeyspace
+ *                            a write that changes nothing: LoneWrites ──► its reply, no entry
+ *     ReadRoute ────────── BatchAccumulator ───────► ReadPath ──────────► Reads
+ *     BlockingRoute ───────────────────────────────► BlockedClients
+ *     the same on a follower: RemoteLeader redirects or forwards
+ *     HistoryReadRoute ─── on any node that has applied the moment ─────► Reads
+ *     ConnectionRoute ──── runs at once, on the event loop
  * </pre>
  *
  * <p>{@link heartwood.server.dispatch.CommandEngine} wires all of it. The server, the simulation
@@ -41,12 +42,13 @@
  *
  * <p>This package knows Raft and commands, but not Netty. {@code CommandEngine} runs on the raft
  * loop. The classes that check and route a command are confined to an event loop. Begin with {@code
- * Admission}, which checks a command, and {@code LoopDispatcher}, which chooses the route. The
- * packages below it:
+ * Route}, which lists all routes and classifies a request, and {@code Router}, which switches on
+ * the result. The packages below this one:
  *
  * <pre>
  *   client     what the dispatcher remembers of one client, and the order of its replies
  *   consensus  writes, reads and changes of the members, on the raft loop
+ *   turns      which writes the leader logs next, and the trials of long scripts
  *   blocking   the clients in BLPOP, XREAD and WAIT
  * </pre>
  *

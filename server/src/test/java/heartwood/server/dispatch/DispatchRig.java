@@ -35,6 +35,7 @@ import heartwood.server.command.ScriptKill;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.client.PendingBytes;
+import heartwood.server.dispatch.consensus.EngineThreads;
 import heartwood.server.net.connection.ClientQuota;
 import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;

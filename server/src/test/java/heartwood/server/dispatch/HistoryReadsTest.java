@@ -92,7 +92,7 @@ class HistoryReadsTest {
       if (whatLands.equals("a later entry")) {
         apply("SET other 3");
       } else if (whatLands.equals("the removal")) {
-        rig.engine.routes().writes().proposeSweep();
+        rig.engine.destinations().writes.proposeSweep();
         rig.settle();
       }
       assertThat(call("AT " + (begin + 4999) + " EXISTS k")).as(whatLands).isEqualTo(":1");

@@ -254,7 +254,7 @@ class SlicedRewindTest {
     begin("REWIND k TO " + moment);
 
     rig.advance(2000);
-    rig.engine.routes().writes().proposeSweep();
+    rig.engine.destinations().writes.proposeSweep();
 
     assertThat(finish()).contains("restored");
     sweep();

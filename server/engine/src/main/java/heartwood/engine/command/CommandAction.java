@@ -3,8 +3,8 @@ package heartwood.engine.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command does. Each record is a kind of action that is run in its own way, so {@code
- * LoopDispatcher} has a branch for each. Immutable.
+ * What a command does. Each record is a kind of action that is run in its own way, so the
+ * dispatcher's {@code Route} has a branch for each. Immutable.
  */
 public sealed interface CommandAction {
   /** A command that works on the keyspace. */

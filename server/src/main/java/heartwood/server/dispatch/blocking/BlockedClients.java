@@ -4,27 +4,24 @@ import heartwood.engine.command.BlockedRetry;
 import heartwood.engine.command.BlockingRequest;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
-import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
 import heartwood.server.dispatch.blocking.Waiter.State;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.consensus.BatchCompletion;
+import heartwood.server.dispatch.consensus.EngineThreads;
 import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Deadlines;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.Ticket;
-import heartwood.server.replication.apply.BlockedExecution;
 import heartwood.server.replication.apply.BlockedExecution.Supply;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.NodeStatistics.CacheQueue;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -64,9 +61,7 @@ public final class BlockedClients implements WritePath.Retries {
   private final Executor apply;
   private final BatchCompletion completion;
   private final WritePath writes;
-  private final BooleanSupplier hasSpace;
   private final LongPredicate hasAppliedTerm;
-  private final BlockedExecution execution;
   private final CommandSpec retrySpec;
   private final WaitQueues queues;
   private final QueueChecks checks;
@@ -82,35 +77,23 @@ public final class BlockedClients implements WritePath.Retries {
 
   public BlockedClients(
       RaftNode node,
-      Executor raftLoop,
-      Executor apply,
+      EngineThreads threads,
       BatchCompletion completion,
       WritePath writes,
       ReplicatedKeyspace state,
       CommandTable table,
-      BooleanSupplier hasSpace,
-      KeptMemory memory,
-      LongAdder missedWakeUps) {
-    this.queues = new WaitQueues(memory);
+      Waiters waiters) {
     this.node = node;
-    this.raftLoop = raftLoop;
-    this.apply = apply;
+    this.raftLoop = threads.raftLoop();
+    this.apply = threads.apply();
     this.completion = completion;
     this.writes = writes;
-    this.hasSpace = hasSpace;
+    this.waiters = waiters;
+    this.queues = waiters.queues;
+    this.checks = waiters.checks;
     this.hasAppliedTerm = term -> state.forwardOutcomes().appliedTerm() >= term;
-    this.execution = state.blocking();
     this.retrySpec = BlockedRetry.of(table);
-    this.checks =
-        new QueueChecks(
-            raftLoop,
-            apply,
-            execution,
-            () -> Math.max(writes.clockMillis(), state.applied().present().stampMillis()),
-            missedWakeUps,
-            writes::maybePropose);
-    this.waiters = new Waiters(node, raftLoop, apply, completion, queues, checks);
-    this.readers = new BlockedReader.Shared(raftLoop, apply, writes, execution, waiters);
+    this.readers = new BlockedReader.Shared(raftLoop, apply, writes, state.blocking(), waiters);
     this.cacheQueues = new CacheQueues(() -> state.cache().status().settings());
     state.listeners().onWrites(new KeySignals(queues, waiters, raftLoop, checks::signal));
   }
@@ -193,13 +176,7 @@ public final class BlockedClients implements WritePath.Retries {
    * @param mayDefer whether to check once more if older clients will take all that is found
    */
   private void checkAllKeys(BlockedClient blocked, boolean mayDefer) {
-    checks.add(
-        clockMillis -> {
-          FirstCheck found =
-              FirstCheck.run(execution, blocked, hasSpace.getAsBoolean(), clockMillis);
-          return new QueueChecks.Result(
-              found.rowCount(), () -> onAllKeysChecked(blocked, found, mayDefer));
-        });
+    checks.checkAllKeys(blocked, found -> onAllKeysChecked(blocked, found, mayDefer));
   }
 
   private void onAllKeysChecked(BlockedClient blocked, FirstCheck found, boolean mayDefer) {

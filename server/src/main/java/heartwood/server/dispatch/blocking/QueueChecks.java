@@ -3,14 +3,18 @@ package heartwood.server.dispatch.blocking;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.BlockingRequest;
 import heartwood.server.dispatch.blocking.WaitQueue.Place;
+import heartwood.server.dispatch.consensus.EngineThreads;
 import heartwood.server.replication.Deadlines;
 import heartwood.server.replication.apply.BlockedExecution;
 import heartwood.server.replication.apply.BlockedExecution.Supply;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Results and signals come from the apply thread in the order in which they arose. So a check
  * that is pending when a signal arrives will see that write, and a queue needs at most one.
  */
-final class QueueChecks {
+public final class QueueChecks {
   private static final Logger logger = LoggerFactory.getLogger(QueueChecks.class);
 
   /** After checks that have read this many rows, the apply thread does other work first. */
@@ -30,7 +34,7 @@ final class QueueChecks {
 
   /** Runs on the apply thread. */
   @FunctionalInterface
-  interface Check {
+  private interface Check {
     Result run(long clockMillis);
   }
 
@@ -38,12 +42,13 @@ final class QueueChecks {
    * @param rowCount about how many rows the check has read
    * @param report runs on the raft loop
    */
-  record Result(long rowCount, Runnable report) {}
+  private record Result(long rowCount, Runnable report) {}
 
   private final Executor raftLoop;
   private final Executor apply;
   private final BlockedExecution execution;
   private final LongSupplier clockMillis;
+  private final BooleanSupplier hasSpace;
   private final LongAdder missedWakeUps;
   private final Runnable afterReports;
   private final Deadlines<WaitQueue> timers = new Deadlines<>();
@@ -53,19 +58,22 @@ final class QueueChecks {
 
   /**
    * @param clockMillis the time of the next entry. On an idle cluster, the log's time stands still
+   * @param hasSpace whether the node has space for more data
    * @param afterReports runs when clients may have become due
    */
-  QueueChecks(
-      Executor raftLoop,
-      Executor apply,
-      BlockedExecution execution,
+  public QueueChecks(
+      EngineThreads threads,
+      ReplicatedKeyspace state,
       LongSupplier clockMillis,
+      BooleanSupplier hasSpace,
       LongAdder missedWakeUps,
       Runnable afterReports) {
-    this.raftLoop = raftLoop;
-    this.apply = apply;
-    this.execution = execution;
-    this.clockMillis = clockMillis;
+    this.raftLoop = threads.raftLoop();
+    this.apply = threads.apply();
+    this.execution = state.blocking();
+    this.clockMillis =
+        () -> Math.max(clockMillis.getAsLong(), state.applied().present().stampMillis());
+    this.hasSpace = hasSpace;
     this.missedWakeUps = missedWakeUps;
     this.afterReports = afterReports;
   }
@@ -110,6 +118,15 @@ final class QueueChecks {
         });
   }
 
+  /** Checks all keys of a client that begins to wait, and reports the result on the raft loop. */
+  void checkAllKeys(Waiter client, Consumer<FirstCheck> report) {
+    add(
+        now -> {
+          FirstCheck found = FirstCheck.run(execution, client, hasSpace.getAsBoolean(), now);
+          return new Result(found.rowCount(), () -> report.accept(found));
+        });
+  }
+
   /**
    * Takes what a check has found for a queue, and serves its idle clients with that. Returns
    * whether elements are left for a new client.
@@ -142,7 +159,7 @@ final class QueueChecks {
   }
 
   /** Sends a check to the apply thread, together with the others of this turn of the loop. */
-  void add(Check check) {
+  private void add(Check check) {
     if (unsent.isEmpty()) {
       raftLoop.execute(this::send);
     }

@@ -1,5 +1,6 @@
 package heartwood.server.dispatch.blocking;
 
+import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
 import heartwood.resp.ReplySink;
@@ -9,6 +10,7 @@ import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.consensus.BatchCompletion;
+import heartwood.server.dispatch.consensus.EngineThreads;
 import heartwood.server.dispatch.consensus.RaftLoopRequest;
 import heartwood.server.replication.Deadlines;
 import java.util.ArrayDeque;
@@ -27,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  * a timeout, CLIENT UNBLOCK, a disconnection, a new leader. Confined to the raft loop, except where
  * a method says any thread.
  */
-final class Waiters {
+public final class Waiters {
   private static final long SAFETY_NET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How many queues the safety net checks each time, however many there are. */
@@ -40,8 +42,8 @@ final class Waiters {
   private final Executor raftLoop;
   private final Executor apply;
   private final BatchCompletion completion;
-  private final WaitQueues queues;
-  private final QueueChecks checks;
+  final WaitQueues queues;
+  final QueueChecks checks;
   private final Deadlines<Waiter> timeouts = new Deadlines<>();
 
   /** In the order in which they began to wait. */
@@ -60,18 +62,17 @@ final class Waiters {
   /** The places that ended clients still have in queues. Invariant: each iterator has a next. */
   private final ArrayDeque<Iterator<Place>> leftovers = new ArrayDeque<>();
 
-  Waiters(
+  public Waiters(
       RaftNode node,
-      Executor raftLoop,
-      Executor apply,
+      EngineThreads threads,
       BatchCompletion completion,
-      WaitQueues queues,
+      KeptMemory memory,
       QueueChecks checks) {
     this.node = node;
-    this.raftLoop = raftLoop;
-    this.apply = apply;
+    this.raftLoop = threads.raftLoop();
+    this.apply = threads.apply();
     this.completion = completion;
-    this.queues = queues;
+    this.queues = new WaitQueues(memory);
     this.checks = checks;
   }
 

@@ -396,6 +396,12 @@ public abstract class DispatchedClient implements Client {
     return transaction;
   }
 
+  /** Discards the queued commands and the watched keys. */
+  public final void endTransaction() {
+    transaction.end();
+    state().transaction(ClientState.NO_TRANSACTION, 0);
+  }
+
   public final UserState userState() {
     return userState;
   }

@@ -2,7 +2,12 @@ package heartwood.server.dispatch.client;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.script.ScriptMentions;
+import heartwood.engine.command.script.ScriptMentions.Use;
 import heartwood.engine.pubsub.MessagePace;
+import heartwood.resp.Request;
+import heartwood.server.replication.CommandBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +146,33 @@ public final class InFlightCommands {
     return lane == Lane.NONE || lane == wanted;
   }
 
+  /** Adds a command to a lane. Returns false if commands are in flight in another lane. */
+  public boolean tryEnter(Lane wanted, Request request) {
+    if (!canEnter(wanted)) {
+      return false;
+    }
+    enter(wanted, CommandBatch.commandBytes(request));
+    return true;
+  }
+
+  /**
+   * Like {@link #tryEnter}, for a lane that cannot delay commands with large replies. It also
+   * returns false while the {@link ReplyBackpressure} allows no more such commands.
+   */
+  public boolean tryEnterPaced(Lane wanted, CommandSpec spec, Request request) {
+    boolean hasData = spec.returnsData(request);
+    if ((hasData && !backpressure().allowsAnother()) || !tryEnter(wanted, request)) {
+      return false;
+    }
+    if (hasData) {
+      markData();
+    }
+    if (wanted == Lane.LOG) {
+      noteScripts(spec, request);
+    }
+    return true;
+  }
+
   public void enter(Lane newLane, long commandBytes) {
     client.ensure(canEnter(newLane), "all commands in flight share one lane");
     lane = newLane;
@@ -202,6 +234,32 @@ public final class InFlightCommands {
   /** Whether a marked message is unanswered. */
   public boolean hasMessage() {
     return enteredCount - lastMessage < count;
+  }
+
+  /**
+   * Records the scripts that a command in the log's lane may add to the node's cache, because the
+   * client's next write may call them.
+   */
+  public void noteScripts(CommandSpec spec, Request request) {
+    if (!ScriptMentions.arePossibleIn(spec)) {
+      return;
+    }
+    ScriptMentions.forEach(
+        spec,
+        request,
+        new ScriptMentions.Visitor() {
+          @Override
+          public void onText(Request eval, Use use) {
+            scripts().addTextOf(eval); // Even a write may be discarded.
+          }
+
+          @Override
+          public void onSha1(byte[] sha1, Use use) {
+            if (use == Use.READ && spec.isRead()) {
+              scripts().add(sha1);
+            }
+          }
+        });
   }
 
   public ScriptsInFlight scripts() {

@@ -35,7 +35,7 @@ import java.util.Map;
  */
 public final class ClusterUpgrade {
   private final RaftNode node;
-  private final WritePath writes;
+  private final EntryStamps stamps;
   private final ReplicatedKeyspace state;
   private final AppliedView applied;
   private final MemberLimits members;
@@ -48,14 +48,14 @@ public final class ClusterUpgrade {
 
   public ClusterUpgrade(
       RaftNode node,
-      WritePath writes,
+      EntryStamps stamps,
       ReplicatedKeyspace state,
       MemberLimits members,
       CommandTable table,
       Map<SharedSetting, String> firstValues,
       DataTraits firstTraits) {
     this.node = node;
-    this.writes = writes;
+    this.stamps = stamps;
     this.state = state;
     this.applied = state.applied();
     this.members = members;
@@ -125,8 +125,8 @@ public final class ClusterUpgrade {
     node.propose(
         entry.seal(
             version,
-            writes.clockMillis(),
-            writes.nextSeed(),
+            stamps.clockMillis(),
+            stamps.nextSeed(),
             isCommitted -> awaitedIndex = isCommitted ? node.core().commitIndex() : 0));
   }
 }

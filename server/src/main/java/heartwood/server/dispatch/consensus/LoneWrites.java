@@ -132,16 +132,18 @@ final class LoneWrites {
     this.applied = applied;
   }
 
-  /** The write path calls this for each new batch, before it queues any of its commands. */
-  void take(CommandBatch batch) {
+  /**
+   * Sees each new batch first. Returns false if it has no lone write to examine, and then the
+   * caller must queue it.
+   */
+  boolean tryTake(CommandBatch batch) {
     List<LoneWrite> lone = findLoneWrites(batch);
     boolean needsEntry = lone.size() < batch.count() || writes.isOver(batch.term());
     if (needsEntry) {
       logAll();
     }
     if (lone.isEmpty()) {
-      writes.enqueue(batch);
-      return;
+      return false;
     }
     Look look = new Look(batch, lone);
     if (looks.isEmpty() && isQuick(batch, lone) && node.tryRunOnState(look::run)) {
@@ -153,6 +155,7 @@ final class LoneWrites {
       looks.addLast(look);
       begin(look, apply);
     }
+    return true;
   }
 
   /** Whether any write waits for a look. */

@@ -26,7 +26,7 @@ public final class ReadPath {
   private final RaftNode node;
   private final Executor apply;
   private final BatchCompletion completion;
-  private final BooleanSupplier isWanted;
+  private final BooleanSupplier isOnForFollowers;
   private final LeaderWait leaderWait;
   private final ArrayDeque<Asked> parked = new ArrayDeque<>();
 
@@ -50,24 +50,24 @@ public final class ReadPath {
   private record Asked(Work work, @Nullable NodeId peer, long term, long sinceNanos) {}
 
   /**
-   * @param isWanted whether followers may answer reads themselves
+   * @param isOnForFollowers whether followers may answer reads themselves
    */
   public ReadPath(
       RaftNode node,
       Executor apply,
       BatchCompletion completion,
-      BooleanSupplier isWanted,
+      BooleanSupplier isOnForFollowers,
       LeaderWait leaderWait) {
     this.node = node;
     this.apply = apply;
     this.completion = completion;
-    this.isWanted = isWanted;
+    this.isOnForFollowers = isOnForFollowers;
     this.leaderWait = leaderWait;
   }
 
   /** Whether a follower answers reads of its proxy port itself. Any thread. */
-  public boolean isWanted() {
-    return isWanted.getAsBoolean();
+  public boolean isOnForFollowers() {
+    return isOnForFollowers.getAsBoolean();
   }
 
   /**

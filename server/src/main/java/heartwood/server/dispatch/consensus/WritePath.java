@@ -1,9 +1,6 @@
 package heartwood.server.dispatch.consensus;
 
 import heartwood.engine.history.DiskLimit;
-import heartwood.engine.keyspace.ScriptClock;
-import heartwood.engine.version.ClusterVersion;
-import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ThreadCheck;
 import heartwood.server.dispatch.turns.TrialHost;
@@ -11,14 +8,12 @@ import heartwood.server.dispatch.turns.WriteQueue;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Cut;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.replication.EntryHeader;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.EntryProposal.Outcome;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.SlicedWrite;
 import heartwood.server.replication.StepBudget;
-import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.replication.read.DryRuns;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.threads.Relay;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,9 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,18 +66,14 @@ public final class WritePath {
   public static final int MAX_ENTRY_BYTES = 256 * 1024;
 
   private final RaftNode node;
-  private final AppliedView applied;
-  private final AddressSetting addresses;
-  private final Relay<Retries> blocked;
+  private final ReplicatedKeyspace state;
   private final Executor raftLoop;
   private final Executor apply;
-  private final LongSupplier clockMillis;
-  private final ScriptTimes scriptTimes;
-  private final BooleanSupplier isStateFull;
   private final BatchCompletion completion;
+  private final EntryStamps stamps;
   private final TrialHost trialHost;
   private final CacheBackpressure cache;
-  private final SplitMix64 seeds;
+  private final Relay<Retries> blocked = new Relay<>();
   private final LoneWrites loneWrites;
 
   private WriteQueue queue;
@@ -120,42 +109,30 @@ public final class WritePath {
   private boolean isProposing;
   private Consumer<Iterable<CommandBatch>> beforeCommands = batches -> {};
 
-  /**
-   * @param blocked the blocked clients, which need this write path themselves
-   * @param wallMicros the clock that a plain TIME reads
-   * @param isStateFull whether the state has no memory for more entries: then proposals wait
-   */
   public WritePath(
       RaftNode node,
-      AddressSetting addresses,
-      Relay<Retries> blocked,
-      Executor raftLoop,
-      Executor apply,
-      LongSupplier clockMillis,
-      LongSupplier wallMicros,
-      BooleanSupplier isStateFull,
+      ReplicatedKeyspace state,
+      EngineThreads threads,
       BatchCompletion completion,
+      EntryStamps stamps,
       TrialHost trialHost,
-      CacheBackpressure cache,
-      DryRuns dryRuns,
-      AppliedView applied,
-      long seed) {
+      CacheBackpressure cache) {
     this.node = node;
-    this.applied = applied;
-    this.addresses = addresses;
-    this.blocked = blocked;
-    this.raftLoop = raftLoop;
-    this.apply = apply;
-    this.clockMillis = clockMillis;
-    this.scriptTimes = new ScriptTimes(clockMillis, wallMicros);
-    this.isStateFull = isStateFull;
-
+    this.state = state;
+    this.raftLoop = threads.raftLoop();
+    this.apply = threads.apply();
     this.completion = completion;
+    this.stamps = stamps;
     this.trialHost = trialHost;
     this.cache = cache;
-    this.seeds = new SplitMix64(seed);
-    this.loneWrites = new LoneWrites(this, node, raftLoop, apply, dryRuns, applied);
+    this.loneWrites =
+        new LoneWrites(this, node, raftLoop, apply, state.reads().dryRuns(), state.applied());
     limitSteps(StepBudget.DEFAULT);
+  }
+
+  /** Connects the blocked clients, which need this write path to be built. Called once. */
+  public void carryRetriesOf(Retries clients) {
+    blocked.connect(clients);
   }
 
   /** Sets the step budget of this node's entries. No command may be pending. */
@@ -165,14 +142,19 @@ public final class WritePath {
 
   /** Takes a batch of an event loop: writes, and commands that must stay behind them. */
   public void submit(CommandBatch batch) {
+    ThreadCheck.requireOn(raftLoop);
     cache.onArrived(batch);
-    update(() -> loneWrites.take(batch));
+    updateQueue();
+    if (!loneWrites.tryTake(batch)) {
+      enqueue(batch);
+    }
+    maybePropose();
   }
 
   /** Runs an action that may {@link #enqueue} batches, and then proposes them together. */
   void update(Runnable action) {
     ThreadCheck.requireOn(raftLoop);
-    advance();
+    updateQueue();
     action.run();
     maybePropose();
   }
@@ -216,15 +198,6 @@ public final class WritePath {
     return lastEviction != null && lastEviction.outcome() == Outcome.OPEN;
   }
 
-  long nextSeed() {
-    return seeds.nextLong();
-  }
-
-  /** The clock from which entries get their time. */
-  public long clockMillis() {
-    return clockMillis.getAsLong();
-  }
-
   /**
    * Proposes an empty entry that advances log time to the clock's time or to {@code atLeastMillis},
    * whichever is later.
@@ -234,7 +207,7 @@ public final class WritePath {
       return; // The raise may never come, so held entries must not add up.
     }
     int flags = isSweepWaiting ? EntryFormat.SWEEP : 0;
-    lastTime = propose(List.of(), flags, Math.max(clockMillis.getAsLong(), atLeastMillis));
+    lastTime = propose(List.of(), flags, Math.max(stamps.clockMillis(), atLeastMillis));
   }
 
   /** Sets a listener that may propose an entry ahead of the admitted batches. */
@@ -244,19 +217,20 @@ public final class WritePath {
 
   /** Logs encoded reports of subscribers. Returns false if the log or the state is full. */
   boolean tryProposeSubscribers(byte[] reports, Runnable onLost) {
-    if (isStateFull.getAsBoolean()
+    if (state.store().isFull()
         || !nextEntryHasRoomFor((long) EntryFormat.HEADER_BYTES + reports.length)) {
       return false;
     }
-    Consumer<EntryProposal> onOutcome =
+    Consumer<EntryProposal> onEnd =
         entry -> {
           if (entry.outcome() != Outcome.COMMITTED) {
             onLost.run();
           }
-          onFate(entry);
+          onOutcome(entry);
         };
-    byte[] payload = EntryFormat.subscribers(reports, version(), clockMillis(), seeds.nextLong());
-    propose(new EntryProposal(payload, onOutcome));
+    byte[] payload =
+        EntryFormat.subscribers(reports, stamps.version(), stamps.clockMillis(), stamps.nextSeed());
+    propose(new EntryProposal(payload, onEnd));
     return true;
   }
 
@@ -267,7 +241,7 @@ public final class WritePath {
 
   /** Proposes an entry that makes every node remove the same expired keys and deleted rows. */
   public void proposeSweep() {
-    propose(List.of(), EntryFormat.SWEEP, clockMillis.getAsLong());
+    propose(List.of(), EntryFormat.SWEEP, stamps.clockMillis());
   }
 
   /** Sets whether a sweep waits for another entry. */
@@ -279,22 +253,23 @@ public final class WritePath {
   public void proposeHistoryFactor(int percent) {
     propose(
         new EntryProposal(
-            EntryFormat.historyFactor(percent, version(), clockMillis(), seeds.nextLong()),
-            this::onFate));
+            EntryFormat.historyFactor(
+                percent, stamps.version(), stamps.clockMillis(), stamps.nextSeed()),
+            this::onOutcome));
   }
 
   /** Proposes a sweep that first sets how much history fits on the disks. */
   public void proposeDiskLimit(DiskLimit limit) {
     propose(
         new EntryProposal(
-            EntryFormat.diskLimit(limit, version(), clockMillis(), seeds.nextLong()),
-            this::onFate));
+            EntryFormat.diskLimit(limit, stamps.version(), stamps.clockMillis(), stamps.nextSeed()),
+            this::onOutcome));
   }
 
   /** Proposes a sweep that also does a slice of an index's backfill. */
   public void proposeBackfill() {
     int flags = EntryFormat.SWEEP | EntryFormat.flagsOf(queue.budget());
-    propose(List.of(), flags, clockMillis.getAsLong());
+    propose(List.of(), flags, stamps.clockMillis());
   }
 
   /**
@@ -303,8 +278,9 @@ public final class WritePath {
    * @param onEnd runs on the apply thread, once the entry is applied or has failed
    */
   public void proposeEviction(byte[] victims, Runnable onEnd) {
-    byte[] payload = EntryFormat.eviction(victims, version(), clockMillis(), seeds.nextLong());
-    EntryProposal proposal = new EntryProposal(payload, this::onFate);
+    byte[] payload =
+        EntryFormat.eviction(victims, stamps.version(), stamps.clockMillis(), stamps.nextSeed());
+    EntryProposal proposal = new EntryProposal(payload, this::onOutcome);
     proposal.followUp(onEnd);
     lastEviction = propose(proposal);
   }
@@ -326,7 +302,7 @@ public final class WritePath {
         node.propose(held.removeFirst());
       }
       do {
-        advance();
+        updateQueue();
       } while (tryProposeCommands());
       isAwaitingApply =
           queue.hasTurns() || !queue.mayPropose() || !node.isLeader() || cache.isDelaying();
@@ -358,14 +334,14 @@ public final class WritePath {
   }
 
   /** Follows a change of the term, and the entries that were applied. */
-  private void advance() {
+  private void updateQueue() {
     long term = node.isLeader() ? node.core().currentTerm() : 0;
     if (term != queueTerm) {
       queueTerm = term;
       queue.endTerm().forEach(this::giveBack);
     }
     queue.advance(onRequeued);
-    tellEnded();
+    reportEnded();
   }
 
   private boolean tryProposeCommands() {
@@ -375,7 +351,7 @@ public final class WritePath {
     boolean hasBatches = !queue.admitted().isEmpty();
     // Retries wait for the next round. Their own entries could keep it from ever beginning.
     boolean isDue = hasBatches || (blocked.get().isEntryDue() && !queue.hasTurns());
-    if (!isDue || !queue.mayPropose() || !node.hasProposalSlot() || isStateFull.getAsBoolean()) {
+    if (!isDue || !queue.mayPropose() || !node.hasProposalSlot() || state.store().isFull()) {
       return false;
     }
     if (isHolding()) {
@@ -406,7 +382,7 @@ public final class WritePath {
   /** The failure is reported after the proposed entries, since some of them may still succeed. */
   private void giveBack(CommandBatch batch) {
     EntryProposal never =
-        new EntryProposal(List.of(batch), 0, 0, clockMillis.getAsLong(), 0, this::onFate);
+        new EntryProposal(List.of(batch), 0, 0, stamps.clockMillis(), 0, this::onOutcome);
     proposed.addLast(never);
     never.notExecuted();
   }
@@ -453,26 +429,13 @@ public final class WritePath {
     if (isSweepWaiting && batches.stream().anyMatch(batch -> batch.writeCount() > 0)) {
       flags |= EntryFormat.SWEEP; // Without a write, these flags would mean a backfill.
     }
-    List<Tries> tries = blocked.get().triesFor(batches);
-
-    long micros = scriptTimes.reserve(maxScriptCount(batches));
-    long stampMillis = micros / ScriptTimes.MICROS_A_MILLI;
-    long seed = ScriptClock.seedAt(seeds.nextLong(), micros);
-    EntryHeader header = new EntryHeader(flags, version(), stampMillis, seed);
-    propose(new EntryProposal(batches, tries, header, addresses.isOn(), this::onFate));
-  }
-
-  private static int maxScriptCount(List<CommandBatch> batches) {
-    int count = 0;
-    for (CommandBatch batch : batches) {
-      count += batch.maxScriptCount();
-    }
-    return count;
+    propose(stamps.entryOf(batches, blocked.get().triesFor(batches), flags, this::onOutcome));
   }
 
   private EntryProposal propose(List<CommandBatch> batches, int flags, long stampMillis) {
     return propose(
-        new EntryProposal(batches, flags, version(), stampMillis, seeds.nextLong(), this::onFate));
+        new EntryProposal(
+            batches, flags, stamps.version(), stampMillis, stamps.nextSeed(), this::onOutcome));
   }
 
   private EntryProposal propose(EntryProposal proposal) {
@@ -495,16 +458,11 @@ public final class WritePath {
 
   /** Whether this node leads, and {@link ClusterUpgrade} has yet to found or raise the state. */
   private boolean awaitsFloor() {
-    return !applied.isAtFloor() && node.isLeader();
+    return !state.applied().isAtFloor() && node.isLeader();
   }
 
   private boolean isHolding() {
     return !held.isEmpty() || awaitsFloor();
-  }
-
-  /** The version of a new entry. One that is made below the floor is held until the raise. */
-  private int version() {
-    return Math.max(ClusterVersion.FLOOR, applied.clusterVersion());
   }
 
   /**
@@ -522,19 +480,19 @@ public final class WritePath {
     apply.execute(action);
   }
 
-  private void onFate(EntryProposal proposal) {
+  private void onOutcome(EntryProposal proposal) {
     if (proposal.hasFailedAfterCommit() && followsCut(proposal)) {
       proposal.followUps().forEach(apply::execute);
       proposal.applied(Cut.after(0, proposal, Set.of(), false));
     } else if (proposal.hasFailedAfterCommit()) {
       // Report this at once, even if an entry from an earlier term is still open ahead of it,
       // because later entries are already being applied and answered.
-      tellUnknown(proposal);
+      reportUnknown(proposal);
     }
     if (proposal.outcome() != Outcome.COMMITTED) {
       isAwaitingApply = true; // Its report may wait for an earlier entry.
     }
-    tellEnded();
+    reportEnded();
   }
 
   /** Whether all nodes skip a committed entry, because its term has a cut that was not resumed. */
@@ -546,7 +504,7 @@ public final class WritePath {
                 .anyMatch(each -> each.cut() != null && each.term() == entry.term()));
   }
 
-  private void tellEnded() {
+  private void reportEnded() {
     while (!proposed.isEmpty() && hasEnded(proposed.getFirst())) {
       EntryProposal done = proposed.removeFirst();
       Cut cut = done.cut();
@@ -555,7 +513,7 @@ public final class WritePath {
         cut.unserved().forEach(each -> each.failed(false));
         apply.execute(() -> completion.giveBack(cut.skipped()));
       } else if (done.outcome() != Outcome.COMMITTED && !done.hasFailedAfterCommit()) {
-        tell(done);
+        reportFailure(done);
       }
     }
   }
@@ -575,11 +533,11 @@ public final class WritePath {
    * the same term, whether or not this node has seen that (Raft §5.3, log matching). Likewise, the
    * entries after a cut are skipped, whether or not they are committed.
    */
-  private void tell(EntryProposal failed) {
+  private void reportFailure(EntryProposal failed) {
     List<CommandBatch> batches = failed.batches();
     long term = failed.term();
     if (failed.outcome() == Outcome.UNKNOWN && (term == 0 || term != endedTerm)) {
-      tellUnknown(failed);
+      reportUnknown(failed);
       return;
     }
     endTries(failed, false);
@@ -591,7 +549,7 @@ public final class WritePath {
     }
   }
 
-  private void tellUnknown(EntryProposal failed) {
+  private void reportUnknown(EntryProposal failed) {
     apply.execute(() -> completion.unknown(failed.batches()));
     endTries(failed, true);
   }

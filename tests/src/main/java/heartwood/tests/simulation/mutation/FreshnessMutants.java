@@ -28,7 +28,7 @@ final class FreshnessMutants {
             """),
         freshness(
             "a read gets an earlier entry's time",
-            WRITE_PATH,
+            DISPATCH + "consensus/EntryStamps.java",
             "micros / ScriptTimes.MICROS_A_MILLI;",
             """
             batches.stream().allMatch(each -> each.writeCount() == 0) ? 1 : micros / 1000;

@@ -1,7 +1,7 @@
 /**
  * Transactions: how queued commands become one command of the log, and how that command runs.
  *
- * <p>The client's own node queues the commands ({@code TransactionPath} in {@code dispatch}) and
+ * <p>The client's own node queues the commands ({@code TransactionRoute} in {@code dispatch}) and
  * sends them as one {@link heartwood.engine.command.transaction.TransactionRequest}. So a
  * transaction is one revision with one stamp, no reader sees half of it, and no crash leaves half.
  *

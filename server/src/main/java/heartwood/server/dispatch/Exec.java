@@ -9,7 +9,6 @@ import heartwood.engine.command.CommandAction.AwaitNodes;
 import heartwood.engine.command.CommandAction.InTransaction;
 import heartwood.engine.command.CommandAction.PubSub;
 import heartwood.engine.command.CommandSpec;
-import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Login;
 import heartwood.engine.command.OnceRequest;
 import heartwood.engine.command.RedisText;
@@ -39,36 +38,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Later commands depend on SELECT, AUTH and HELLO. So these are tried beforehand, and then
  * undone.
  */
-final class ExecPath {
+record Exec(
+    TransactionCommands internal,
+    LocalReplies localReplies,
+    ConnectionRoute local,
+    KeyTracking tracking,
+    IntSupplier majorityFollowers,
+    AppliedView applied,
+    CommandSender sender) {
   private static final EncodedReply NO_REPLIES = new EncodedReply(RedisText.ascii("*0\r\n"), 0, 4);
 
   private static final String SCRIPT_AFTER_AUTH =
       "ERR A script cannot follow AUTH as another user inside a transaction";
-
-  private final TransactionCommands internal;
-  private final LocalReplies localReplies;
-  private final LocalCommands local;
-  private final TrackingPath tracking;
-  private final TransactionPath.Route route;
-  private final IntSupplier majorityFollowers;
-  private final AppliedView applied;
-
-  ExecPath(
-      CommandTable table,
-      LocalReplies localReplies,
-      LocalCommands local,
-      TrackingPath tracking,
-      IntSupplier majorityFollowers,
-      AppliedView applied,
-      TransactionPath.Route route) {
-    this.majorityFollowers = majorityFollowers;
-    this.applied = applied;
-    this.internal = TransactionCommands.of(table);
-    this.localReplies = localReplies;
-    this.local = local;
-    this.tracking = tracking;
-    this.route = route;
-  }
 
   /**
    * Takes EXEC of a transaction without errors. Called again while it is held.
@@ -154,7 +135,7 @@ final class ExecPath {
 
   private Outcome send(
       DispatchedClient client, Transaction transaction, @Nullable OnceToken token) {
-    return route.take(
+    return sender.send(
         client, prepare(client, transaction, token), OnceRequest.of(token, transaction.request()));
   }
 
@@ -187,7 +168,7 @@ final class ExecPath {
               && transaction.commands().stream().noneMatch(QueuedCommand::isSent);
       result = isAllHere ? NO_REPLIES : client.query().end();
       if (result == null) {
-        return route.ask(
+        return sender.ask(
             client,
             prepare(client, transaction, token),
             OnceRequest.of(token, transaction.request()));

@@ -8,7 +8,7 @@ import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.resp.Request;
-import heartwood.server.cluster.leadership.LeaderWait;
+import heartwood.server.cluster.leadership.Leadership;
 import heartwood.server.dispatch.client.BlockedState;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
@@ -27,46 +27,34 @@ import heartwood.server.report.CommandObserver;
  * <p>A blocking command travels alone: it begins when all earlier commands of its client are
  * answered, and later ones stay unread until it ends. So it can move to another leader at any time.
  */
-final class BlockingPath {
-
-  private final LoopThreads threads;
-  private final Routes routes;
-  private final CommandObserver observer;
-  private final LeaderWait leaderWait;
-  private final LocalReplies localReplies;
-  private final HeldClients held;
-  private final Forwarding forwarding;
-  private final KeptMemory memory;
-
-  BlockingPath(
-      Routes routes,
-      CommandObserver observer,
-      LeaderWait leaderWait,
-      LoopThreads threads,
-      LocalReplies localReplies,
-      HeldClients held,
-      Forwarding forwarding,
-      KeptMemory memory) {
-    this.threads = threads;
-    this.routes = routes;
-    this.observer = observer;
-    this.leaderWait = leaderWait;
-    this.localReplies = localReplies;
-    this.held = held;
-    this.forwarding = forwarding;
-    this.memory = memory;
+record BlockingRoute(
+    LeaderAvailability leader,
+    RemoteLeader remote,
+    SpaceCheck space,
+    Destinations to,
+    LocalReplies localReplies,
+    CommandObserver observer,
+    KeptMemory memory) {
+  Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
+    Leadership present = leader.present();
+    Outcome refused;
+    if (present.isSelf()) {
+      refused = spec.isWrite() ? space.refuse(client, spec, request) : null;
+    } else if (spec.isRead() && client.isReadOnly()) { // Such a client expects no redirect.
+      refused = remote.refuseUnforwardable(client, spec, request, present);
+    } else {
+      refused = remote.redirect(client, spec, request, present);
+    }
+    return refused != null ? refused : block(client, spec, request, present.isSelf());
   }
 
-  /**
-   * Dispatches a request for which {@link CommandSpec#mayWait} is true.
-   *
-   * @param isLeader whether it waits on this node; if not, it is forwarded
-   */
-  Outcome take(DispatchedClient client, CommandSpec spec, Request request, boolean isLeader) {
+  /** Begins the wait on this node if it leads, and otherwise forwards the command. */
+  private Outcome block(
+      DispatchedClient client, CommandSpec spec, Request request, boolean isLeader) {
     if (client.awaitsReplies()) {
       return Outcome.AWAITS_REPLIES;
     }
-    if (held.mustAwaitFirstEntry()) {
+    if (leader.mustAwaitFirstEntry()) {
       return Outcome.AWAITS_PROGRESS;
     }
     Ticket ticket = client.ticket();
@@ -78,7 +66,7 @@ final class BlockingPath {
       return localReplies.reject(client, spec, e.reply());
     }
 
-    long now = leaderWait.nowNanos();
+    long now = leader.nowNanos();
     if (!client.isWaitingForElements()) {
       if (!client.blocked().tryBeginForElements(now, arguments, asked, memory)) {
         return localReplies.reject(client, spec, ErrorReplies.BLOCKED_FULL);
@@ -91,14 +79,15 @@ final class BlockingPath {
         isLeader ? null : WaitedKey.hashes(asked, arguments, client.database());
     if (isLeader) {
       CommandBatch batch = batchOf(client, spec, arguments);
-      threads.raftLoop().execute(() -> routes.blocked().add(batch, asked, ticket, now));
+      to.raftLoop.execute(() -> to.blocked.add(batch, asked, ticket, now));
     } else {
-      forwarding.forward(client, spec, request);
+      remote.forwarding().forward(client, spec, request);
     }
     return Outcome.TAKEN;
   }
 
-  private CommandBatch batchOf(DispatchedClient client, CommandSpec spec, Arguments arguments) {
+  private static CommandBatch batchOf(
+      DispatchedClient client, CommandSpec spec, Arguments arguments) {
     CommandBatch batch = new CommandBatch();
     batch.term(client.inFlight().term());
     if (spec.isWrite()) {
@@ -111,14 +100,14 @@ final class BlockingPath {
 
   /** Dispatches a blocking command that a leader has returned, with its remaining timeout. */
   Outcome takeAgain(
-      DispatchedClient client, CommandSpec spec, Request request, TransactionPath.Route route) {
+      DispatchedClient client, CommandSpec spec, Request request, CommandSender sender) {
     BlockedState wait = client.blocked();
     if (wait.ending == Ending.ERROR) {
       return localReplies.error(client, ErrorReplies.UNBLOCKED);
     }
     Arguments arguments = Arguments.from(request);
-    long restMillis = wait.restMillis(leaderWait.nowNanos());
-    return route.take(client, spec, read(spec, arguments).withTimeout(arguments, restMillis));
+    long restMillis = wait.restMillis(leader.nowNanos());
+    return sender.send(client, spec, read(spec, arguments).withTimeout(arguments, restMillis));
   }
 
   /** See {@link LoopDispatcher#tryUnblock}. Any thread. */
@@ -137,33 +126,10 @@ final class BlockingPath {
     }
     client.blocked().ending = withError ? Ending.ERROR : Ending.TIMEOUT;
     if (client.lane() == Lane.FORWARD) {
-      forwarding.unblock(client, withError);
+      remote.forwarding().unblock(client, withError);
     } else {
-      threads.raftLoop().execute(() -> unblockHere(client, withError));
+      to.unblock(client, withError);
     }
-  }
-
-  /**
-   * Ends a local wait. Runs on the raft loop, so that it also finds a wait that was only just
-   * submitted.
-   */
-  private void unblockHere(DispatchedClient client, boolean withError) {
-    if (!routes.waits().tryUnblock(client, withError)
-        && !routes.feeds().tryUnblock(client, withError)) {
-      routes.blocked().unblock(client, withError ? Ending.ERROR : Ending.TIMEOUT);
-    }
-  }
-
-  /** Ends the local wait of a client that has disconnected. */
-  void onLeft(DispatchedClient client) {
-    threads
-        .raftLoop()
-        .execute(
-            () -> {
-              routes.waits().onLeft(client);
-              routes.feeds().tryUnblock(client, false);
-              routes.blocked().onLeft(client);
-            });
   }
 
   private static BlockingRequest read(CommandSpec spec, Arguments arguments) {

@@ -1,4 +1,4 @@
-package heartwood.server.dispatch;
+package heartwood.server.dispatch.consensus;
 
 import heartwood.server.replication.read.Readers;
 import java.util.concurrent.Executor;

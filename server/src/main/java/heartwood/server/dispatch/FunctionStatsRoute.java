@@ -7,7 +7,6 @@ import heartwood.engine.command.Caller;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.acl.Users;
 import heartwood.engine.command.script.FunctionStats;
-import heartwood.engine.command.spec.CommandTrait;
 import heartwood.engine.keyspace.script.FunctionLibraries;
 import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
@@ -19,22 +18,21 @@ import heartwood.server.report.LongScripts;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers FUNCTION STATS while a long script runs on any node, because that script may block reads.
  * Otherwise the command is an ordinary read. Confined to an event loop.
  */
-record FunctionStatsPath(
-    LongScripts scripts, KeyspaceStatistics statistics, Users users, LocalReplies localReplies) {
+record FunctionStatsRoute(
+    LongScripts scripts,
+    KeyspaceStatistics statistics,
+    Users users,
+    LocalReplies localReplies,
+    CommandSender sender) {
   /** The command's name, and the function's. */
   private static final int PUBLIC_WORDS = 2;
 
-  /** Returns null if the command takes its usual route. */
-  @Nullable Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
-    if (!spec.has(CommandTrait.SHOWS_FUNCTION) || client.isForwarded()) {
-      return null;
-    }
+  Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.awaitsReplies()) {
       return Outcome.AWAITS_REPLIES;
     }
@@ -44,7 +42,7 @@ record FunctionStatsPath(
       return Outcome.AWAITS_TICK;
     }
     if (running.join().isEmpty()) {
-      return null;
+      return sender.send(client, spec, request);
     }
     Optional<LongScript> oldest =
         running.join().stream().filter(each -> !each.function().isEmpty()).findFirst();

@@ -26,19 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Lets a write on the leader carry the scripts that it names and that the state may lack. Confined
  * to an event loop.
  */
-final class ScriptPath {
+record ScriptCarrying(CommandTable table, RecentScripts recent, AppliedView applied) {
   /** An upper limit for what the carrier adds to the write, and to each text. */
   private static final int FRAMING_BYTES = 64;
-
-  private final CommandTable table;
-  private final RecentScripts recent;
-  private final AppliedView applied;
-
-  ScriptPath(CommandTable table, RecentScripts recent, AppliedView applied) {
-    this.table = table;
-    this.recent = recent;
-    this.applied = applied;
-  }
 
   /** The texts that a write must carry; null if that depends on unanswered commands. */
   @Nullable Collection<ScriptText> textsFor(
@@ -49,39 +39,6 @@ final class ScriptPath {
     Needs needs = new Needs(client, applied.maxCommandBytes() - CommandBatch.commandBytes(write));
     ScriptMentions.forEach(spec, write, needs);
     return needs.mustWait ? null : needs.texts.values();
-  }
-
-  /**
-   * Called for each command that has entered the log's lane, because a write may follow at once.
-   */
-  static void onEntered(DispatchedClient client, CommandSpec spec, Request request) {
-    if (!ScriptMentions.arePossibleIn(spec)) {
-      return;
-    }
-    ScriptMentions.forEach(
-        spec,
-        request,
-        new ScriptMentions.Visitor() {
-          @Override
-          public void onText(Request eval, Use use) {
-            client.inFlight().scripts().addTextOf(eval); // Even a write may be discarded.
-          }
-
-          @Override
-          public void onSha1(byte[] sha1, Use use) {
-            if (use == Use.READ && spec.isRead()) {
-              client.inFlight().scripts().add(sha1);
-            }
-          }
-        });
-  }
-
-  /** Clients such as ioredis send a text once for each connection, even if it was refused. */
-  void onRefused(CommandSpec spec, Request request) {
-    if (!ScriptMentions.arePossibleIn(spec)) {
-      return;
-    }
-    ScriptMentions.forEachText(spec, request, eval -> ScriptMentions.cacheText(eval, recent));
   }
 
   CommandSpec carrier() {

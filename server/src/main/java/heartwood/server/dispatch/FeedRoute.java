@@ -9,11 +9,11 @@ import heartwood.engine.keyspace.event.KeyspaceChanges;
 import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.engine.tracking.TrackingTable;
 import heartwood.resp.Request;
-import heartwood.server.cluster.leadership.LeaderWait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Deadlines;
 import heartwood.server.replication.apply.FeedReader;
@@ -29,45 +29,22 @@ import java.util.Set;
  * <p>Only the apply thread knows whether a real key has the feed's name. It then returns the
  * command, which takes the usual route.
  */
-final class FeedPath {
-  private final Routes routes;
-  private final CommandObserver observer;
-  private final LeaderWait leaderWait;
-  private final TrackingTable trackingTable;
-  private final LoopThreads threads;
-  private final LocalReplies localReplies;
-  private final HeldClients held;
-  private final KeptMemory memory;
-
-  FeedPath(
-      Routes routes,
-      CommandObserver observer,
-      LeaderWait leaderWait,
-      TrackingTable trackingTable,
-      LoopThreads threads,
-      LocalReplies localReplies,
-      HeldClients held,
-      KeptMemory memory) {
-    this.routes = routes;
-    this.observer = observer;
-    this.leaderWait = leaderWait;
-    this.trackingTable = trackingTable;
-    this.threads = threads;
-    this.localReplies = localReplies;
-    this.held = held;
-    this.memory = memory;
-  }
-
-  /** A node forwards a read with the name of a feed only if that name is a real key. */
-  static boolean takes(DispatchedClient client, CommandSpec spec, Request request) {
-    return spec.isRead() && FeedName.isReadBy(spec, request) && !client.isForwarded();
-  }
-
+record FeedRoute(
+    LeaderAvailability leader,
+    PendingBytes pendingBytes,
+    Destinations to,
+    LocalReplies localReplies,
+    CommandObserver observer,
+    KeptMemory memory,
+    TrackingTable trackingTable) {
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
+    if (pendingBytes.mustDelay(request)) {
+      return Outcome.AWAITS_TICK;
+    }
     if (client.awaitsReplies()) {
       return Outcome.AWAITS_REPLIES;
     }
-    if (held.mustAwaitFirstEntry()) {
+    if (leader.mustAwaitFirstEntry()) {
       return Outcome.AWAITS_PROGRESS;
     }
     Arguments arguments = Arguments.from(request);
@@ -78,7 +55,7 @@ final class FeedPath {
     } catch (CommandException e) {
       return localReplies.reject(client, spec, e.reply());
     }
-    long now = leaderWait.nowNanos();
+    long now = leader.nowNanos();
     if (wait == null) {
       client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request));
     } else if (client.blocked().tryBeginForElements(now, arguments, wait, memory)) {
@@ -94,9 +71,9 @@ final class FeedPath {
             batch,
             wait != null,
             Deadlines.after(now, wait == null ? 0 : wait.timeoutMillis()),
-            () -> routes.completion().giveBack(List.of(batch)),
+            () -> to.completion.giveBack(List.of(batch)),
             invalidation(client, spec, arguments));
-    threads.raftLoop().execute(() -> routes.feeds().add(reader));
+    to.raftLoop.execute(() -> to.feeds.add(reader));
     return Outcome.TAKEN;
   }
 

@@ -1,19 +1,18 @@
 package heartwood.server.dispatch;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.HistoryRead;
 import heartwood.engine.command.Moment;
 import heartwood.resp.Request;
-import heartwood.server.cluster.leadership.LeaderWait;
 import heartwood.server.cluster.leadership.Leadership;
-import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.replication.CommandBatch;
 import java.util.concurrent.TimeUnit;
 
@@ -22,17 +21,14 @@ import java.util.concurrent.TimeUnit;
  * frozen connections. {@link HistoryReadRouting} decides which node that is. Confined to an event
  * loop.
  */
-final class HistoryReadPath {
+final class HistoryReadRoute {
   private final CommandTable table;
-  private final LeadershipView leadership;
-  private final LeaderWait leaderWait;
-  private final SlotRules slots;
-  private final LocalReplies localReplies;
-  private final BatchAccumulator accumulator;
-  private final HeldClients held;
-  private final Forwarding forwarding;
-  private final PendingBytes backlog;
+  private final LeaderAvailability leader;
   private final HistoryReadRouting routing;
+  private final SendCheck sendCheck;
+  private final LocalReplies localReplies;
+  private final BatchAccumulator batches;
+  private final Forwarding forwarding;
 
   /**
    * Whether the read being dispatched is an internal query for a moment, rather than a client's
@@ -40,31 +36,25 @@ final class HistoryReadPath {
    */
   private boolean isAsking;
 
-  HistoryReadPath(
+  HistoryReadRoute(
       CommandTable table,
-      LeadershipView leadership,
-      LeaderWait leaderWait,
+      LeaderAvailability leader,
       HistoryReadRouting routing,
-      SlotRules slots,
+      SendCheck sendCheck,
       LocalReplies localReplies,
-      BatchAccumulator accumulator,
-      HeldClients held,
-      Forwarding forwarding,
-      PendingBytes backlog) {
+      BatchAccumulator batches,
+      Forwarding forwarding) {
     this.table = table;
-    this.leadership = leadership;
-    this.leaderWait = leaderWait;
-    this.slots = slots;
-    this.localReplies = localReplies;
-    this.accumulator = accumulator;
-    this.held = held;
-    this.forwarding = forwarding;
-    this.backlog = backlog;
+    this.leader = leader;
     this.routing = routing;
+    this.sendCheck = sendCheck;
+    this.localReplies = localReplies;
+    this.batches = batches;
+    this.forwarding = forwarding;
   }
 
   /** Takes AT or TIMELINE WAIT. */
-  Outcome at(DispatchedClient client, CommandSpec spec, Request request) {
+  Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
     HistoryRead asked;
     try {
       asked = HistoryRead.parse(table, spec, request);
@@ -78,7 +68,8 @@ final class HistoryReadPath {
   }
 
   /** Takes any command of a frozen connection. */
-  Outcome frozen(DispatchedClient client, Moment frozenAt, CommandSpec spec, Request request) {
+  Outcome takeFrozen(DispatchedClient client, CommandSpec spec, Request request) {
+    Moment frozenAt = requireNonNull(client.state().frozenAt());
     if (!spec.isRead()) {
       return localReplies.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
     }
@@ -92,10 +83,11 @@ final class HistoryReadPath {
   }
 
   private Outcome checkSlots(DispatchedClient client, HistoryRead asked) {
-    boolean hasSlots = asked.hasCommand() && !client.isProxied();
-    return hasSlots && slots.commonSlot(asked.spec(), asked.request()) == SlotRules.CROSS
-        ? localReplies.reject(client, asked.spec(), slots.crossSlotError(client))
-        : read(client, asked);
+    Outcome refused =
+        asked.hasCommand()
+            ? sendCheck.refuseCrossSlot(client, asked.spec(), asked.request())
+            : null;
+    return refused != null ? refused : read(client, asked);
   }
 
   /**
@@ -115,7 +107,7 @@ final class HistoryReadPath {
 
   /** Takes a read of the past, which may have been sent before and have come back. */
   Outcome read(DispatchedClient client, HistoryRead asked) {
-    if (backlog.mustDelay(asked.request())) {
+    if (sendCheck.pendingBytes().mustDelay(asked.request())) {
       return Outcome.AWAITS_TICK;
     }
     HistoryReadRouting.Way way = routing.wayOf(asked.moment(), routing.reached());
@@ -130,31 +122,31 @@ final class HistoryReadPath {
   /** Reads on this node, in the client's present lane if that is possible. */
   private Outcome readHere(DispatchedClient client, HistoryRead asked, Moment moment) {
     Lane lane = client.lane();
-    boolean rides = (lane == Lane.LOG || lane == Lane.READ) && leadership.present().isSelf();
-    if (!rides && !client.inFlight().canEnter(Lane.LOCAL)) {
+    boolean joinsLane = (lane == Lane.LOG || lane == Lane.READ) && leader.present().isSelf();
+    if (!joinsLane && !client.inFlight().canEnter(Lane.LOCAL)) {
       return Outcome.AWAITS_REPLIES;
     }
-    return add(client, rides ? lane : Lane.LOCAL, asked, moment);
+    return add(client, joinsLane ? lane : Lane.LOCAL, asked, moment);
   }
 
   private Outcome readAtLeader(DispatchedClient client, HistoryRead asked, Moment moment) {
-    Leadership present = leadership.present();
+    Leadership present = leader.present();
     if (present.isSelf()) {
-      if (held.mustAwaitFirstEntry()) {
+      if (leader.mustAwaitFirstEntry()) {
         return Outcome.AWAITS_PROGRESS;
       }
-      boolean rides = !(moment instanceof Moment.Time) && client.lane() == Lane.LOG;
-      if (!rides && !client.inFlight().canEnter(Lane.READ)) {
+      boolean joinsLane = !(moment instanceof Moment.Time) && client.lane() == Lane.LOG;
+      if (!joinsLane && !client.inFlight().canEnter(Lane.READ)) {
         // A moment that is not over cannot be read in the middle of an entry.
         return Outcome.AWAITS_REPLIES;
       }
-      return add(client, rides ? Lane.LOG : Lane.READ, asked, moment);
+      return add(client, joinsLane ? Lane.LOG : Lane.READ, asked, moment);
     }
     if (client.isForwarded()) {
       return endWait(client, localReplies.giveBack(client, asked.spec()));
     }
     if (!present.isKnown()) {
-      return held.mayAwaitLeader(present)
+      return leader.mayAwait(present)
           ? Outcome.AWAITS_LEADER
           : localReplies.reject(client, asked.spec(), ErrorReplies.NO_LEADER);
     }
@@ -178,10 +170,10 @@ final class HistoryReadPath {
     }
     enter(client, lane, asked.request());
     if (lane == Lane.LOG) {
-      ScriptPath.onEntered(client, asked.spec(), asked.request());
+      client.inFlight().noteScripts(asked.spec(), asked.request());
       client.inFlight().markData();
     }
-    accumulator.batch(lane, client).addPastRead(client, asked, moment);
+    batches.batch(lane, client).addPastRead(client, asked, moment);
     return Outcome.TAKEN;
   }
 
@@ -194,7 +186,7 @@ final class HistoryReadPath {
   }
 
   private Outcome await(DispatchedClient client, HistoryRead asked, String error) {
-    if (client.blocked().momentWaitNanos(leaderWait.nowNanos())
+    if (client.blocked().momentWaitNanos(leader.nowNanos())
         >= TimeUnit.MILLISECONDS.toNanos(routing.waitMillis(asked))) {
       return reject(client, asked, error);
     }

@@ -22,12 +22,12 @@ import heartwood.server.replication.CommandBatch;
  * NOLOOP clients with their author. A script is marked too, since only its run shows what it reads.
  * Confined to an event loop.
  */
-final class TrackingPath {
+final class KeyTracking {
   private final TrackingTable trackingTable;
   private final LeadershipView leadership;
   private final AttributedCommands attributed;
 
-  TrackingPath(CommandTable table, TrackingTable trackingTable, LeadershipView leadership) {
+  KeyTracking(CommandTable table, TrackingTable trackingTable, LeadershipView leadership) {
     this.trackingTable = trackingTable;
     this.leadership = leadership;
     this.attributed = AttributedCommands.of(table);

@@ -7,18 +7,43 @@ import heartwood.engine.command.spec.CommandTrait;
 import heartwood.engine.command.spec.KeyPositions;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.resp.Request;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.space.CacheLimits;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the commands that the {@link CacheLimits} refuse. Thread-safe. */
-record CacheWrites(ReplicatedKeyspace state) {
+/** Refuses a write for which the leader lacks space. Confined to an event loop. */
+record SpaceCheck(
+    FreeSpace free,
+    ReplicatedKeyspace state,
+    ScriptExemptions exemptions,
+    LocalReplies localReplies) {
+  /** Refuses a write, or holds a script until its flags are known. Null if it may be logged. */
+  @Nullable Outcome refuse(DispatchedClient client, CommandSpec write, Request request) {
+    String refusal = refusal(client, write, request);
+    if (refusal == null) {
+      return null;
+    }
+    return switch (exemptions.fromLackOfSpace(client, write, request)) {
+      case EXEMPT -> null;
+      case PENDING -> Outcome.AWAITS_SCRIPT_FLAGS;
+      case NOT_EXEMPT -> localReplies.rejectForRetry(client, write, request, refusal);
+    };
+  }
+
+  /** The error if the disk, the quota or the cache has no space for a write; otherwise null. */
+  @Nullable String refusal(DispatchedClient client, CommandSpec write, Request request) {
+    String refusal = free.refusal(write, request, 0);
+    return refusal != null ? refusal : refusalOfCache(write, request, client.database());
+  }
+
   /**
    * The error for a command that adds only to the cache, while eviction lags so far that lasting
    * writes would soon be refused; otherwise null.
    */
-  @Nullable String refusal(CommandSpec write, Request request, int database) {
+  private @Nullable String refusalOfCache(CommandSpec write, Request request, int database) {
     CacheStatus status = state.cache().status();
     CacheLimits limits = state.spaceLimiter().cacheLimits();
     if (status.bytes() <= limits.refusedAboveBytes()

@@ -29,32 +29,18 @@ import org.slf4j.LoggerFactory;
  * passwords goes through the log, and then while the other nodes confirm it. Confined to an event
  * loop.
  */
-final class UserChangePath {
-  private static final Logger logger = LoggerFactory.getLogger(UserChangePath.class);
+record UserChangeRoute(
+    CommandTable table,
+    Logins logins,
+    LeaderWait leaderWait,
+    LocalReplies localReplies,
+    CommandSender sender) {
+  private static final Logger logger = LoggerFactory.getLogger(UserChangeRoute.class);
 
   private static final long CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final CommandTable table;
-  private final Logins logins;
-  private final LeaderWait leaderWait;
-  private final LocalReplies localReplies;
-  private final TransactionPath.Route route;
-
-  UserChangePath(
-      CommandTable table,
-      Logins logins,
-      LeaderWait leaderWait,
-      LocalReplies localReplies,
-      TransactionPath.Route route) {
-    this.table = table;
-    this.logins = logins;
-    this.leaderWait = leaderWait;
-    this.localReplies = localReplies;
-    this.route = route;
-  }
-
   /** Called again while the command is held. */
-  Outcome take(DispatchedClient client, CommandSpec spec, ChangeUsers action, Request request) {
+  Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.awaitsReplies()) {
       return Outcome.AWAITS_REPLIES;
     }
@@ -63,7 +49,7 @@ final class UserChangePath {
       state.changeResult = client.query().end();
     }
     EncodedReply result = state.changeResult;
-    return result == null ? send(client, spec, action, request) : finish(client, spec, result);
+    return result == null ? send(client, spec, request) : finish(client, spec, result);
   }
 
   /** Called after each command that was taken. A held change may have been refused elsewhere. */
@@ -77,12 +63,12 @@ final class UserChangePath {
     }
   }
 
-  private Outcome send(
-      DispatchedClient client, CommandSpec spec, ChangeUsers action, Request request) {
+  private Outcome send(DispatchedClient client, CommandSpec spec, Request request) {
     Moment frozenAt = client.state().frozenAt();
     if (frozenAt != null) {
       return localReplies.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
     }
+    ChangeUsers action = (ChangeUsers) spec.action();
     Arguments change = client.userState().change;
     try {
       if (change == null) {
@@ -94,7 +80,7 @@ final class UserChangePath {
     } catch (HeldException later) {
       return Outcome.AWAITS_PROGRESS;
     }
-    return route.ask(client, table.get(action.logged()), change);
+    return sender.ask(client, table.get(action.logged()), change);
   }
 
   /**
@@ -115,7 +101,7 @@ final class UserChangePath {
           : localReplies.reject(client, spec, error);
     }
     Arguments load = UserWrites.loadRequest(logins.spread().configuredUsers(), true, logins);
-    Outcome outcome = route.ask(client, table.get(InternalCommand.LOAD_USERS), load);
+    Outcome outcome = sender.ask(client, table.get(InternalCommand.LOAD_USERS), load);
     client.userState().isInitializing = client.query().isOpen();
     return outcome;
   }

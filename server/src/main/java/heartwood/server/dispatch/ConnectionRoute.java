@@ -7,7 +7,6 @@ import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.HeldException;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.MomentFinder;
-import heartwood.engine.command.WaitCommand;
 import heartwood.engine.command.acl.Users;
 import heartwood.engine.command.spec.CommandFlag;
 import heartwood.engine.command.spec.CommandTrait;
@@ -26,42 +25,30 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the commands about the connection and the node on the client's event loop. Confined to it.
  */
-final class LocalCommands {
-  private static final Logger logger = LoggerFactory.getLogger(LocalCommands.class);
+record ConnectionRoute(
+    Users users,
+    SendCheck sendCheck,
+    LocalReplies localReplies,
+    HistoryReadRoute historyReads,
+    LongAdder internalErrors) {
+  private static final Logger logger = LoggerFactory.getLogger(ConnectionRoute.class);
 
   /** A subscribing command with more names runs in slices, but in no more than so many. */
   private static final int NAMES_A_SLICE = 4000;
 
   private static final int MAX_SLICES = 64;
 
-  private final Users users;
-  private final SlotRules slots;
-  private final LocalReplies localReplies;
-  private final HistoryReadPath historyReads;
-  private final LongAdder internalErrors;
-
-  LocalCommands(
-      Users users,
-      SlotRules slots,
-      LocalReplies localReplies,
-      HistoryReadPath historyReads,
-      LongAdder internalErrors) {
-    this.users = users;
-    this.slots = slots;
-    this.localReplies = localReplies;
-    this.historyReads = historyReads;
-    this.internalErrors = internalErrors;
-  }
-
   /** Runs a command and sends its reply, after resolving the moment that it names. */
-  Outcome take(DispatchedClient client, CommandSpec spec, OnConnection action, Request request) {
+  Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
+    if (spec.has(CommandTrait.ENDS_TRANSACTION)) {
+      client.endTransaction();
+    }
     if (LocalReplies.mustWait(client) || mustComeAlone(client, spec)) {
       return Outcome.AWAITS_REPLIES;
     }
-    if (spec.hasKeys()
-        && !client.isProxied()
-        && slots.commonSlot(spec, request) == SlotRules.CROSS) {
-      return localReplies.reject(client, spec, slots.crossSlotError(client));
+    Outcome refused = sendCheck.refuseCrossSlot(client, spec, request);
+    if (refused != null) {
+      return refused;
     }
     if (spec.has(CommandFlag.PUBSUB) && request.count() > NAMES_A_SLICE + 1) {
       return takeSlice(client, spec, request);
@@ -73,7 +60,7 @@ final class LocalCommands {
     }
     Arguments args = Arguments.from(request);
     try {
-      MomentFinder finder = action.moment();
+      MomentFinder finder = ((OnConnection) spec.action()).moment();
       Moment moment = finder == null ? null : finder.find(args, client.connection());
       if (moment != null) {
         EncodedReply result = client.query().end();
@@ -119,36 +106,6 @@ final class LocalCommands {
       localReplies.sendBegun(client);
     }
     return hasFailed || next[0] == request.count() ? Outcome.TAKEN : Outcome.AWAITS_TICK;
-  }
-
-  /**
-   * Takes a pipelined WAIT or WAITAOF that needs no follower, on a node alone. Such a node has
-   * synced each write that it answers, so later writes need not wait, and share that sync.
-   */
-  boolean tryTakeLoneWait(
-      DispatchedClient client, CommandSpec spec, WaitCommand command, Request request) {
-    if (!client.awaitsReplies()
-        || LocalReplies.mustWait(client)
-        || client.isSilent()
-        || client.isForwarded()) {
-      return false;
-    }
-    Arguments args = Arguments.copyOf(request);
-    try {
-      command.timeoutMillis(args);
-      if (command.wanted(args).followers() > 0) {
-        return false;
-      }
-    } catch (CommandException e) {
-      return false; // The usual path reports it.
-    }
-    localReplies.sendLate(
-        client,
-        () -> {
-          command.replyAtOnce(args, 0, localReplies.begin(client));
-          localReplies.ran(client, spec, args, 0);
-        });
-    return true;
   }
 
   private void runNow(DispatchedClient client, CommandSpec spec, Arguments args) {
