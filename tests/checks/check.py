@@ -248,7 +248,7 @@ CHECKS = {
                          "--loads GET SET --clients 50x16 --rounds 3"),
         "json-speed": Case("json_speed", "CPU time of JSON commands beside the last release and Kvrocks",
                            "--rounds 3 --warm-up 20 --sizes '1 KB'"),
-        "speed": Case("speed", "the speed table: one node and three beside Redis and etcd",
+        "speed": Case("speed", "the speed table: one node and three beside Redis, etcd and optionally RedisRaft",
                       "--rows SET ZADD --rounds 2 --seconds 1 --warm-up 1 --keys 2000"),
         "failover": Case("failover", "the pause and the lost writes after kill -9 of the leader, beside etcd and Sentinel",
                          "--kills 3 --etcd-kills 0 --sentinel-kills 0"),

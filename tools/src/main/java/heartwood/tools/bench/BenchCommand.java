@@ -48,7 +48,7 @@ import picocli.CommandLine.Option;
     examples = "heartwood bench --against redis --loads set,get --clients 1,50,50x16",
     groups = {
       "The load: --loads --clients --size --keys --zipf --ttl --rate",
-      "The servers: --against --nodes --dir --config --round-trip-ms --follower",
+      "The servers: --against --redisraft-server --nodes --dir --config --round-trip-ms --follower",
       "The rounds: --for --rounds --warm-up --jit-warm-up --settle",
       "Restarts and files: --checkpoint --cold --kill --defrag",
       "The report: --markdown --out"
@@ -92,9 +92,16 @@ public final class BenchCommand implements Callable<Integer> {
             + " always). replicas: the same with replicas. waitaof: the same, and each batch of"
             + " writes awaits a majority's fsync (WAITAOF, Redis 7.2). etcd: only for set, overwrite"
             + " and get. The last three have as many processes as --nodes. kvrocks: one Kvrocks that fsyncs each write."
-            + " kvrocks-nosync: one that does not. Or the path to another build's heartwood."
+            + " kvrocks-nosync: one that does not. The path to RedisRaft's module, which ends in .so: as many"
+            + " nodes as --nodes, which fsync each write. Or the path to another build's heartwood."
       })
   private List<String> against = List.of();
+
+  @Option(
+      names = "--redisraft-server",
+      paramLabel = "PROGRAM",
+      description = "The Redis 7.2 that loads RedisRaft. Default: redis-server from the PATH.")
+  private @Nullable Path redisRaftServer;
 
   @Option(
       names = "--config",
@@ -268,24 +275,30 @@ public final class BenchCommand implements Callable<Integer> {
   private void checkServers(List<Load> chosen) {
     for (String word : against) {
       ComparedServer.Kind kind = ComparedServer.Kind.named(word);
-      if (kind == null
-          && !(Files.isRegularFile(Path.of(word)) && Files.isExecutable(Path.of(word)))) {
+      if (kind == null && !isProgram(Path.of(word))) {
         throw Failure.usage(
             "--against "
                 + word
-                + " (expected: redis, replicas, waitaof, etcd, kvrocks, kvrocks-nosync, or the path to a heartwood command)");
+                + " (expected: redis, replicas, waitaof, etcd, kvrocks, kvrocks-nosync, the path to redisraft.so, or the path to a heartwood command)");
+      }
+      if (kind == ComparedServer.Kind.REDISRAFT && !Files.isRegularFile(Path.of(word))) {
+        throw Failure.usage(
+            "--against " + word + " is no file (expected: the path to redisraft.so)");
       }
       if (kind == ComparedServer.Kind.ETCD
           && !List.of("set", "overwrite", "get").containsAll(loads)) {
         throw Failure.usage("--against etcd has only --loads set,overwrite,get");
       }
-      if (kind == ComparedServer.Kind.WAITAOF && (roundTripMillis > 0 || isAtFollower)) {
-        throw Failure.usage("--against waitaof cannot be used with --round-trip-ms or --follower");
+      if ((kind == ComparedServer.Kind.WAITAOF || kind == ComparedServer.Kind.REDISRAFT)
+          && (roundTripMillis > 0 || isAtFollower)) {
+        throw Failure.usage(
+            "--against " + word + " cannot be used with --round-trip-ms or --follower");
       }
       if (kind != null && chosen.stream().anyMatch(Load::isHistorical)) {
         throw Failure.usage("--against " + word + " has no history for get-at and hgetall-at");
       }
     }
+    checkRedisRaft();
     if (connect.isNamed() && !(restarts().isEmpty() && config.isEmpty())) {
       throw Failure.usage("--checkpoint, --cold, --kill and --config cannot be used with --port");
     }
@@ -302,6 +315,28 @@ public final class BenchCommand implements Callable<Integer> {
     if (isCold && isCheckpointed) {
       throw Failure.usage("--cold cannot be used with --checkpoint");
     }
+  }
+
+  private void checkRedisRaft() {
+    long modules =
+        against.stream()
+            .distinct()
+            .filter(word -> ComparedServer.Kind.named(word) == ComparedServer.Kind.REDISRAFT)
+            .count();
+    if (modules > 1) {
+      throw Failure.usage("--against takes only one module of RedisRaft");
+    }
+    if (redisRaftServer != null && modules == 0) {
+      throw Failure.usage("--redisraft-server needs --against with the path to redisraft.so");
+    }
+    if (redisRaftServer != null && !isProgram(redisRaftServer)) {
+      throw Failure.usage(
+          "--redisraft-server " + redisRaftServer + " (expected: the path to a redis-server)");
+    }
+  }
+
+  private static boolean isProgram(Path path) {
+    return Files.isRegularFile(path) && Files.isExecutable(path);
   }
 
   private Set<Restart> restarts() {
@@ -346,17 +381,13 @@ public final class BenchCommand implements Callable<Integer> {
     List<Target> targets = new ArrayList<>();
     if (connect.isNamed()) {
       targets.add(new Target.Running("heartwood", connect.first()));
-    } else {
-      to(true).println("starting " + Plural.of(nodes, "node") + "…");
-      targets.add(
-          started.start(in -> new HeartwoodServer("heartwood", in, placement, null, config)));
     }
     int builds = 0;
     for (String word : new LinkedHashSet<>(against)) {
       to(true).println("starting " + word + "…");
       ComparedServer.Kind kind = ComparedServer.Kind.named(word);
       if (kind != null) {
-        targets.add(started.start(in -> new ComparedServer(kind, in, placement)));
+        targets.add(started.start(in -> new ComparedServer(kind, in, placement, loading(word))));
       } else {
         builds++;
         String name = builds == 1 ? "other" : "other-" + builds;
@@ -364,7 +395,20 @@ public final class BenchCommand implements Callable<Integer> {
             started.start(in -> new HeartwoodServer(name, in, placement, Path.of(word), config)));
       }
     }
+    if (!connect.isNamed()) { // It starts last, so that a missing program is reported at once.
+      to(true).println("starting " + Plural.of(nodes, "node") + "…");
+      targets.add(
+          0, started.start(in -> new HeartwoodServer("heartwood", in, placement, null, config)));
+    }
     return targets;
+  }
+
+  /** The command that loads RedisRaft. Redis changes its directory before it loads a module. */
+  private List<String> loading(String module) {
+    return List.of(
+        redisRaftServer == null ? "redis-server" : redisRaftServer.toAbsolutePath().toString(),
+        "--loadmodule",
+        Path.of(module).toAbsolutePath().toString());
   }
 
   private static boolean hasResults(List<Row> rows) {

@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.net.URI;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class ComparedServer extends StartedServer {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
   private static final String HOST = "127.0.0.1";
+  private static final String REDISRAFT_ADVICE =
+      "\nCheck that the module is RedisRaft, and name a Redis 7.2 with --redisraft-server.";
 
   /** The servers that there are. */
   enum Kind {
@@ -43,7 +47,9 @@ final class ComparedServer extends StartedServer {
     ETCD("etcd"),
     KVROCKS("kvrocks"),
     /** Kvrocks as it is shipped: it does not sync its write-ahead log. */
-    KVROCKS_NOSYNC("kvrocks-nosync");
+    KVROCKS_NOSYNC("kvrocks-nosync"),
+    /** Redis with the module RedisRaft. Users name it by the path to that module. */
+    REDISRAFT("redisraft");
 
     /** The word that users type. */
     final String word;
@@ -53,29 +59,35 @@ final class ComparedServer extends StartedServer {
     }
 
     static @Nullable Kind named(String word) {
+      if (word.endsWith(".so")) {
+        return REDISRAFT;
+      }
       return Stream.of(values()).filter(kind -> kind.word.equals(word)).findFirst().orElse(null);
     }
   }
 
   private final Kind kind;
   private final int nodes;
+  private final List<String> redisRaftCommand;
   private final List<Process> processes = new CopyOnWriteArrayList<>();
 
   /** Three for each node. They stay the same after a restart, because etcd stores them. */
   private List<Integer> ports = List.of();
 
   /**
-   * @param placement that of the Heartwood cluster, which etcd and Redis with replicas match
+   * @param placement that of the Heartwood cluster, which the servers with several nodes match
+   * @param redisRaftCommand the program and the flags that load RedisRaft; other kinds ignore it
    */
-  ComparedServer(Kind kind, Path directory, Placement placement) {
+  ComparedServer(Kind kind, Path directory, Placement placement, List<String> redisRaftCommand) {
     super(
         kind == Kind.REPLICAS ? "redis+" + (placement.nodes() - 1) : kind.word,
         directory,
         placement);
     this.kind = kind;
+    this.redisRaftCommand = redisRaftCommand;
     this.nodes =
         switch (kind) {
-          case REPLICAS, WAITAOF, ETCD -> placement.nodes();
+          case REPLICAS, WAITAOF, ETCD, REDISRAFT -> placement.nodes();
           case REDIS, KVROCKS, KVROCKS_NOSYNC -> 1;
         };
   }
@@ -99,7 +111,8 @@ final class ComparedServer extends StartedServer {
   ClientOptions launch() throws IOException {
     Files.createDirectories(directory);
     processes.clear();
-    if (ports.isEmpty()) {
+    boolean isNew = ports.isEmpty();
+    if (isNew) {
       ports = Stream.generate(LoopbackPorts::reserve).limit(3L * nodes).toList();
     }
     return ClientOptions.of(
@@ -108,6 +121,7 @@ final class ComparedServer extends StartedServer {
           case REDIS, REPLICAS, WAITAOF -> startRedis();
           case ETCD -> startEtcd();
           case KVROCKS, KVROCKS_NOSYNC -> startKvrocks();
+          case REDISRAFT -> startRedisRaft(isNew);
         });
   }
 
@@ -121,10 +135,7 @@ final class ComparedServer extends StartedServer {
   private int startRedis() throws IOException {
     int primary = ports.get(0);
     for (int port : ports.subList(0, nodes)) {
-      Path data = Files.createDirectories(directory.resolve("redis-" + port));
-      List<String> flags = new ArrayList<>();
-      flags.addAll(List.of("--port", Integer.toString(port), "--bind", HOST));
-      flags.addAll(List.of("--dir", data.toString(), "--save", ""));
+      List<String> flags = redisFlags(port);
       flags.addAll(List.of("--appendonly", "yes", "--appendfsync", "always"));
       flags.addAll(List.of("--repl-diskless-sync-delay", "0"));
       // Otherwise the primary would drop a replica that falls behind.
@@ -135,6 +146,55 @@ final class ComparedServer extends StartedServer {
       run("redis-server", "Debian has it in the package redis-server.", flags);
     }
     return awaitPort(List.of(primary), port -> serves(port) && hasReplicas(port, nodes - 1));
+  }
+
+  private List<String> redisFlags(int port) throws IOException {
+    Path data = Files.createDirectories(directory.resolve("redis-" + port));
+    List<String> flags = new ArrayList<>();
+    flags.addAll(List.of("--port", Integer.toString(port), "--bind", HOST));
+    flags.addAll(List.of("--dir", data.toString(), "--save", ""));
+    return flags;
+  }
+
+  /**
+   * @param isNew whether to form the cluster; after a restart, the nodes find it in their logs
+   */
+  private int startRedisRaft(boolean isNew) throws IOException {
+    List<Integer> members = ports.subList(0, nodes);
+    for (int port : members) {
+      List<String> flags = redisFlags(port);
+      flags.addAll(redisRaftCommand.subList(1, redisRaftCommand.size()));
+      flags.addAll(List.of("--raft.addr", HOST + ":" + port));
+      flags.addAll(List.of("--raft.log-fsync", "yes", "--raft.quorum-reads", "yes"));
+      run(redisRaftCommand.get(0), "Name one with --redisraft-server.", flags);
+    }
+    if (isNew) {
+      int first = members.get(0);
+      for (int port : members) {
+        awaitPort(List.of(port), each -> !raftInfo(each).isEmpty());
+        try (RedisClient client = connect(port)) {
+          Words.requireNoError(
+              port == first
+                  ? client.call("RAFT.CLUSTER", "INIT")
+                  : client.call("RAFT.CLUSTER", "JOIN", HOST + ":" + first));
+        }
+      }
+    }
+    return awaitPort(members, this::leadsAllVoters);
+  }
+
+  /** A node that joins has no vote at first, and the leader would commit without it. */
+  private boolean leadsAllVoters(int port) throws IOException {
+    Map<String, String> info = raftInfo(port);
+    return "leader".equals(info.get("raft_role"))
+        && Integer.toString(nodes).equals(info.get("raft_num_voting_nodes"))
+        && serves(port);
+  }
+
+  private static Map<String, String> raftInfo(int port) throws IOException {
+    try (RedisClient client = connect(port)) {
+      return Words.infoFields(client.call("INFO", "raft"));
+    }
   }
 
   private int startKvrocks() throws IOException {
@@ -254,7 +314,9 @@ final class ComparedServer extends StartedServer {
       if (!processes.get(node).isAlive()) {
         List<String> lines = Files.readAllLines(log(node));
         throw new IOException(
-            "it has stopped. " + (lines.isEmpty() ? "" : lines.get(lines.size() - 1)));
+            "it has stopped. "
+                + (lines.isEmpty() ? "" : lines.get(lines.size() - 1))
+                + (kind == Kind.REDISRAFT ? REDISRAFT_ADVICE : ""));
       }
     }
     return ready.get(0);

@@ -25,11 +25,12 @@ record Rounds(List<Measurement> all) {
     return total / all.stream().mapToDouble(Measurement::perSecond).sum();
   }
 
-  /** The CPU time of each thread in all rounds, in proportion. */
+  /** The CPU time of each thread per request, over the requests of all rounds. */
   ThreadTimes threads() {
     return all.stream()
         .map(each -> each.usage().threads().times(each.perSecond()))
-        .reduce(ThreadTimes.NONE, ThreadTimes::plus);
+        .reduce(ThreadTimes.NONE, ThreadTimes::plus)
+        .times(1 / all.stream().mapToDouble(Measurement::perSecond).sum());
   }
 
   double highest(ToDoubleFunction<Measurement> figure) {

@@ -55,7 +55,7 @@ record ThreadTimes(Map<Name, Double> micros) {
     return 100 * micros.values().stream().max(Double::compare).orElse(Double.NaN) / total();
   }
 
-  /** Each thread's share, the largest first: {@code n1-apply 53 %, n1-raft 21 %}. */
+  /** Each thread's time and share, the largest first: {@code n1-apply 5.30 µs (53 %), …}. */
   String shares() {
     double total = total();
     return micros.entrySet().stream()
@@ -64,7 +64,11 @@ record ThreadTimes(Map<Name, Double> micros) {
         .map(
             each ->
                 String.format(
-                    Locale.ROOT, "%s %.0f %%", each.getKey().text, 100 * each.getValue() / total))
+                    Locale.ROOT,
+                    "%s %.2f µs (%.0f %%)",
+                    each.getKey().text,
+                    each.getValue(),
+                    100 * each.getValue() / total))
         .collect(Collectors.joining(", "));
   }
 

@@ -43,7 +43,8 @@ class UsageTest {
 
     ThreadTimes both = first.plus(restarted);
 
-    assertThat(both.shares()).isEqualTo("apply 60 %, reader 25 %, reader 15 %");
+    assertThat(both.shares())
+        .isEqualTo("apply 1200.00 µs (60 %), reader 500.00 µs (25 %), reader 300.00 µs (15 %)");
     assertThat(both.topPercent()).isEqualTo(60);
   }
 
