@@ -10,7 +10,9 @@ import heartwood.server.space.Measurement.Keeping;
 import heartwood.server.space.SpaceStatus.Shortage;
 import heartwood.server.space.SpaceStatus.Step;
 
-/** Explains a decision to the operator. It decides nothing. */
+/**
+ * Explains a decision about space to the operator, as a {@link SpaceStatus}. It decides nothing.
+ */
 final class SpaceReport {
   private SpaceReport() {}
 

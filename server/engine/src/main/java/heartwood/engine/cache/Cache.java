@@ -134,7 +134,7 @@ public final class Cache implements CacheListener {
     return status;
   }
 
-  /** Whether {@link #countPage} has work. */
+  /** Whether {@link #countPage} has keys or values left to measure. */
   public boolean isCounting() {
     return size != null && size.isCounting();
   }

@@ -90,7 +90,7 @@ final class KeyPositions {
     int gap = homeOf(position);
     for (; slots[gap] != position; gap = after(gap)) {
       if (slots[gap] == 0) {
-        return; // The tally notices that the counts differ.
+        return; // It is missing. The tally will notice that the counts differ.
       }
     }
     int mask = slots.length - 1;

@@ -43,7 +43,7 @@ final class FormerNames {
    */
   private static final int MAX_CHANGES = 32 * HistoryPurge.MAX_VERSIONS;
 
-  /** A seek in the list of changes costs about as much as reading this many. */
+  /** A seek in the list of changes costs about as much as reading this many changes. */
   private static final int SEEK_CHANGES = 128;
 
   /**

@@ -86,7 +86,7 @@ public record HistoryEvent(
     return type instanceof MemberType;
   }
 
-  /** The type of an event that {@link #hasFields}. */
+  /** The value's type. The event must be one that {@link #hasFields}. */
   MemberType memberType() {
     return (MemberType) requireNonNull(type);
   }

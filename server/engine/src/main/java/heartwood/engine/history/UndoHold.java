@@ -64,7 +64,7 @@ public record UndoHold(String name, long expiry) {
         + (part == 0 ? "" : PART + Integer.toHexString(part));
   }
 
-  /** The name of the same undo's hold in another database; null if the undo has a pattern. */
+  /** The name of the same undo's hold in another database; null if the undo has a MATCH pattern. */
   public static @Nullable String nameIn(int other, String name, long revision, int database) {
     String rest = name.substring(prefixOf(revision, database).length());
     return rest.isEmpty() || rest.startsWith(PART) ? prefixOf(revision, other) + rest : null;

@@ -30,7 +30,7 @@ public record RowRange(@Nullable ReadTxn view, byte[] prefix, byte[] low, byte[]
     return new RowRange(view, prefix, prefix, KeyLayout.after(prefix));
   }
 
-  /** A value's rows of one kind. */
+  /** The rows of one kind that belong to a value, such as a hash's fields. */
   public static RowRange of(Keyspace keyspace, KeyEntry entry, byte kind) {
     return entry.hasElementRows()
         ? of(keyspace.reads(), KeyLayout.elementPosition(entry.objectId(), kind))

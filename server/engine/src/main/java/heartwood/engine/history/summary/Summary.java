@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Adds changes up to rows, by database, key pattern, part and kind. Its memory is bounded. */
+/** Sums up changes into rows, by database, key pattern, part and kind. Its memory is bounded. */
 public final class Summary {
   /*
    * Patterns are learned as the keys come, so the first keys of user:NAME get a group each. A

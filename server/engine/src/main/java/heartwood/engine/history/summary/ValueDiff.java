@@ -32,7 +32,7 @@ final class ValueDiff {
 
   private static final int PAGE_CHANGES = 1000;
 
-  /** A deeper object counts as one value. */
+  /** An object that is nested deeper than this counts as one value. */
   private static final int MAX_DEPTH = 16;
 
   /** Gets each part that differs. A null value means that the part is absent. */

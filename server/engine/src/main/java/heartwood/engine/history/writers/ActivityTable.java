@@ -80,7 +80,7 @@ final class ActivityTable {
     return hasForgotten;
   }
 
-  /** In the order of their first writes. */
+  /** All activities, in the order of their first writes. */
   List<Activity> all() {
     return activities.values().stream()
         .sorted(Comparator.comparingLong(each -> each.writes.firstRevision))

@@ -333,7 +333,10 @@ final class BusyConnections {
     return sameCount >= MIN_OF_A_KIND;
   }
 
-  /** Whether a connection began when an old and long-lived one ended. */
+  /**
+   * Whether {@code later} began when {@code earlier} ended, and that one was long-lived and may be
+   * from the baseline.
+   */
   private boolean isReplacement(WriteSeries earlier, WriteSeries later) {
     boolean mayBeOld =
         earlier.firstRevision <= survey.window.from()

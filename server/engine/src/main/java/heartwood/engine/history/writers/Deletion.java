@@ -121,7 +121,9 @@ public final class Deletion {
     }
   }
 
-  /** Keeps the memory of a long burst small. */
+  /**
+   * Drops the counts of the seconds before the last minute, to bound the memory of a long burst.
+   */
   void forgetEarlySeconds() {
     earlierPeak = peakCount();
     recentCounts.headMap((lastMillis - WINDOW_MILLIS) / 1000).clear();

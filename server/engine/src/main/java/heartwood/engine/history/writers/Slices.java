@@ -71,7 +71,7 @@ final class Slices {
     return weightBefore(count);
   }
 
-  /** The revision that halves the busy time. There must be a write. */
+  /** The revision at the middle of the busy time. There must be a write. */
   long middleRevision() {
     int slice = 0;
     while (2 * weightBefore(slice + 1) < busyMillis()) {

@@ -196,7 +196,7 @@ public final class WriterSearch {
 
     long baselineCount = changeCount - intervalCount;
     long baselineMillis = baseline == wanted ? fromMillis - lengthMillis : log.stampOf(baseline);
-    // A baseline without changes counts if the cluster was idle, and not if it did not exist.
+    // A baseline without changes is valid if the cluster was idle, but not if it did not exist yet.
     boolean hasBaseline =
         4 * (fromMillis - baselineMillis) >= lengthMillis
             && (baselineCount > 0 || hasWritesUpTo(baseline));
