@@ -41,7 +41,9 @@ import org.jspecify.annotations.Nullable;
  * on one thread; any thread may read the parts.
  */
 public final class DiskUpkeep implements AutoCloseable {
-  /** An idle node measures its own files in one of so many rounds of half a second. */
+  /**
+   * An idle node measures its own files in only one of this many rounds, each half a second long.
+   */
   private static final int IDLE_ROUNDS = 10;
 
   public final DiskSpace space;
@@ -190,7 +192,10 @@ public final class DiskUpkeep implements AutoCloseable {
         this::stopNode);
   }
 
-  /** Followers without a state keep their leader in office, although it can commit nothing. */
+  /**
+   * Whether there is a leader that can commit. Followers that have lost their state keep their
+   * leader in office, although it can commit nothing.
+   */
   private boolean hasLeaderWithMajority() {
     SnapshotObstacle obstacle = repairs.obstacle();
     return node.status().leader() != null
@@ -241,7 +246,10 @@ public final class DiskUpkeep implements AutoCloseable {
     data.log().setDiskLow(isLow);
   }
 
-  /** A copy of the state has met damage, or a failed read that the scrub must look into. */
+  /**
+   * Stops the node if a copy of the state has found damage. After a failed read, which may be
+   * transient, it starts a full check instead.
+   */
   public void onCopyFailure(Throwable failure) {
     if (DiskFault.mayPass(failure)) {
       scrub.checkNow(() -> {});

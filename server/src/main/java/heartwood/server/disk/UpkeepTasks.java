@@ -57,7 +57,9 @@ final class UpkeepTasks implements AutoCloseable {
   void attempt(String name, Runnable part) {
     try {
       part.run();
-    } catch (RuntimeException | Error e) { // Without a next run, a refusal might never end.
+      // The task must run again: writes that were refused for a full disk would otherwise stay
+      // refused.
+    } catch (RuntimeException | Error e) {
       logger.warn("disk upkeep failed, will retry node={} task={}", node, name, e);
     }
   }

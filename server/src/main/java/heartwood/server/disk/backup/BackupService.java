@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves backups, and keeps the entries that they still need in the log. Thread-safe. */
 public final class BackupService implements Backups, LogHold {
-  /** How many archived entries stay in the log. With them the archiver proves continuity. */
+  /**
+   * How many archived entries stay in the log. With them, the archiver proves that the log
+   * continues its archive.
+   */
   public static final int PROOF_ENTRIES = 16;
 
   /** Limits the reply when entries are empty, because only payloads count towards its bytes. */
@@ -59,7 +62,7 @@ public final class BackupService implements Backups, LogHold {
   private final BackupStatusFile file;
   private final AtomicReference<BackupStatus> status;
 
-  /** The status in the file, or on its way there. Confined to the raft loop, like the ticks. */
+  /** The status in the file, or being written to it. Confined to the raft loop, like the ticks. */
   private BackupStatus saved;
 
   private final Cadence maintenance = new Cadence(MAINTENANCE_TICKS);
@@ -155,7 +158,10 @@ public final class BackupService implements Backups, LogHold {
     return announced(copies.read(connectionId, maxBytes));
   }
 
-  /** Without this, an idle node would look at the held command only ten times a second. */
+  /**
+   * Wakes the waiting command when its result is ready. Without this, an idle node would check it
+   * only ten times a second.
+   */
   private <T> CompletableFuture<T> announced(CompletableFuture<T> result) {
     result.thenRunAsync(state.applied()::announce, apply);
     return result;

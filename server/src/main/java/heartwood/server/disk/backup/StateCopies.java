@@ -143,7 +143,10 @@ final class StateCopies {
     }
   }
 
-  /** The damage may be in the copy alone, so only that check may stop the node. */
+  /**
+   * Starts a check of the live state if a copy is damaged. The damage may be in the copy alone, so
+   * only that check may stop the node.
+   */
   private void maybeCheckState(RuntimeException failure) {
     if (failure instanceof StorageException.Corrupt) {
       checkState.run();

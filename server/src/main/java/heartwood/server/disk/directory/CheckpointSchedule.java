@@ -15,10 +15,10 @@ import java.util.function.Supplier;
  * call the rest.
  */
 public final class CheckpointSchedule {
-  /** With more reads between two looks, the last overlay is worth its memory as a cache. */
+  /** With more reads between two refreshes, the last overlay is worth its memory as a cache. */
   private static final int MAX_IDLE_READS = 100;
 
-  /** The overlay of a nearly idle node grows by less than this between two looks, on average. */
+  /** A nearly idle node's overlay grows by less than this between two refreshes, on average. */
   private static final long MAX_IDLE_GROWTH_BYTES = 32 << 10;
 
   /** The growth beyond that average which counts as a load. An overlay grows in steps. */
@@ -33,20 +33,23 @@ public final class CheckpointSchedule {
   private final LongSupplier readCount;
   private final LongSupplier clockNanos;
 
-  /** The log that suited the disk at the last look. */
+  /** The size of log that suited the disk at the last refresh. */
   private volatile long affordableLogBytes = Long.MAX_VALUE;
 
-  /** The store's revision at the last look, and since when it has had that one. */
+  /** The store's revision at the last refresh, and since when it has had that one. */
   private long revision = -1;
 
   private long revisionSinceNanos;
 
-  /** The count of reads at the last look, and when a look last found many new ones. */
+  /** The count of reads at the last refresh, and when a refresh last found many new ones. */
   private long seenReadCount;
 
   private long manyReadsNanos;
 
-  /** The overlays' size at the last look, their excess growth, and when that was last too much. */
+  /**
+   * The overlays' size at the last refresh, their growth beyond the idle rate, and when that last
+   * exceeded {@link #MAX_BURST_BYTES}.
+   */
   private long seenOverlayBytes;
 
   private long burstBytes;

@@ -45,7 +45,7 @@ final class DataCreation {
           "a recovery was interrupted, and log.recovered is incomplete. No recovery has moved the log: put it back, and run heartwood recover again.");
     }
     if (ListenAddress.hasPeers(config)) {
-      return; // The peers decide.
+      return; // The peers decide whether this node founds a cluster or joins one.
     }
     if (config.get(Directives.CLUSTER_JOIN)) {
       requireJoinable(config);

@@ -91,7 +91,7 @@ final class DataOpening {
     }
   }
 
-  /** One failed read is no reason for a repair. */
+  /** Retries once after an I/O error, because one failed read is no reason for a repair. */
   private static <T> T withSecondTry(Supplier<T> opening) {
     try {
       return opening.get();
@@ -105,7 +105,8 @@ final class DataOpening {
   }
 
   /**
-   * Keeps what is intact, if the other nodes can supply the rest. Until then, this one abstains.
+   * Keeps the intact part of the log, if the other nodes can supply the rest. Until they have, this
+   * node does not vote.
    */
   private LmdbLogStore salvageLog(LogException.Corrupt damage, NodeData.Peers peers) {
     LogSalvage salvage = LogSalvage.of(NodeFile.LOG.in(directory), NodeData.logOptions(config));
@@ -141,7 +142,10 @@ final class DataOpening {
     }
   }
 
-  /** {@code SelfRepair} looks closer at a refused node, which may be alone. */
+  /**
+   * The plan for this damage. It assumes that the node has peers: if it refuses the start, {@code
+   * SelfRepair} checks whether the node is alone and can repair itself.
+   */
   private StartPlan planFor(RuntimeException damage, boolean canPeersRepair) {
     StartPlan.Need need = canPeersRepair ? StartPlan.Need.PEERS : StartPlan.Need.OPERATOR;
     return StartPlan.of(damage, need, StartPlan.Origin.OWN, config);
@@ -218,8 +222,9 @@ final class DataOpening {
   }
 
   /**
-   * A checkpoint waits until the log has its entries. So only a snapshot that was just installed
-   * can be ahead of an intact log.
+   * Marks the log as suspect if the state is ahead of it, because it may have lost entries. A
+   * checkpoint waits until the log has its entries, so only a snapshot that was just installed can
+   * be ahead of an intact log.
    */
   private void maybeSuspectStaleLog(StateFiles files, LmdbLogStore log) {
     Applied applied = files.store().applied();

@@ -55,8 +55,8 @@ public final class DirectoryModes {
   }
 
   /**
-   * Warns if the directory keeps the users of {@code unixsocketperm} from the socket. Opening it
-   * would be a guess: the operator may rely on its mode.
+   * Warns if the directory's mode keeps the users of {@code unixsocketperm} away from the socket.
+   * It does not change the mode, because the operator may rely on it.
    */
   public static void maybeWarnOfSocket(ServerConfig config, StandingWarnings warnings) {
     Path directory = NodeData.directoryOf(config);

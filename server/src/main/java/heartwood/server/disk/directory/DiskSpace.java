@@ -31,7 +31,10 @@ public final class DiskSpace {
   /** The write speed of a fast disk. The less room is left, the sooner the next check runs. */
   private static final long MAX_BYTES_PER_MILLI = 1 << 20;
 
-  /** While the disk fills up, a checkpoint might take its last space. It waits so many checks. */
+  /**
+   * A checkpoint might take the last space of a disk that is filling up. So one is requested only
+   * after the free space has not fallen for this many checks.
+   */
   private static final int STEADY_REFRESHES = 4;
 
   private final Path directory;
@@ -68,8 +71,8 @@ public final class DiskSpace {
   /**
    * Measures the room, and returns the milliseconds until the next check is due. May block.
    *
-   * @param isIdle whether the node has written nothing lately. Then only the disk is asked, unless
-   *     other programs have changed it much
+   * @param isIdle whether the node has written nothing lately. Then it reads only the disk's free
+   *     space, unless that is near the mark or has changed much
    */
   public long check(boolean isIdle) {
     long freeBytes = DiskFault.freeBytes(directory);

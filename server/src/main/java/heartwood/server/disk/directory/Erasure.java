@@ -46,11 +46,11 @@ public final class Erasure {
 
   public static final String DONE = "done";
 
-  /** How long it waits for others: the archive, a peer or a backup. */
+  /** How long an erasure waits for the archive, a peer or a backup. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** A round of the search for orphans takes at most about a sixteenth of the heap. */
-  private static final int OBJECTS_A_ROUND =
+  private static final int OBJECTS_PER_ROUND =
       (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 512);
 
   private record Request(
@@ -70,7 +70,10 @@ public final class Erasure {
   private @Nullable Request last;
   private Request erased = new Request(0, false, false, false);
 
-  /** A snapshot of another node may have the bytes again. */
+  /**
+   * The store that was erased last. A snapshot from another node replaces it, and may bring the
+   * erased bytes back.
+   */
   private @Nullable VersionedStore erasedStore;
 
   private volatile Supplier<CompletableFuture<Void>> dumps =
@@ -96,11 +99,12 @@ public final class Erasure {
   }
 
   /**
-   * Begins the work, unless it is running or done. Returns the present step, or {@link #DONE}.
+   * Begins the work, unless it is running or done. Returns the current step, or {@link #DONE}.
    *
    * @param isForced whether to delete entries that the archive or a peer still needs
    * @param takesOrphans whether the caller purges the {@link #orphans}
-   * @param shortensHistory whether old history may give way to the copy of the state
+   * @param shortensHistory whether old history may be dropped to make room for the copy of the
+   *     state
    * @throws CommandException once, if the last attempt for the same request has failed
    */
   @SuppressWarnings("ReferenceEquality") // A snapshot replaces the object.
@@ -125,24 +129,27 @@ public final class Erasure {
     return isRunning ? step : "defrag";
   }
 
-  /** Sets the work that rewrites the node's own dumps. */
+  /** Sets the work that rewrites the node's own RDB files. */
   public void rewriteDumpsWith(Supplier<CompletableFuture<Void>> work) {
     dumps = work;
   }
 
-  /** The ids of the orphans whose purge the work is waiting for. */
+  /** The ids of the values that no key refers to any more, and that the caller must purge now. */
   public List<String> orphans() {
     return offered.stream().map(Orphan::id).toList();
   }
 
-  /** Names the folders with old files that the work deletes. Another thread reads them. */
+  /** Lists the folders with old files that an erasure deletes. It reads them on another thread. */
   public CompletableFuture<List<String>> oldFolders() {
     return CompletableFuture.supplyAsync(
         () -> OldFolder.allIn(data.directory()).stream().map(OldFolder::describe).toList(),
         task -> Daemons.start("old-folders", task));
   }
 
-  /** The store reuses no pages during a search, so writes could fill the disk. */
+  /**
+   * Throws if writes have taken too much disk space during the search for orphans. The store reuses
+   * no pages meanwhile, so they could fill the disk.
+   */
   static void requireSpace(Disk atStart, Disk now, Path directory) {
     if (atStart.freeBytes() - now.freeBytes()
         > DiskAccount.growthBytes(directory, atStart.headroomBytes())) {
@@ -181,7 +188,7 @@ public final class Erasure {
       if (request.takesOrphans) {
         step = "orphans";
         offerOrphans(OrphanSearch::findKeys, progress);
-        offerOrphans(search -> search.findObjects(OBJECTS_A_ROUND), progress);
+        offerOrphans(search -> search.findObjects(OBJECTS_PER_ROUND), progress);
         awaitSweeps(progress);
       }
       keyspace.vectors().clear(); // It may still have traces of deleted vectors.
@@ -234,7 +241,10 @@ public final class Erasure {
       }
     }
 
-    /** The node's own state shows the purge, so a lost reply or a new caller loses no page. */
+    /**
+     * Offers a page of orphans, and waits until this node's state shows their purge. So a lost
+     * reply or a new caller loses no page.
+     */
     private void offer(List<Orphan> page, long revision, DefragProgress progress) {
       offered = page;
       Supplier<Boolean> isPurged =
@@ -292,7 +302,7 @@ public final class Erasure {
           progress);
     }
 
-    /** Waits until there is no obstacle, and fails with the one that lasts. */
+    /** Waits until the supplier returns null. After a minute, it fails with the obstacle's text. */
     private void awaitOthers(Supplier<@Nullable String> obstacle, DefragProgress progress) {
       long began = System.nanoTime();
       await(
@@ -315,7 +325,10 @@ public final class Erasure {
       }
     }
 
-    /** A node that is stopping never runs the task, so this does not block on it. */
+    /**
+     * Runs a task on another thread, and waits until it ends or the erasure is cancelled. A node
+     * that is stopping never runs the task.
+     */
     private <T extends @Nullable Object> T on(
         Executor thread, Supplier<T> task, DefragProgress progress) {
       CompletableFuture<T> result = CompletableFuture.supplyAsync(task, thread);

@@ -29,14 +29,14 @@ import org.slf4j.LoggerFactory;
 public final class FileOwner {
   private static final Logger logger = LoggerFactory.getLogger(FileOwner.class);
 
-  /** See open(2). Closing such a descriptor releases no lock of its file. */
+  /** The flag of open(2) for a descriptor that only names a file. Closing it releases no lock. */
   private static final int O_PATH = 0x200000;
 
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
   private FileOwner() {}
 
-  /** Public only for the binding. */
+  /** Public only so that JNR can bind it. */
   public interface Libc {
     int open(String path, int flags);
 
@@ -86,7 +86,8 @@ public final class FileOwner {
   }
 
   /**
-   * The folder's owner can replace a name by a link at any time, so Linux holds each file first.
+   * Gives root's files among these to the owner of {@code model}. That user could replace a name by
+   * a link at any time, so on Linux each file is opened first, and changed through its descriptor.
    */
   static void give(Stream<Path> realPaths, Path model) {
     try {
@@ -112,7 +113,12 @@ public final class FileOwner {
     }
   }
 
-  /** A file that has another name, or was reached through a link, may be any file of root. */
+  /**
+   * Changes a file's owner, unless it has a second hard link or was reached through a symbolic
+   * link. Such a file could be any file of root.
+   *
+   * @param held the path of its open descriptor, or else {@code path}
+   */
   private static void giveIfOnlyAt(Path path, Path held, Path model) throws IOException {
     if (isOfRoot(held)
         && (Files.isDirectory(held) || Files.getAttribute(held, "unix:nlink").equals(1))
@@ -142,7 +148,10 @@ public final class FileOwner {
     return "root".equals(System.getProperty("user.name"));
   }
 
-  /** Continues a sentence that ends with the file. It never advises running as root. */
+  /**
+   * Says how to make a file usable, as the rest of a sentence that ends with the file's name. It
+   * never advises running as root.
+   */
   public static String advice(Path file) {
     String owner = ownerOf(file);
     String self = ownerOf(Path.of("/proc/self"));

@@ -11,13 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the log's failures in the background, and ends the wait of files that a repair has put
- * aside: it deletes the copy of a log, and has a sound state taken back. Confined to one thread.
+ * Reports the log's failures in the background, and looks after the files that a repair has put
+ * aside. It deletes the copy of a damaged log once that is repaired. If no leader can supply a
+ * snapshot and the state that was put aside is sound, it stops the node, so that the next start
+ * uses that state. Confined to one thread.
  */
 public final class FileWatch {
   private static final Logger logger = LoggerFactory.getLogger(FileWatch.class);
 
-  /** A snapshot is safer than a state that has failed once, so a leader gets this much time. */
+  /**
+   * How long to wait for a leader, because its snapshot is safer than a state that has failed once.
+   */
   private static final long LEADER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final NodeData data;

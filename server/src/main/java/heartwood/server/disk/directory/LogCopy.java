@@ -36,7 +36,7 @@ public final class LogCopy {
   }
 
   /**
-   * Returns whether there is a durable copy now.
+   * Copies the log to {@link #asideOf}, and returns whether there is a durable copy now.
    *
    * @param isSuspect whether an earlier repair is unfinished. Its copy has more entries, and stays
    */

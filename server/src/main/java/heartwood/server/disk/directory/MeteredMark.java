@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /**
- * An empty file which says that a data directory has no entries without a command budget to apply.
- * Such entries, from before cluster version 3, may need a heap of 1 GB. The launcher chooses the
- * heap before the node opens its data, so it looks at this file. Stateless.
+ * An empty file which says that every entry that the node may still replay has a command budget.
+ * Entries without one, from before cluster version 3, may need a heap of 1 GB. The launcher chooses
+ * the heap before the node opens its data, so it looks at this file. Stateless.
  */
 public final class MeteredMark {
 

@@ -132,12 +132,12 @@ public final class NodeData {
     return explained(config, () -> Replacement.finishInterrupted(directoryOf(config)));
   }
 
-  /** Opens the log alone. */
+  /** Opens only the log. */
   public static LmdbLogStore openLog(ServerConfig config) {
     return LmdbLogStore.open(NodeFile.LOG.in(directoryOf(config)), logOptions(config));
   }
 
-  /** Locks the state alone. */
+  /** Locks and opens only the state's directory. */
   public static StateDirectory openState(ServerConfig config) {
     return StateDirectory.open(NodeFile.STATE.in(directoryOf(config)), stateOptions(config));
   }
@@ -162,7 +162,7 @@ public final class NodeData {
     Path directory = directoryOf(config);
     try {
       if (Replacement.isCommitted(directory)) {
-        return; // The start finishes it first.
+        return; // The start will finish that replacement first.
       }
       if (Files.exists(NodeFile.LOG.in(directory))) {
         DirectoryLock.acquire(NodeFile.LOG.in(directory)).close();
@@ -199,7 +199,8 @@ public final class NodeData {
     String reason = disk == null ? FileFault.describe(cause) : disk;
     if (cause.getCause() instanceof AccessDeniedException denied && denied.getFile() != null) {
       Path file = Path.of(denied.getFile());
-      while (!Files.exists(file) && file.getParent() != null) { // Its folder may be closed.
+      // The file's folder may be the one that the node cannot enter.
+      while (!Files.exists(file) && file.getParent() != null) {
         file = file.getParent();
       }
       reason += ". The node cannot use " + file + FileOwner.advice(file);
@@ -234,7 +235,9 @@ public final class NodeData {
     return new NodeIdentity(clusterId, self, new SecureRandom().nextLong() & Long.MAX_VALUE);
   }
 
-  /** The membership of a node alone. For one without an address, see {@link #hasPlaceholder}. */
+  /**
+   * The membership of a single node. If its settings name no address, see {@link #hasPlaceholder}.
+   */
   public static Configuration alone(ServerConfig config, NodeId self) {
     int port = config.get(Directives.PORT);
     Member placeholder =
@@ -321,7 +324,7 @@ public final class NodeData {
   }
 
   /**
-   * The one meaning of alone: a membership has this node, and no other.
+   * Whether a membership has this node and no other, which is what "alone" means in this package.
    *
    * @param self null if damage has destroyed the node's identity
    */
@@ -330,9 +333,9 @@ public final class NodeData {
   }
 
   /**
-   * Logs a gap in the revisions of a copy, before the node starts. The source of the copy may have
-   * gone on, and clients may have stored its revisions as fencing tokens. A member gets those
-   * revisions from its leader instead. Durable on return.
+   * Makes a single node that starts from a copy of its files skip revisions. The original may have
+   * gone on, and clients may have stored its later revisions as fencing tokens. A member of a
+   * cluster gets those revisions from its leader instead. Durable on return.
    */
   public void maybeSkipRevisions(ServerConfig config) {
     if (isAlone()) {
@@ -405,7 +408,7 @@ public final class NodeData {
   public boolean noteDamage(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof StorageException.Corrupt) {
-        isInDoubt = true; // It stays if no mark is written, as on a full disk.
+        isInDoubt = true; // The doubt remains if the state cannot be marked, as on a full disk.
         if (DiskFault.mayPass(cause)) {
           return false;
         }
@@ -419,7 +422,8 @@ public final class NodeData {
   }
 
   /**
-   * What the operator of a node without peers can do about damage, after a space. Otherwise empty.
+   * Advice on damage for the operator of a single node, beginning with a space. Empty for other
+   * nodes and other failures.
    */
   public String adviceFor(Throwable failure, boolean isAlone) {
     for (Throwable cause = failure; isAlone && cause != null; cause = cause.getCause()) {

@@ -87,7 +87,7 @@ public enum NodeFile {
     SHARED
   }
 
-  /** That of a copy or a draft. */
+  /** Matches the suffix of a file's copy or draft. */
   private static final String SUFFIX = "(\\.(copy|used|anchor|new))?(\\d+\\.draft)?";
 
   private final String fileName;
@@ -97,7 +97,8 @@ public enum NodeFile {
   private final boolean holdsValues;
 
   /**
-   * @param more continues the name, as a regular expression for drafts, copies and further names
+   * @param more a regular expression that is appended to the name. It matches the suffixes of
+   *     drafts and copies, and after a {@code |} further names
    */
   NodeFile(String fileName, String more, Lifetime lifetime, Mode mode, boolean holdsValues) {
     this.fileName = fileName;
@@ -116,7 +117,7 @@ public enum NodeFile {
         .orElse(null);
   }
 
-  /** The files in a directory whose rows pass a test, in the order of their names. */
+  /** The files in a directory whose kind passes a test, in the order of their names. */
   public static List<Path> list(Path directory, Predicate<NodeFile> test) {
     return Directories.list(directory).stream()
         .filter(
@@ -152,7 +153,10 @@ public enum NodeFile {
     return holdsValues;
   }
 
-  /** Whether it holds values that neither the node, a running export nor the operator needs. */
+  /**
+   * Whether it holds clients' values that neither the node, a running export nor the operator
+   * needs.
+   */
   boolean isDeletedByErasure() {
     return holdsValues
         && (lifetime == Lifetime.UNTIL_ERASED

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The payloads of the entries that follow the log of a node that is not running. They raise an
- * older state to {@link ClusterVersion#FLOOR}, so that nothing else is written by older rules. They
- * raise it no further, because the last release must still open the result. Immutable.
+ * The payloads of the entries that a tool appends to the log of a stopped node. They raise the
+ * cluster version of an older state to {@link ClusterVersion#FLOOR}, so that nothing else is
+ * written by older rules. They raise it no further, because the last release must still open the
+ * result. Immutable.
  *
  * <p>An entry that skips revisions comes before the raise. The raise takes revisions, and a lost
  * cluster may have used their numbers. Everything that differs between machines is in the payloads,
@@ -28,17 +29,20 @@ public record OfflineEntries(ServerConfig config, int version) {
     return version < ClusterVersion.FLOOR;
   }
 
-  /** Skips revisions, renews the incarnation, and raises the state. */
+  /** The entries that skip revisions, renew the incarnation, and raise the cluster version. */
   public List<byte[]> newIncarnation() {
     return beforeRaise(EntryFormat.newIncarnation(System.currentTimeMillis(), RANDOM.nextLong()));
   }
 
-  /** Skips revisions, and raises the state. */
+  /** The entries that skip revisions, and raise the cluster version. */
   List<byte[]> revisionGap() {
     return beforeRaise(EntryFormat.revisionGap(System.currentTimeMillis()));
   }
 
-  /** Empty if the state is at the floor or above. The node corrects the budget when it leads. */
+  /**
+   * The entry that raises the cluster version to the floor; none if it is there already. Its
+   * command budget may be too low, and the node corrects it when it leads.
+   */
   public List<byte[]> raise() {
     long budgetBytes =
         Math.min(config.get(Directives.COMMAND_BUDGET), MemoryBounds.AFFORDABLE_BUDGET_BYTES);

@@ -36,7 +36,7 @@ public record OldFolder(Path path, long lastWriteMillis, long clusterId) {
   public static final Comparator<OldFolder> LATEST_FIRST =
       Comparator.comparingLong(OldFolder::lastWriteMillis).reversed();
 
-  /** All in a node's directory, the latest write first. Reads their logs. */
+  /** All such folders in a node's directory, the latest write first. Reads their logs. */
   public static List<OldFolder> allIn(Path directory) {
     return pathsIn(directory, Set.of(BEFORE_LOAD, BEFORE_SALVAGE, BEFORE_REBUILD, BEFORE_RECOVERY))
         .stream()
@@ -45,7 +45,7 @@ public record OldFolder(Path path, long lastWriteMillis, long clusterId) {
         .toList();
   }
 
-  /** The folders to which a node can return. Reads no file. */
+  /** The folders that {@code heartwood restore} can put back in place. Reads no file. */
   public static List<Path> returnableIn(Path directory) {
     return pathsIn(directory, Set.of(BEFORE_LOAD));
   }
@@ -84,14 +84,20 @@ public record OldFolder(Path path, long lastWriteMillis, long clusterId) {
         identity == null ? 0 : identity.clusterId());
   }
 
-  /** An entry without commands only moves the time, or deletes expired keys. */
+  /**
+   * The time of an entry with commands. Otherwise 0, because such an entry only moves the time or
+   * deletes expired keys.
+   */
   private static long writeMillisOf(LogEntry entry) {
     return entry.kind() == EntryKind.COMMANDS && EntryFormat.commandCount(entry.payload()) > 0
         ? EntryFormat.stampMillis(entry.payload())
         : 0;
   }
 
-  /** If the log has no write, then no write is later than the state's last checkpoint. */
+  /**
+   * The time of the state's last checkpoint, for a folder whose log has no write; 0 if it is
+   * unknown.
+   */
   private static long checkpointMillisOf(Path folder) {
     try (FileRemains state = FileRemains.open(StateRemains.folderIn(STATE.in(folder)))) {
       return state == null ? 0 : StateRemains.appliedOf(state.commits().get(0)).stamp();

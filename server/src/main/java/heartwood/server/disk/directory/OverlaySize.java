@@ -14,10 +14,13 @@ record OverlaySize(long minBytes, long maxBytes, boolean isFixed) {
   /** Beyond this, inserts into an overlay's index become slow. */
   private static final long MAX_GROWN_BYTES = 1L << 30;
 
-  /** Writes in memory count against the free disk space, and the log grows as much as they do. */
+  /**
+   * An overlay grows to at most 1/8 of the free disk space, because its writes count against that
+   * space, and the log grows as much as they do.
+   */
   private static final int FREE_DISK_SHARE = 8;
 
-  /** On a small disk, the overlay takes at most this part of it, or the least size. */
+  /** On a small disk, the overlay takes at most 1/32 of it, or else {@link #LEAST_BYTES}. */
   private static final int DISK_SHARE = 32;
 
   private static final long LEAST_BYTES = 8 << 20;

@@ -41,7 +41,7 @@ public final class PasswordFile {
   public record Content(PasswordChange change, String configured) {}
 
   /**
-   * @param generation 0 if an older release wrote the file
+   * @param generation how often the file was written; 0 if an older release wrote it
    */
   private record Stored(Content content, long generation) {}
 
@@ -149,9 +149,9 @@ public final class PasswordFile {
   }
 
   /**
-   * Gives a restored node the last change of the cluster that was backed up. Without it, a password
-   * of ACL SETUSER that this change had replaced would be valid again. A password in the
-   * configuration wins: if it differs, the node's start takes it for an edit.
+   * Gives a restored node the last change of {@code requirepass} in the cluster that was backed up.
+   * Without it, a password of ACL SETUSER that this change had replaced would be valid again. A
+   * password in the configuration wins: if it differs, the node's start takes it for an edit.
    */
   public static void restore(Path directory, PasswordChange change, ServerConfig config) {
     String configured = PasswordHash.hashed(config.get(Directives.REQUIREPASS));

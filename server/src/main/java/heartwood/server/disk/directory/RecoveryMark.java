@@ -36,8 +36,9 @@ public record RecoveryMark(String clusterName, String line) {
   }
 
   /**
-   * The mark of a recovery whose log is in place, but that is not over: the node's configuration
-   * lacks its name, or a release before 0.8.0 has not written its line. Null if there is none.
+   * The mark of a recovery whose new log is in place, but that is not finished: the node's
+   * configuration lacks the new cluster's name, or a release before 0.8.0 has not added the line to
+   * recoveries.txt. Null if there is none.
    *
    * @param configuredName the cluster's name in the node's configuration, or an empty string
    */
@@ -57,7 +58,10 @@ public record RecoveryMark(String clusterName, String line) {
     return textOf(NodeFile.RECOVERIES.in(directory)).contains(" " + line + "\n");
   }
 
-  /** Writes a directory's recoveries.txt, with one more line, into a folder. Durable on return. */
+  /**
+   * Writes a copy of the directory's recoveries.txt, with one more line, into a folder. Durable on
+   * return.
+   */
   public static void note(String line, Path directory, Path folder) {
     List<String> lines =
         new ArrayList<>(textOf(NodeFile.RECOVERIES.in(directory)).lines().toList());

@@ -22,7 +22,7 @@ public final class RedisFiles {
 
   private RedisFiles() {}
 
-  /** Whether a file is as the import has found it. */
+  /** Whether a file was imported, and has not changed since. */
   public static boolean isImported(Path directory, Path file) throws IOException {
     return areImported(directory)
         && Files.readAllLines(NodeFile.IMPORTED.in(directory))
@@ -54,7 +54,9 @@ public final class RedisFiles {
         .toList();
   }
 
-  /** Those in a drop-in's directory that it neither imports nor writes. */
+  /**
+   * Redis' data files in a drop-in's directory that have other names than it imports and writes.
+   */
   public static List<Path> withOtherNames(DumpSettings dump) {
     List<Path> known =
         List.of(dump.rdbFile(), dump.singleAppendOnlyFile(), dump.appendOnlyFolder());

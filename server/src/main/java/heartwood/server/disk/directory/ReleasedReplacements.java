@@ -24,12 +24,15 @@ public final class ReleasedReplacements {
     return Files.exists(directory.resolve("load.ready"));
   }
 
-  /** The commit of a recovery was to move the old log away. */
+  /** Whether an old release has committed a recovery, which it did by moving the old log away. */
   private static boolean hasRecovery(Path directory) {
     return !LOG.isIn(directory) && RecoveryMark.read(RECOVERY_WORK.in(directory)) != null;
   }
 
-  /** The commit of an import was its marker. A load also had one, and a folder named LOAD. */
+  /**
+   * Whether an old release has committed an import, which it did by writing IMPORTED. A load wrote
+   * that too, but also has a folder named LOAD.
+   */
   private static boolean hasImport(Path directory) {
     Path work = IMPORT_WORK.in(directory);
     return IMPORTED.isIn(directory) && LOG.isIn(work) && !NodeFile.LOAD.isIn(work);
@@ -53,7 +56,10 @@ public final class ReleasedReplacements {
     }
   }
 
-  /** Only a drop-in calls this, because it must note its files for Redis first. */
+  /**
+   * Finishes an old release's load. Only a drop-in calls this, because it must first record its
+   * files for Redis.
+   */
   public static void finishLoad(Path directory) {
     Path ready = directory.resolve("load.ready");
     if (LOG.isIn(directory)) {

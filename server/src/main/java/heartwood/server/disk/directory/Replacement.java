@@ -88,7 +88,10 @@ public final class Replacement implements AutoCloseable {
       return directory.resolve(ready);
     }
 
-    /** What may move into the directory. The log is last, because it makes that a node's. */
+    /**
+     * The files that may move into the directory, in order. The log is last, because a directory
+     * counts as a node's once it has one.
+     */
     List<String> parts() {
       return List.of(parts.split(" ", -1));
     }
@@ -154,7 +157,10 @@ public final class Replacement implements AutoCloseable {
     ReplacementSteps.done(folder());
   }
 
-  /** No node has seen the files of an interrupted restore, so another restore may discard them. */
+  /**
+   * Throws unless the directory is empty, apart from the files of an interrupted restore. No node
+   * has seen those, so another restore may discard them.
+   */
   private static void requireEmpty(Path directory) {
     Kind kind = Kind.RESTORE;
     Path work = kind.work.in(directory);
@@ -172,7 +178,10 @@ public final class Replacement implements AutoCloseable {
     }
   }
 
-  /** A salvage may run unattended, so it does not take files off the disk that a link names. */
+  /**
+   * Throws if one of the folders is a mount point. A salvage refuses a link too: it may run
+   * unattended, and must not move the data off the disk that the link leads to.
+   */
   private static void requireMovable(Path directory, Kind kind, List<String> names) {
     for (String name : names) {
       Path part = directory.resolve(name);
@@ -199,7 +208,10 @@ public final class Replacement implements AutoCloseable {
     Files.createSymbolicLink(folder(), Path.of("..").resolve(kept.getFileName()));
   }
 
-  /** Also replaces these files. One that {@link #folder} lacks at this time only moves away. */
+  /**
+   * Also replaces these files. If {@link #folder} lacks one of them now, the old one is only moved
+   * away.
+   */
   public void include(List<String> names) throws IOException {
     Swap.writePlan(work, names);
   }
@@ -231,7 +243,9 @@ public final class Replacement implements AutoCloseable {
     }
   }
 
-  /** Returns a folder with all that the caller has built, and a free lock. */
+  /**
+   * Moves all that the caller has built into one folder, which has a lock file that nobody holds.
+   */
   private Path pack() {
     List<Path> built = contentsOf(work);
     Path packed = work.resolve("packed");
@@ -304,7 +318,7 @@ public final class Replacement implements AutoCloseable {
     }
   }
 
-  /** Releases the lock when the folder has nothing else. */
+  /** Deletes a work folder, and holds its lock until only the lock's file is left. */
   private static void delete(Path work, DirectoryLock lock) {
     try (lock) {
       if (Files.exists(work)) {
@@ -320,7 +334,10 @@ public final class Replacement implements AutoCloseable {
         .toList();
   }
 
-  /** Deletes the old files of all replacements. A folder behind a link may be in use again. */
+  /**
+   * Deletes the old files of all replacements. It refuses a link to a folder, which a node may be
+   * using again.
+   */
   static void deleteOldFiles(Path directory) {
     for (Path old : NodeFile.list(directory, NodeFile::isDeletedByErasure)) {
       for (Path part : List.of(old, LOG.in(old), NodeFile.STATE.in(old))) {
@@ -359,7 +376,9 @@ public final class Replacement implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** One step. Does nothing if the file is missing. */
+  /**
+   * Moves a file, as one step for {@link ReplacementSteps}. Does nothing if the file is missing.
+   */
   static void move(Path from, Path to) {
     if (Files.exists(from, NOFOLLOW_LINKS)) {
       rename(from, to);
@@ -387,8 +406,9 @@ public final class Replacement implements AutoCloseable {
   }
 
   /**
-   * The kernel refuses a rename across mounts before it looks for the file. So renaming a missing
-   * file changes nothing, and also finds a bind mount of the same device.
+   * Whether a folder is a mount point. The kernel refuses a rename across mounts before it looks
+   * for the file. So renaming a missing file changes nothing, and also finds a bind mount of the
+   * same device.
    */
   private static boolean isMount(Path folder) {
     String missing = UUID.randomUUID().toString();

@@ -24,7 +24,9 @@ public final class ReplacementSteps implements AutoCloseable {
     OF_THREAD.set(this);
   }
 
-  /** Marks files that a kill can leave. */
+  /**
+   * Reports that a step is complete, so that a test can look at the files that a kill would leave.
+   */
   static void done(Path created) {
     logger.debug("replacement step done created={}", created);
     ReplacementSteps steps = OF_THREAD.get();

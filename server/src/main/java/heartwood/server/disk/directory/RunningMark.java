@@ -117,7 +117,7 @@ final class RunningMark {
     enter(wasThere() && !isCheckWanted ? Phase.UNCHECKED : Phase.SERVING);
   }
 
-  /** Restores the old file, for a process that has not served. */
+  /** Puts the file back as it was found, for a process that has not served. */
   void withdraw() {
     if (found == null) {
       remove();

@@ -11,12 +11,15 @@ import java.util.Set;
 public final class SalvageAdvice {
   private SalvageAdvice() {}
 
-  /** A sentence that ends with the command, so that it can be copied. */
+  /** Advises a salvage. The sentence ends with the command, so that it can be copied. */
   public static String of(Path directory) {
     return "To see what can be kept, run: " + command("--salvage", directory);
   }
 
-  /** For a member's data under the settings of a single node. It too ends with the command. */
+  /**
+   * Advises how to make a single node from the data of a cluster's member. It ends with the
+   * command.
+   */
   public static String ofLastVolume(Path directory, NodeIdentity member) {
     String name = "single-" + ClusterIds.text(member.clusterId()).substring(0, 8);
     return "If the other members are gone for good, this command makes it a single node, without any writes that only they had: "
@@ -32,7 +35,7 @@ public final class SalvageAdvice {
         + (path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'");
   }
 
-  /** The warning stands for as long as the old files do. Returns whether it stands. */
+  /** Warns of a salvage or rebuild for as long as its old files exist. Returns whether they do. */
   static boolean updateWarning(Path directory, StandingWarnings warnings) {
     Path kept =
         NodeFile.list(directory, Set.of(NodeFile.BEFORE_REBUILD, NodeFile.BEFORE_SALVAGE)::contains)

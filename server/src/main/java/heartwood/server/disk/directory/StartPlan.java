@@ -41,7 +41,7 @@ public record StartPlan(Step step, String refusal) {
     REFUSE
   }
 
-  /** What a repair needs. All but the first two mean that the node is alone. */
+  /** What a repair needs. All but the first two apply only to a node that is alone. */
   public enum Need {
     /** The other nodes, which can supply what is damaged. */
     PEERS,
@@ -49,17 +49,21 @@ public record StartPlan(Step step, String refusal) {
     OPERATOR,
     /** A new state. The log stays, and nothing is lost. */
     REBUILD,
-    /** A new log, which lacks only its end. */
+    /** A new log, which loses only the entries at its end. */
     TRUNCATION,
     /** The operator's consent, because more is lost. */
     CONSENT
   }
 
-  /** What the metadata of the files suggests. */
+  /** Whether the files are the node's own or a copy, as far as their metadata shows. */
   public enum Origin {
-    /** The node has left these files itself, or has stopped in order. */
+    /**
+     * The node has left these files itself, or nothing proves a copy and it had stopped cleanly.
+     */
     OWN,
-    /** The node was running. Its files were copied since, or only got another owner or mode. */
+    /**
+     * The node was running. Its files were either copied since, or only got another owner or mode.
+     */
     UNSURE,
     STOPPED_COPY,
     LIVE_COPY;
@@ -105,7 +109,10 @@ public record StartPlan(Step step, String refusal) {
                 : remedy(isState, need, origin, config)));
   }
 
-  /** A read error may pass, and a state that differs needs an operator who finds the reason. */
+  /**
+   * Whether a node may repair this damage without peers. Not after an I/O error, which may be
+   * transient, and not if its state differs from the majority's, which an operator must explain.
+   */
   public static boolean mayRepairAlone(RuntimeException damage) {
     return !DiskFault.mayPass(damage) && !(damage instanceof StorageException.Condemned);
   }

@@ -34,7 +34,7 @@ public final class StateDefrag implements AutoCloseable {
   /** The error of work that a stop has cancelled. */
   public static final String STOPPING = "the node is stopping";
 
-  /** Ends the error of a copy that would fit with less history. The tools add their options. */
+  /** Ends the error of a copy that would fit with less history. The tools append their options. */
   public static final String SHORTEN =
       "To go on with less of it, run heartwood defrag --shorten-history";
 
@@ -60,7 +60,9 @@ public final class StateDefrag implements AutoCloseable {
   private final Supplier<Share> history;
   private final Consumer<Throwable> onDamage;
 
-  /** See {@link #missingBytes}. */
+  /**
+   * The size to which history must shrink the state for a waiting copy; otherwise Long.MAX_VALUE.
+   */
   private volatile long maxShortenedBytes = Long.MAX_VALUE;
 
   // Guarded by the monitor.
@@ -158,14 +160,18 @@ public final class StateDefrag implements AutoCloseable {
     }
   }
 
-  /** The log cannot be compacted during the copy, and a follower cannot refuse writes. */
+  /**
+   * The space that a copy must leave free. The log cannot be compacted during the copy, and a
+   * follower cannot refuse writes.
+   */
   private long keptBytes() {
     return minFreeBytes.getAsLong() + store.get().overlayLimitBytes();
   }
 
   /**
-   * A small copy is the way out of a full disk, and ends before much is written. It must give the
-   * account's margin back, and leave half as much free as it takes.
+   * The largest copy that may use the space of disk-min-free. A small copy is the way out of a full
+   * disk, and ends before much is written. It must shrink the file by the margin of the {@link
+   * DiskAccount}, and leave half as much free as it takes.
    */
   private long maxWayOutBytes() {
     long marginBytes = files.marginBytes();
@@ -202,7 +208,10 @@ public final class StateDefrag implements AutoCloseable {
             + "Free disk space, or find large keys with heartwood usage, and remove them with heartwood erase --delete";
   }
 
-  /** Lets old history give way until a copy fits. It keeps all history if that would not help. */
+  /**
+   * Has old history dropped until a copy fits, and waits for that. It keeps all history if that
+   * would not help.
+   */
   void shortenHistory(DefragProgress progress) {
     checkpoint(progress);
     if (maxShortenedBytes == Long.MAX_VALUE && files.dataBytes() <= maxCopyBytes()) {
@@ -215,7 +224,8 @@ public final class StateDefrag implements AutoCloseable {
       long bytes = missingBytes();
       shrunkNanos = bytes < leastBytes ? System.nanoTime() : shrunkNanos;
       leastBytes = Math.min(leastBytes, bytes);
-      boolean mayHelp = bytes <= history.get().freeableBytes(); // This lags by a second or so.
+      // This figure lags by a second or so.
+      boolean mayHelp = bytes <= history.get().freeableBytes();
       if (bytes <= 0 || System.nanoTime() - shrunkNanos > PATIENCE_NANOS / (mayHelp ? 1 : 12)) {
         return;
       }

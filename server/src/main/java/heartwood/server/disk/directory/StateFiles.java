@@ -92,7 +92,8 @@ public final class StateFiles implements AutoCloseable {
         throw new StorageException.Corrupt(
             "the state is blank: it has no record of an applied index");
       }
-      tables.open(VersionedStore.CURRENT_TABLE); // Its size counts for the replay already.
+      // Opens the table now, because the limits for the replay need its size.
+      tables.open(VersionedStore.CURRENT_TABLE);
       preload.refresh();
       LongSupplier beforeSlice =
           () -> {
@@ -203,7 +204,10 @@ public final class StateFiles implements AutoCloseable {
     return store;
   }
 
-  /** The applied index with which the present file began. It is part of the directory's name. */
+  /**
+   * The applied index at which the current state's file was created. It is part of the folder's
+   * name.
+   */
   long firstIndex() {
     return Long.parseLong(String.valueOf(directory.current().getFileName()).split("-", -1)[1]);
   }
@@ -213,7 +217,7 @@ public final class StateFiles implements AutoCloseable {
     return tables.file().usedBytes();
   }
 
-  /** The pages that are in use, which a copy takes. Never blocks. */
+  /** The bytes of the pages that are in use, which is the size of a copy. Never blocks. */
   public long dataBytes() {
     return usedBytes() - room().reusableBytes();
   }
@@ -275,8 +279,9 @@ public final class StateFiles implements AutoCloseable {
   }
 
   /**
-   * Each page that is written during a stream enlarges the file. So the stream begins with an empty
-   * overlay, and the store then stays quiet. The checkpoint waits for the end of another stream.
+   * Writes a checkpoint before the state is streamed. Each page that is written during a stream
+   * enlarges the file. So the stream begins with an empty overlay, and the store then writes as
+   * little as it can. The checkpoint waits for the end of another stream.
    */
   private void checkpointBeforeStream() {
     long index = store.applied().index();
@@ -287,7 +292,8 @@ public final class StateFiles implements AutoCloseable {
       if (!isPending && store.durable().index() >= index) {
         break;
       }
-      isStreamStarting = isPending; // A quiet store hurries a checkpoint, but begins none.
+      // In quiet mode the store hurries a checkpoint, but begins none.
+      isStreamStarting = isPending;
       LockSupport.parkNanos(CHECK_STEP_NANOS);
     }
     isStreamStarting = true;
@@ -357,7 +363,8 @@ public final class StateFiles implements AutoCloseable {
     try {
       ScrubStep done;
       do {
-        LockSupport.parkNanos(CHECK_PAUSE_NANOS); // The monitor is not fair.
+        // Lets other threads get the monitor, which is not fair.
+        LockSupport.parkNanos(CHECK_PAUSE_NANOS);
         beforeStep.run();
         done = step(walk, Long.MAX_VALUE, CHECK_STEP_NANOS);
         if (done == null) {

@@ -21,13 +21,13 @@ final class StatePreload implements Preloader {
 
   private static final int PAGE_BYTES = 4096;
 
-  /** A load begins when commands have read one in so many of the file's pages. */
+  /** A load begins when commands have read one in this many of the file's pages from the disk. */
   private static final int COLD_SHARE = 64;
 
-  /** Fewer pages are read in a fraction of a second. */
+  /** Fewer pages than this are not worth a load: they are read in a fraction of a second. */
   private static final int MIN_COLD_PAGES = 4096;
 
-  /** The log's next fsync may wait for one step. */
+  /** The size of one read. It is small, because the log's next fsync may have to wait for it. */
   private static final int STEP_BYTES = 4 << 20;
 
   /** If the system evicts the pages again, loads still take only a tenth of the time. */
@@ -38,7 +38,7 @@ final class StatePreload implements Preloader {
   private final Executor thread;
   private final LongSupplier clockNanos;
 
-  // As of the last look.
+  // As of the last refresh.
   private volatile long fileBytes;
   private volatile boolean isPossible;
 

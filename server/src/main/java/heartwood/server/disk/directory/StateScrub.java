@@ -37,8 +37,8 @@ public final class StateScrub implements AutoCloseable {
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /**
-   * The speed of the check. It is low, to leave disk and processor to the clients: a gigabyte takes
-   * a minute.
+   * The speed of the check. It is low, to leave disk and CPU to the clients: a gigabyte takes a
+   * minute.
    */
   private static final long BYTES_PER_SECOND = 16 << 20;
 

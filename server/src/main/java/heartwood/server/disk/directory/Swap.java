@@ -43,7 +43,7 @@ final class Swap implements AutoCloseable {
 
   private static final String PLAN = "PLAN";
 
-  /** A load moves these away. The dump is first, because it may be a mount point. */
+  /** The files that a load moves away. The dump is first, because it may be a mount point. */
   private static final List<NodeFile> OF_OLD_DATA =
       List.of(LOAD, NodeFile.BACKUP, NodeFile.RUNNING);
 
@@ -55,7 +55,7 @@ final class Swap implements AutoCloseable {
   private final Path ready;
   private final Path fresh;
 
-  /** Those that this run has begun, the last one first. */
+  /** The moves that this run has begun, the last one first. */
   private final Deque<Move> moves = new ArrayDeque<>();
 
   private final Map<Path, DirectoryLock> locks = new HashMap<>();
@@ -127,8 +127,8 @@ final class Swap implements AutoCloseable {
   }
 
   /**
-   * Takes back the commit of a load whose dump the operator has removed before it could move.
-   * Docker leaves an empty file or folder where a mount was.
+   * Takes back the commit of a load whose dump the operator has removed before it could be moved.
+   * An empty file or folder counts as removed, because Docker leaves one where a mount was.
    */
   boolean tryWithdrawLoad(Path discarded) {
     Path dump = LOAD.in(directory);
@@ -171,7 +171,8 @@ final class Swap implements AutoCloseable {
   }
 
   /**
-   * Root may finish a plan that the node's user has written, so it can name only a node's files.
+   * The lines of PLAN that have a plain file name. Root may finish a plan that the node's user has
+   * written, so no line may lead out of the directory.
    */
   private List<String> plan() {
     try {

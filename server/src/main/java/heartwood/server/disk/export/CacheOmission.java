@@ -35,7 +35,10 @@ final class CacheOmission {
   }
 
   /**
-   * @param freeBytes a larger cache is left out without an attempt
+   * Writes an export, and tries again without the cache if it does not fit.
+   *
+   * @param isAutomatic whether no command has asked for it. Only then may the cache be left out
+   * @param freeBytes a larger cache is left out without a first attempt
    */
   Written write(Request request, boolean isAutomatic, long freeBytes, Attempt attempt)
       throws IOException, InterruptedException {

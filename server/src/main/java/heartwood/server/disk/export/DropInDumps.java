@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 public final class DropInDumps implements Exports, AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(DropInDumps.class);
 
-  /** The logger of a stop's verdict on the files. No {@code loglevel} hides it. */
+  /** The logger that says at a stop whether the files are current. No {@code loglevel} hides it. */
   public static final String VERDICT_LOGGER = "heartwood.server.disk.export.verdict";
 
   private static final Logger verdict = LoggerFactory.getLogger(VERDICT_LOGGER);
@@ -68,7 +68,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
   private static final String LOAD_WAITING = "LoadWaiting";
   private static final String TOO_NEW = "DumpTooNew";
   private static final Request CURRENT = Request.ofCurrent(new Moment.Resolved(0, 0), true);
-  private static final int TICKS_A_LOOK = 10;
+  private static final int TICKS_PER_CHECK = 10;
   private static final long CHECKPOINT_MILLIS = 30_000;
 
   private enum Cause {
@@ -106,7 +106,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
       Executors.newSingleThreadExecutor(work -> new ScriptThread(work, "save"));
 
   // Confined to the thread, once it is open.
-  /** The last log entry that each place is known to have. */
+  /** For each exported file or folder, the last log entry that it is known to include. */
   private final Map<Path, Long> exportedIndexes = new HashMap<>();
 
   private final ExportRate rate = new ExportRate();
@@ -205,7 +205,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
       var unused = submit(new Job(Cause.SAVE_POINT, true, wasAppendOnly), CURRENT);
     } else if (rewrites.isDue(settings().forAppendOnlyFile(), counts(), monotonicMillis())) {
       var unused = submit(new Job(Cause.SAVE_POINT, false, true), CURRENT);
-    } else if (tickCount++ % TICKS_A_LOOK == 0) {
+    } else if (tickCount++ % TICKS_PER_CHECK == 0) {
       isLooking = true;
       thread.execute(this::lookForPutBack);
     }
@@ -267,7 +267,10 @@ public final class DropInDumps implements Exports, AutoCloseable {
     }
   }
 
-  /** Only a node alone can load a file. */
+  /**
+   * Warns of a dump that the node has not loaded. Only a single node does, because only it can load
+   * one.
+   */
   private void adviseOnLoad(DumpFiles files, List<Path> found) throws IOException {
     long dataMillis = state.applied().present().stampMillis();
     Path best = found.isEmpty() || !isAlone.getAsBoolean() ? null : found.get(0);
@@ -324,7 +327,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
     var unused = submit(new Job(Cause.REWRITE, false, true), request);
   }
 
-  /** Writes each of the node's own files again, so that it loses what was erased. */
+  /** Writes each of the node's own exports again, so that they lose the erased values. */
   public CompletableFuture<Void> rewriteAll() {
     return submit(new Job(Cause.ERASE, false, false), CURRENT);
   }
@@ -481,8 +484,8 @@ public final class DropInDumps implements Exports, AutoCloseable {
   }
 
   /**
-   * A dump that fills the disk would evict keys and cut history. So while clients write, it must
-   * fit below the size at which that begins.
+   * The space that an export may take. One that fills the disk would evict keys and drop history.
+   * So while clients write, it must fit below the size at which that begins.
    */
   private long freeBytesFor(Job job) {
     StateFiles files = exports.parts.files();
@@ -492,7 +495,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
         : Math.min(exports.disk.disk().headroomBytes(), space.targetBytes() - files.dataBytes());
   }
 
-  /** A command brings its own request. */
+  /** Whether no command has asked for this export. A command brings its own request. */
   @SuppressWarnings("ReferenceEquality")
   private static boolean isAutomatic(Request request) {
     return request == CURRENT;
@@ -518,7 +521,10 @@ public final class DropInDumps implements Exports, AutoCloseable {
         exports.parts.with(() -> job.isCancelled, keptBytes), request, progress -> {});
   }
 
-  /** Two dumps share one file if a copy does not fit. Redis would append to any other file. */
+  /**
+   * Copies an export for a further place. If a second RDB dump does not fit, it becomes a hard link
+   * to the first. An append-only file must not, because Redis would append to both.
+   */
   private void copy(Staging staging, FileChannel export, Path partial, Path place, Path first)
       throws IOException {
     try {
@@ -532,7 +538,10 @@ public final class DropInDumps implements Exports, AutoCloseable {
     }
   }
 
-  /** Except for SAVE, the file that Redis would load comes first, in case the node is killed. */
+  /**
+   * The files and folders that a job writes, in order. Except for SAVE, the one that Redis would
+   * load comes first, in case the node is killed.
+   */
   private static List<Path> placesFor(Job job, DumpSettings settings, DumpFiles files)
       throws IOException {
     List<Path> places = new ArrayList<>(job.cause == Cause.ERASE ? files.ownPlaces() : List.of());

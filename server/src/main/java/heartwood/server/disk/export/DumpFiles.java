@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Two rules hold after a crash at any step. Redis finds whole data in each place that had some.
  * A file that this node has not written gets a second name before it is replaced.
+ *
+ * <p>A file counts as <i>put back</i> if the {@link DumpRecord} does not know it, as when an
+ * operator has copied a backup there.
  */
 public final class DumpFiles {
   private static final Logger logger = LoggerFactory.getLogger(DumpFiles.class);
@@ -71,7 +74,7 @@ public final class DumpFiles {
   /** Runs after each change on the disk. Tests copy the directory there, as a crash leaves it. */
   Runnable afterStep = () -> {};
 
-  /** Only reads. */
+  /** Reads the record and the files, and changes nothing. */
   public DumpFiles(DumpSettings settings) throws IOException {
     this.settings = settings;
     directory = settings.directory();
@@ -84,7 +87,7 @@ public final class DumpFiles {
     }
   }
 
-  /** Takes over the files that were imported, and the dump of an earlier release. */
+  /** Records the files that were imported, and the dump of an earlier release, as known. */
   private void adopt(boolean isAllImported) throws IOException {
     List<Path> files = new ArrayList<>(filesOf(settings));
     files.add(directory.resolve(NodeExports.FILE));
@@ -115,12 +118,16 @@ public final class DumpFiles {
     }
   }
 
-  /** 0 if the file is no dump. */
+  /** The RDB version in a file's header; 0 if the file is not a dump. */
   private static int versionOf(String head) {
     return head.matches("(?s)(REDIS0|VALKEY)\\d{3}.*") ? Integer.parseInt(head, 6, 9, 10) : 0;
   }
 
-  /** SAVE keeps the counters of streams. So do later exports, unless the volume is from Redis 6. */
+  /**
+   * The format that an export aims at: that of the server that the data came from. Redis 6's format
+   * lacks the counters of streams. SAVE keeps them, and so do later exports, unless the volume is
+   * from Redis 6.
+   */
   RdbFormat chooseOrigin(boolean isSave) {
     if (isSave && record.origin == RdbFormat.REDIS_6) {
       record.origin = RdbFormat.REDIS;
@@ -175,7 +182,10 @@ public final class DumpFiles {
         .formatted(Instant.ofEpochSecond(millis / 1000), Instant.ofEpochSecond(dataMillis / 1000));
   }
 
-  /** A copy may have a new modification time, so a dump's own time counts. */
+  /**
+   * When a dump was saved, by its own header, because a copy may have a new modification time. For
+   * other files, the modification time.
+   */
   private static long savedMillis(Path file) throws IOException {
     boolean isDump =
         nameOf(file).contains(".rdb") && Files.isRegularFile(file) && Files.isReadable(file);
@@ -207,9 +217,9 @@ public final class DumpFiles {
   }
 
   /**
-   * Like {@link #onImported}, for a tool. That does not know the node's names for Redis' files, so
-   * it notes all likely ones, also as imported. Writes nothing where no drop-in and no Redis has
-   * run.
+   * Like {@link #onImported}, for a tool. A tool does not know the node's names for Redis' files,
+   * so it records all likely ones, also as imported. Writes nothing where no drop-in and no Redis
+   * has run.
    */
   public void onRestored(Path newFiles) throws IOException {
     Set<String> imported = new LinkedHashSet<>();
@@ -245,8 +255,9 @@ public final class DumpFiles {
   }
 
   /**
-   * An export may have run while the files were copied, so that they and the record are of
-   * different moments. They are kept, but do not count as put back.
+   * Records the files of a copy of a running node as known. An export may have run during the copy,
+   * so that they and the record are of different moments. They are kept, but do not count as put
+   * back.
    */
   public void onLiveCopy() {
     try {
@@ -352,7 +363,8 @@ public final class DumpFiles {
       Directories.create(draft);
     }
     for (Path file : files) {
-      record.add(Kind.KEPT, file, file); // First, because another program may still be writing.
+      // Record it first, because another program may still be writing to it.
+      record.add(Kind.KEPT, file, file);
       long keptBytes = DiskSpace.minFreeBytes(settings.config(), directory) + Files.size(file);
       DiskAccount.linkOrCopy(file, isFolder ? draft.resolve(nameOf(file)) : draft, keptBytes);
     }
@@ -363,8 +375,9 @@ public final class DumpFiles {
   }
 
   /**
-   * Redis 7 makes a single append-only file the base of its folder, under the same name. It never
-   * changes that file, so {@link #filesIn} can leave it out, as released records do.
+   * The files of the append-only folder. Redis 7 makes a single append-only file the base of its
+   * folder, under the same name. It never changes that file, so {@link #filesIn} can leave it out,
+   * as the records of earlier releases do.
    */
   private List<Path> partsOfFolder() {
     List<Path> parts = new ArrayList<>(filesIn(folder, settings));
@@ -376,8 +389,9 @@ public final class DumpFiles {
   }
 
   /**
-   * Every Redis loads the single file, unless it finds the folder. Writing both would lose data:
-   * after Redis 6 has extended the file, Redis 7 would load the outdated folder.
+   * The append-only folder if it exists, and otherwise the single file. Every Redis loads the
+   * single file, unless it finds the folder. Writing both would lose data: after Redis 6 has
+   * extended the file, Redis 7 would load the outdated folder.
    */
   Path appendOnlyPlace() {
     return Files.isDirectory(folder) ? folder : settings.singleAppendOnlyFile();
@@ -427,7 +441,7 @@ public final class DumpFiles {
 
   /** Moves an export to a place. */
   void publish(Path export, Path place) throws IOException {
-    record.prune(); // Each failed attempt has left a line.
+    record.prune(); // Each failed attempt has left a line in the record.
     Path file = fileOf(place);
     Path draft = file.resolveSibling(DRAFT);
     try {
@@ -455,7 +469,10 @@ public final class DumpFiles {
     }
   }
 
-  /** Until the rename, the record has both the old and the new contents. */
+  /**
+   * Renames a draft to a file. Until then, the record has both the old and the new contents, so a
+   * crash leaves no unknown file.
+   */
   private void replace(Path place, Path file, Path draft) throws IOException {
     boolean isDump = file.equals(settings.rdbFile());
     Path model = place.equals(folder) ? settings.manifest() : file;

@@ -41,11 +41,11 @@ final class DumpRecord {
     /** This node has written the file. */
     OWN,
     /**
-     * It is older than an import, an upgrade or a recovery. It must get another name before it is
-     * replaced.
+     * The file is from before an import, an upgrade or a recovery. It must get another name before
+     * it is replaced.
      */
     FOUND,
-    /** It has that other name already. */
+    /** The file has a second name already, so it may be replaced. */
     KEPT
   }
 
@@ -61,10 +61,10 @@ final class DumpRecord {
   /** The last revision that the dump is known to have. */
   long revision;
 
-  /** A format of the server that the data came from. */
+  /** The RDB format of the server that the data came from. */
   RdbFormat origin = RdbFormat.REDIS_6;
 
-  /** That of the exported state; -1 if it is not known. */
+  /** The incarnation of the exported state; -1 if it is not known. */
   long incarnation = -1;
 
   /** The RDB version of the server that the data came from; 0 for a new volume. */
@@ -108,7 +108,8 @@ final class DumpRecord {
   }
 
   void writeTo(Path folder) throws IOException {
-    long millis = (System.currentTimeMillis() - 1000) | 1; // Neither cp nor tar gives this time.
+    // Neither cp nor tar would give a copy this time.
+    long millis = (System.currentTimeMillis() - 1000) | 1;
     List<String> text = new ArrayList<>();
     text.add(
         "%s %s %s %s %s %s 0 0"
@@ -124,7 +125,10 @@ final class DumpRecord {
     lines.add(0, new Line(kind, modifiedMillis(contents), fingerprint));
   }
 
-  /** After a recovery or a loss of the state, the last export may have data that the node lacks. */
+  /**
+   * Keeps the last export from being replaced if it may have data that the node lacks, as after a
+   * recovery or a loss of the state.
+   */
   void beforeExport(long stateIncarnation, long stateRevision) {
     if ((incarnation != -1 && incarnation != stateIncarnation) || stateRevision < revision) {
       disown();
@@ -148,7 +152,10 @@ final class DumpRecord {
                 : line);
   }
 
-  /** Null for a file that was put back. */
+  /**
+   * What the record says of a file with its current contents. Null if it is unknown, so that
+   * someone has put it back.
+   */
   @Nullable Kind kindOf(Path file) throws IOException {
     for (Line line : lines) {
       if (pathOf(line).equals(file.normalize()) && holds(line)) {

@@ -6,14 +6,17 @@ final class ExportRate {
 
   private static final double HOUR_MILLIS = 3_600_000;
 
-  /** Each byte fades with its age, so that a steady rate adds up to the bytes of one hour. */
+  /**
+   * The written bytes, with exponential decay. At a steady rate, it settles at those of one hour.
+   */
   private double recentBytes;
 
   private long lastMillis;
   private boolean isHigh;
 
   /**
-   * Returns whether they write many gigabytes. That ends only at half the rate that began it.
+   * Adds written bytes, and returns whether the rate exceeds 10 GB a day. Once it does, it must
+   * fall to half of that.
    *
    * @param bytes written since the last call
    * @param nowMillis monotonic

@@ -127,7 +127,10 @@ public final class NodeExports implements Exports, AutoCloseable {
     return result;
   }
 
-  /** The log stands for the append-only file, and a checkpoint lets the node shorten it. */
+  /**
+   * Only requests a checkpoint. The log serves as the append-only file, and a checkpoint lets the
+   * node shorten it.
+   */
   @Override
   public void rewriteAppendOnly(Request request) {
     parts.state().requestDurable();
@@ -159,8 +162,9 @@ public final class NodeExports implements Exports, AutoCloseable {
   }
 
   /**
-   * A node may run in the directory of a former Redis, whose file may be the only copy. After an
-   * import, that file gets another name. Returns whether it needs that.
+   * Checks that SAVE may replace a file, and returns whether it must first get another name. A node
+   * may run in the directory of a former Redis, whose file may be the only copy. That file is
+   * renamed if it was imported, and otherwise SAVE is refused.
    */
   private boolean requireReplaceable(Path file) throws IOException {
     if (!Files.exists(file) || isOwn(file)) {
@@ -263,7 +267,10 @@ public final class NodeExports implements Exports, AutoCloseable {
     return error;
   }
 
-  /** The old files of a load or a repair may have all history, and go before the node's own. */
+  /**
+   * How to free space. The old files of a load or a repair may be large, and should be deleted
+   * before the node's own history.
+   */
   private String spaceAdvice() {
     Set<NodeFile> kinds =
         Set.of(NodeFile.BEFORE_LOAD, NodeFile.BEFORE_SALVAGE, NodeFile.BEFORE_REBUILD);

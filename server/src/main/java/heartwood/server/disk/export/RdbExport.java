@@ -49,7 +49,7 @@ final class RdbExport {
   /** Redis logs the fields whose names begin with %. */
   private static final String WARNING = "%heartwood-warning";
 
-  private static final int KEYS_A_PAGE = 256;
+  private static final int KEYS_PER_PAGE = 256;
 
   /** The format cannot express a key. The message is an error reply. */
   static final class NeedsNewerFormat extends RuntimeException {
@@ -74,7 +74,10 @@ final class RdbExport {
   private final List<byte[]> libraries = new ArrayList<>();
   private final List<SavedIndex> indexes = new ArrayList<>();
 
-  /** What the file lacks, and why Redis cannot load it if it was not requested for a server. */
+  /**
+   * Notes for the file's header: what it lacks, and why Redis cannot load it. If the request named
+   * a server, the latter is an error instead.
+   */
   private final List<String> warnings = new ArrayList<>();
 
   private long doneKeys;
@@ -158,7 +161,7 @@ final class RdbExport {
     return origin != null && libraries.isEmpty() ? RdbFormat.REDIS_6 : RdbFormat.PORTABLE;
   }
 
-  /** {@code DONE TOTAL REVISION}. */
+  /** The progress as three numbers: the written keys, all keys, and the revision. */
   String progress() {
     return doneKeys + " " + totalKeys + " " + keyspace.context().revision();
   }
@@ -175,7 +178,10 @@ final class RdbExport {
     return doneElements;
   }
 
-  /** Whether it has found less than the stored counts say. The writer compares the elements. */
+  /**
+   * Whether it has found fewer keys or chunks of strings than the stored counts say. The {@link
+   * RdbWriter} checks the number of elements.
+   */
   boolean mayLackRows() {
     return doneKeys + leftOutKeys != totalKeys || hasMissingChunk;
   }
@@ -199,7 +205,7 @@ final class RdbExport {
       long cursor = 0;
       do {
         List<byte[]> keys = new ArrayList<>();
-        cursor = keyspace.scan().page(cursor, KEYS_A_PAGE, (key, type) -> keys.add(key));
+        cursor = keyspace.scan().page(cursor, KEYS_PER_PAGE, (key, type) -> keys.add(key));
         for (byte[] key : keys) {
           if (isLeftOut(database, key)) {
             leftOutKeys++;

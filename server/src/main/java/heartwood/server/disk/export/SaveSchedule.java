@@ -11,7 +11,9 @@ final class SaveSchedule {
   /** The changes and the FLUSHALLs since the node's start. */
   record Counts(long changes, long flushes) {}
 
-  /** With this pause, saves take at most a twentieth of the time. */
+  /**
+   * After a save, the next waits 19 times as long, so saves take at most a twentieth of the time.
+   */
   private static final int PAUSE_FACTOR = 19;
 
   private static final long RETRY_MILLIS = 5000;
@@ -24,7 +26,10 @@ final class SaveSchedule {
   private long savedMillis;
   private long pauseEndMillis;
 
-  /** A FLUSHALL need not wait for the pause that the flushed data has caused. */
+  /**
+   * Whether a save after FLUSHALL may skip the pause, which the size of the flushed data has
+   * caused.
+   */
   private boolean mayFlushEndPause;
 
   SaveSchedule(long nowMillis) {

@@ -73,7 +73,10 @@ final class Staging {
   /** Syncing gigabytes at once would delay the log, which is on the same disk. */
   private static final long SYNC_BYTES = 4 << 20;
 
-  /** A check of the current rows may read this much, or four times what was exported. */
+  /**
+   * An export checks the current rows only if they take at most this much, plus four times its
+   * size.
+   */
   private static final long CHEAP_CHECK_BYTES = 8 << 20;
 
   private static final int ROW_BYTES = 64;
@@ -106,13 +109,14 @@ final class Staging {
       done = writeFromView(new FileOutput(path, file));
     } catch (CommandException | StorageException e) {
       throw e;
-    } catch (RuntimeException e) { // A collection that lacks a row fails like a bug.
+      // A collection that lacks a row fails like a bug, so check for damage first.
+    } catch (RuntimeException e) {
       parts.files().check(this::check);
       throw e;
     }
     // Only the sums of whole tables prove that no row is missing. But deleted values can make the
-    // table of current rows far larger than the data. The stored counts must then do, until the
-    // next scrub.
+    // table of current rows far larger than the data. The stored counts must then suffice, until
+    // the next scrub.
     long exportedBytes = file.size() + ROW_BYTES * (done.doneKeys() + done.doneElements());
     if (!request.isCurrent() || done.mayLackRows()) {
       parts.files().check(this::check);

@@ -34,10 +34,12 @@ public final class StoppedExport {
   private StoppedExport() {}
 
   /**
-   * Whether the check accepts the data of the last checkpoint, or else that of the last export. To
-   * be called on a {@code ScriptThread}, because an export runs the code of function libraries.
+   * Exports the data of the last checkpoint, or else that of the last export, and returns whether
+   * the check accepts it. To be called on a {@code ScriptThread}, because an export runs the code
+   * of function libraries.
    *
-   * @param minRevision that of an export to the append-only file, which the record lacks; or 0
+   * @param minRevision the revision of an export to the append-only file, which the record lacks;
+   *     or 0
    * @throws heartwood.engine.command.CommandException if history no longer has the last export
    */
   public static boolean passes(ServerConfig config, long minRevision, Check check)

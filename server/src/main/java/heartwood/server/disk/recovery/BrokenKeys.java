@@ -18,7 +18,7 @@ import java.util.List;
  * key would fail its commands, and every export. Stateless.
  */
 final class BrokenKeys {
-  private static final int KEYS_A_PAGE = 1000;
+  private static final int KEYS_PER_PAGE = 1000;
 
   private BrokenKeys() {}
 
@@ -30,7 +30,7 @@ final class BrokenKeys {
       long cursor = 0;
       do {
         List<byte[]> keys = new ArrayList<>();
-        cursor = keyspace.scan().page(cursor, KEYS_A_PAGE, (key, type) -> keys.add(key));
+        cursor = keyspace.scan().page(cursor, KEYS_PER_PAGE, (key, type) -> keys.add(key));
         for (byte[] key : keys) {
           if (!isReadable(keyspace, keyspace.find(key))) {
             lost.add(Hole.of(keyspace.rowKey(database, key)));

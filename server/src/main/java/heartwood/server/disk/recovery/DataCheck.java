@@ -43,22 +43,22 @@ public final class DataCheck {
   /**
    * Checks the directory that a configuration names.
    *
-   * @param told receives the findings, line by line
+   * @param report receives the findings, line by line
    * @return whether the data is complete and a node can start from it
    * @throws UnusableDirectoryException if the data is missing, in use, or of another version
    */
-  public static boolean run(ServerConfig config, Consumer<String> told) {
+  public static boolean run(ServerConfig config, Consumer<String> report) {
     try {
       NodeData.finishInterrupted(config);
       OldFolder.allIn(NodeData.directoryOf(config))
-          .forEach(old -> told.accept("old files, not checked: " + old.describe()));
-      return check(config, told) || isRepairableCopy(config, told);
+          .forEach(old -> report.accept("old files, not checked: " + old.describe()));
+      return check(config, report) || isRepairableCopy(config, report);
     } finally {
       FileOwner.keep(NodeData.directoryOf(config));
     }
   }
 
-  private static boolean isRepairableCopy(ServerConfig config, Consumer<String> told) {
+  private static boolean isRepairableCopy(ServerConfig config, Consumer<String> report) {
     RuntimeException damage =
         SelfRepair.isLiveCopy(config) ? SelfRepair.findDamage(config, true) : null;
     if (damage == null) {
@@ -71,12 +71,12 @@ public final class DataCheck {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    told.accept(
+    report.accept(
         "this is a copy of a running node. A start repairs it, to one moment from during the copy");
     return true;
   }
 
-  private static boolean check(ServerConfig config, Consumer<String> told) {
+  private static boolean check(ServerConfig config, Consumer<String> report) {
     Path directory = NodeData.directoryOf(config);
     if (!Files.isDirectory(NodeFile.LOG.in(directory))) {
       throw new UnusableDirectoryException(
@@ -87,25 +87,25 @@ public final class DataCheck {
     }
     try (LmdbLogStore log = NodeData.openLog(config)) {
       NodeIdentity identity = log.identity();
-      told.accept(
+      report.accept(
           String.format(
               "%s: data of %s, cluster %016x, incarnation %016x",
               directory, identity.nodeId(), identity.clusterId(), identity.incarnation()));
-      boolean isSound = checkLog(log, told);
-      return checkState(config, log, told) && isSound;
+      boolean isSound = checkLog(log, report);
+      return checkState(config, log, report) && isSound;
     } catch (LogException.Corrupt damage) {
-      told.accept("log: damaged: " + damage.getMessage());
+      report.accept("log: damaged: " + damage.getMessage());
       return false;
     } catch (LogException | StorageException e) {
       throw new UnusableDirectoryException(FileFault.describe(e), e);
     }
   }
 
-  private static boolean checkLog(LmdbLogStore log, Consumer<String> told) {
+  private static boolean checkLog(LmdbLogStore log, Consumer<String> report) {
     log.damagedMarks()
-        .forEach(file -> told.accept("log: " + file + " was torn or damaged, and is rewritten"));
+        .forEach(file -> report.accept("log: " + file + " was torn or damaged, and is rewritten"));
     if (log.suspectTerm() > 0) {
-      told.accept("log: damaged earlier, and its leader has not finished the repair");
+      report.accept("log: damaged earlier, and its leader has not finished the repair");
       return false;
     }
     long index = log.baseIndex() + 1;
@@ -114,15 +114,15 @@ public final class DataCheck {
         for (LogEntry entry : log.read(index, log.lastIndex(), NodeData.READ_BYTES)) {
           index = entry.index() + 1;
           if (index % ENTRIES_PER_REPORT == 0) {
-            told.accept("log: " + index + " of " + log.lastIndex() + " entries read");
+            report.accept("log: " + index + " of " + log.lastIndex() + " entries read");
           }
         }
       }
     } catch (LogException.Corrupt damage) {
-      told.accept("log: entry " + index + " or a later one is damaged: " + damage.getMessage());
+      report.accept("log: entry " + index + " or a later one is damaged: " + damage.getMessage());
       return false;
     }
-    told.accept(
+    report.accept(
         "log: entries "
             + (log.baseIndex() + 1)
             + " to "
@@ -136,28 +136,29 @@ public final class DataCheck {
     return true;
   }
 
-  private static boolean checkState(ServerConfig config, LmdbLogStore log, Consumer<String> told) {
+  private static boolean checkState(
+      ServerConfig config, LmdbLogStore log, Consumer<String> report) {
     StateCheck state;
     boolean isMarked;
     try (StateDirectory directory = NodeData.openState(config);
         LmdbTables tables = directory.openTablesAsTheyAre()) {
       directory
           .damage()
-          .ifPresent(what -> told.accept("state: the node itself found damage: " + what));
-      state = StateCheck.of(tables, rows -> told.accept("state: " + rows + " rows read"));
+          .ifPresent(what -> report.accept("state: the node itself found damage: " + what));
+      state = StateCheck.of(tables, rows -> report.accept("state: " + rows + " rows read"));
       isMarked = directory.damage().isPresent();
     } catch (StorageException.Corrupt damage) {
-      told.accept("state: damaged: " + damage.getMessage());
+      report.accept("state: damaged: " + damage.getMessage());
       return false;
     }
     if (state.applied().isLost()) {
-      told.accept(
+      report.accept(
           "state: lost. When the node starts, it gets a snapshot from its leader, or takes back a sound state that it put aside");
       return false;
     }
-    told.accept("state: rows with correct checksums: " + counts(state.rowsByTable()));
+    report.accept("state: rows with correct checksums: " + counts(state.rowsByTable()));
     long applied = state.applied().index();
-    told.accept(
+    report.accept(
         String.format(
             "state: index %d, revision %d: %d rows, %d versions of the past, %d changes are sound%s",
             applied,
@@ -167,17 +168,17 @@ public final class DataCheck {
             state.changes(),
             state.isWhole() ? "" : "; a checkpoint was interrupted, and the next start undoes it"));
     if (isMarked) {
-      told.accept(
+      report.accept(
           "state: the damage that the node found cannot be read again, so its disk or memory is"
               + " not reliable. Remove the file DAMAGED to let a single node start from this state");
       return false;
     }
     if (applied < log.baseIndex()) {
-      told.accept("entries are missing between the state and the log: the node cannot start");
+      report.accept("entries are missing between the state and the log: the node cannot start");
       return false;
     }
     if (applied > log.lastIndex()) {
-      told.accept(
+      report.accept(
           "the log ends before the state, as after a snapshot: the next start begins a new log");
     }
     return true;

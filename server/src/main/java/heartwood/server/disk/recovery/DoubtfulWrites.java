@@ -16,14 +16,14 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Puts every key in doubt that a replay names or looks up, once data is lost. Confined to one
- * thread.
+ * Reports every key that a replay names or looks up as possibly wrong, once some data is lost.
+ * Confined to one thread.
  *
  * <p>A command need not read lost data to act differently. A lost key changes how many revisions an
  * entry takes, and revisions seed the randomness of all later commands, and decide each WATCH.
  */
 final class DoubtfulWrites implements Replay.Observer {
-  /** The data decides which keys these change. */
+  /** Commands that change keys which they do not name. */
   private static final Set<String> WIDE_WRITES = Set.of("rewind", "ft.dropindex");
 
   private final CommandTable table = ReplayCommands.table();
@@ -38,7 +38,9 @@ final class DoubtfulWrites implements Replay.Observer {
     report.onDoubtfulKey(database, key.clone());
   }
 
-  /** The arguments count too, because the replay may refuse a command that had run. */
+  /**
+   * Reports the keys in the arguments too, because the replay may refuse a command that once ran.
+   */
   @Override
   public void onCommandEnd(CommandSpec spec, Arguments arguments, int database) {
     CarriedCommands carried =
@@ -67,7 +69,10 @@ final class DoubtfulWrites implements Replay.Observer {
     }
   }
 
-  /** The undo fails without its history, so a key that it had brought back is missing. */
+  /**
+   * Reports the keys that a REWIND names. Its replay fails without the history, so a key that it
+   * had restored is missing.
+   */
   private void doubtNamedKeys(Arguments rewind, int database) {
     if (SlicedRewind.momentOfPages(rewind) == 0) {
       for (int i = 1; i < rewind.count() && !rewind.is(i, "to"); i++) {

@@ -58,8 +58,9 @@ final class FileIdentity {
   }
 
   /**
-   * Fixes the answer until {@link #forget}: a repair or a crash must not hide a copy, and a probe
-   * that kills a long check of the node's own files must not do so for ever. Durable on return.
+   * Records whether the files are a copy, until {@link #forget}. A repair or a crash must not hide
+   * a copy. And if a health probe kills the long check of the node's own files, the next start must
+   * not repeat it. Durable on return.
    */
   static void note(Path directory, boolean isCopy) throws IOException {
     ConfigFile.replace(directory.resolve(FILE), isCopy ? COPY : CHECKING);

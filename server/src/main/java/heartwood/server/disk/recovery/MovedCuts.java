@@ -10,15 +10,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports where the step budget may cut a log differently after a skipped entry. Later commands see
- * other data, so they may cost more or less, and the log does not say where the old cuts were.
- * Confined to one thread.
+ * Reports where a replay may stop an entry's commands at another point than the nodes did, after a
+ * skipped entry. The log is cut where an entry uses up its step budget: no further command runs
+ * until a later entry resumes it. After a skipped entry, commands see other data, so they may cost
+ * more or less, and the log does not say where the old cuts were. Confined to one thread.
  */
 final class MovedCuts {
   private final long firstSkippedIndex;
   private final List<String> lines = new ArrayList<>();
 
-  /** The entry that made the present cut, or null. */
+  /** The entry that used up its budget, while the log is cut; otherwise null. */
   private @Nullable LogEntry cutting;
 
   MovedCuts(Set<Long> skippedIndexes) {

@@ -40,7 +40,7 @@ public final class OldFiles {
   private static final List<String> PASSWORD = List.of("PASSWORD", "PASSWORD.copy");
 
   /**
-   * The cluster that the files share with other nodes.
+   * The cluster that the old files belong to, if it has other members.
    *
    * @param id 0 if the files show no other member
    */
@@ -83,7 +83,10 @@ public final class OldFiles {
     }
   }
 
-  /** Other programs have folders named log and state too. */
+  /**
+   * Throws if {@code log} or {@code state} is not a node's, because other programs use these names
+   * too.
+   */
   private void requireNodeFiles() {
     if (Stream.of("log/LOCK", "log/data.mdb", "state/LOCK")
         .anyMatch(name -> Files.exists(directory.resolve(name)))) {
@@ -117,7 +120,12 @@ public final class OldFiles {
     }
   }
 
-  /** A dump has no password, and its state has the users and settings of the old files, if any. */
+  /**
+   * Commits a restore in place of the old files.
+   *
+   * @param isOfDump whether the source is an RDB dump. It has no password, so the old one stays,
+   *     and its state has the users and settings of the old files, if any
+   */
   public @Nullable Path replaceWith(Replacement next, boolean isOfDump) {
     // A backup from before the first password must not open the node.
     boolean keepsPassword =
@@ -156,7 +164,8 @@ public final class OldFiles {
       throw new UnusableDirectoryException(
           "%s is not in %s. A node can return only to its own old files."
               .formatted(earlier, directory));
-    } else if (keptByInterrupted != null && !OldFolder.hasData(earlier)) { // That was this return.
+      // The interrupted replacement was this very return.
+    } else if (keptByInterrupted != null && !OldFolder.hasData(earlier)) {
       deleteIfWithoutValues(earlier);
       return OldFolder.hasData(keptByInterrupted) ? keptByInterrupted : null;
     } else if (!LOG.isIn(earlier) || !STATE.isIn(earlier)) {
@@ -192,7 +201,9 @@ public final class OldFiles {
     return Stream.of(files).map(NodeFile::fileName).toList();
   }
 
-  /** The operator may have put other files there. */
+  /**
+   * Deletes a folder of old files, unless it has values, or files that the operator has put there.
+   */
   private static void deleteIfWithoutValues(Path folder) {
     List<Path> others = new ArrayList<>(Directories.list(folder));
     others.removeAll(NodeFile.list(folder, file -> !file.holdsValues()));

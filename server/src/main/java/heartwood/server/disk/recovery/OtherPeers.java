@@ -31,7 +31,8 @@ public final class OtherPeers {
   /**
    * The peers that have data, and those that did not answer, each with its reason.
    *
-   * @param related those that run, or listen without an answer, and may belong to this cluster
+   * @param related the peers that may belong to this cluster: they run, or accept connections
+   *     without answering
    */
   private record Survey(List<String> running, List<String> missing, List<String> related) {}
 
@@ -84,8 +85,8 @@ public final class OtherPeers {
   }
 
   /**
-   * What the running node with these settings reports as a rival, or null. This needs none of its
-   * client ports, which may be closed.
+   * The second cluster that the running node with these settings has found beside its own, or null.
+   * This needs none of its client ports, which may be closed.
    */
   public static @Nullable Split splitOf(ServerConfig config) throws InterruptedException {
     PeerAddress self = ListenAddress.ownPeer(config);
@@ -116,7 +117,10 @@ public final class OtherPeers {
     }
   }
 
-  /** An outdated DNS record may lead to another node, whose answer says nothing about this peer. */
+  /**
+   * Asks all peers. An outdated DNS record may lead to another node, whose answer says nothing
+   * about this peer.
+   */
   private Survey survey() throws InterruptedException {
     Survey survey = new Survey(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     ProbeClient.ask(peers, new Probe.Survey(Directives.AUTO), tls)

@@ -90,7 +90,7 @@ public final class Recovery {
             ? RecoveryMark.read(NodeFile.LOG.in(directory))
             : RecoveryMark.unfinished(directory, config.get(Directives.CLUSTER_ID));
     if (!NodeData.exists(config) && NodeFile.RECOVERY_WORK.isIn(directory)) {
-      NodeData.requireAvailable(config); // It explains that.
+      NodeData.requireAvailable(config); // This throws, with an explanation.
     }
     if (begun != null && !begun.line().endsWith(SkippedEntries.note(options.skippedIndexes()))) {
       throw new UnusableDirectoryException(
@@ -152,7 +152,7 @@ public final class Recovery {
   }
 
   /**
-   * The node gives up its number and address, so that it starts with a single server's settings.
+   * Drops the node's number and address, so that it can start with the settings of a single node.
    */
   public void dropAddress() {
     if (fresh != null) {
@@ -160,7 +160,7 @@ public final class Recovery {
     }
   }
 
-  /** Whether the data is that of a single server already. */
+  /** Whether the data already is that of a single node without an address. */
   public boolean hasNoAddress() {
     return fresh != null && fresh.hasNoAddress();
   }

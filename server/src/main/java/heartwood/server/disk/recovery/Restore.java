@@ -164,7 +164,8 @@ public final class Restore implements AutoCloseable {
    */
   public RestoredState open(Moment moment, Set<Long> skippedIndexes) {
     try (LmdbTables tables = directory.openTablesAsTheyAre()) {
-      StateCheck.requireComplete(tables); // Earlier releases did not, when they made the backup.
+      // Earlier releases did not check this when they made the backup.
+      StateCheck.requireComplete(tables);
     }
     state = new RestoredState(config, directory.openTables(), moment, skippedIndexes);
     return state;
@@ -187,9 +188,9 @@ public final class Restore implements AutoCloseable {
   }
 
   /**
-   * Keeps the last change of {@code requirepass}, so that a missing line opens nothing. The
-   * password of a line is left out if ACL SETUSER had replaced it at the restored moment. To be
-   * called after the replay.
+   * Keeps the last change of {@code requirepass}, so that a configuration without that line does
+   * not open the node. A password that only came from such a line is left out if ACL SETUSER had
+   * replaced it at the restored moment. To be called after the replay.
    */
   public void keepPassword(PasswordChange change) {
     UserTable users = UserTable.of(Objects.requireNonNull(state).store().read());

@@ -48,7 +48,9 @@ record RestoredCluster(NodeIdentity identity, Configuration configuration) {
   }
 
   /**
-   * Nodes with {@code cluster-join} compute the id from the name; peers learn it when they join.
+   * The new cluster's id. It has random bits only with {@code cluster-peers}, whose nodes learn it
+   * when they join. Nodes with {@code cluster-join} must compute it from the name. Without a name
+   * it is random.
    */
   static long clusterId(ServerConfig config, String name) {
     long random = new SecureRandom().nextLong();

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * A state outside a node, while the log is replayed on it up to a moment. Confined to one thread.
  *
  * <p>Old entries replay by their own rules. Each method that changes the state in another way first
- * raises it, by the {@link OfflineEntries}.
+ * raises its cluster version, by the {@link OfflineEntries}.
  */
 public final class RestoredState {
   /**
@@ -233,7 +233,7 @@ public final class RestoredState {
     offline().newIncarnation().forEach(payload -> append(term, EntryKind.COMMANDS, payload));
   }
 
-  /** Ends the replay of older entries. Does nothing to a state that a node can serve. */
+  /** Raises the cluster version to the oldest that a node can serve. No older entry may follow. */
   private void raise() {
     offline().raise().forEach(payload -> append(applied().term(), EntryKind.COMMANDS, payload));
   }

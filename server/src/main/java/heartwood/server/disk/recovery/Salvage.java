@@ -146,7 +146,10 @@ public final class Salvage implements AutoCloseable {
     }
   }
 
-  /** The id keeps the bits of the cluster's name, so the node starts with its old settings. */
+  /**
+   * A new cluster id, which keeps the bits of the old cluster's name, so the node starts with its
+   * old settings.
+   */
   private NodeIdentity newIdentity(Configuration members, SalvageReport report) {
     SecureRandom random = new SecureRandom();
     NodeIdentity old = source.log.identity();

@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a salvage costs. The preview names the first keys, and a file names all. Confined to one
- * thread.
+ * Lists what a salvage loses. The preview names the first keys, and a file names all. Confined to
+ * one thread.
  */
 final class SalvageReport implements KeyspaceRepair.Findings {
   /** The keys take about a fifth of the heap at most. */
   private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 5;
 
-  private static final int BYTES_A_KEY = 200;
+  private static final int BYTES_PER_KEY = 200;
 
   private record Key(int database, ByteBuffer name) {}
 
@@ -55,7 +55,7 @@ final class SalvageReport implements KeyspaceRepair.Findings {
       onAllInDoubt("too many are affected to follow each");
       return;
     }
-    bytes += keys.add(new Key(database, ByteBuffer.wrap(key))) ? BYTES_A_KEY + key.length : 0;
+    bytes += keys.add(new Key(database, ByteBuffer.wrap(key))) ? BYTES_PER_KEY + key.length : 0;
   }
 
   @Override

@@ -90,7 +90,8 @@ final class SalvageSource implements AutoCloseable {
       opened.add(log);
       read(progress);
       if (!origin.isCopy()) {
-        FileIdentity.forget(directory); // The damage is in place, and stays so in a later copy.
+        // These are the node's own files, and a later copy must not explain their damage.
+        FileIdentity.forget(directory);
       }
     } catch (IOException | RuntimeException e) {
       close();
@@ -207,7 +208,7 @@ final class SalvageSource implements AutoCloseable {
     return lastIndex;
   }
 
-  /** Whether the replay begins without some rows, if only those of history. */
+  /** Whether the replay begins without some rows, even if only rows of history. */
   boolean losesRows() {
     return state != null && !state.keepsHistory();
   }
@@ -218,7 +219,10 @@ final class SalvageSource implements AutoCloseable {
         || Math.max(lastIndex, stateIndex()) < log.minLastIndex();
   }
 
-  /** A change of the users is acknowledged only when a checkpoint has it. */
+  /**
+   * Whether the last checkpoint can be read, and the log continues from it. It then has all users,
+   * because a change of them is acknowledged only once a checkpoint has it.
+   */
   boolean includesLastCheckpoint() {
     return lastCheckpoint != null && lastCheckpoint.index() >= log.baseIndex();
   }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** Decides whether the new files of a salvage fit beside the old ones. Stateless. */
 public final class SalvageSpace {
-  /** The last word of the command that goes on without history. */
+  /** The option that salvages without history. It ends the advised command. */
   static final String DROP_HISTORY = "--drop-history";
 
   static final String MORE_SPACE = "Free space, or copy the folder to a larger disk.";

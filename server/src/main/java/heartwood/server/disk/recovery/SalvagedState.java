@@ -95,7 +95,9 @@ final class SalvagedState {
         "Keys may also be missing. The report can name only those whose last change history still lists.");
   }
 
-  /** Opening the store rolls an interrupted checkpoint back. */
+  /**
+   * Opens the store, which rolls an interrupted checkpoint back, and lets the work edit its rows.
+   */
   private static void edit(
       StateDirectory directory, BiConsumer<VersionedStore, LostRows.Editor> work) {
     LmdbTables tables = directory.openTables();
@@ -119,7 +121,9 @@ final class SalvagedState {
     }
   }
 
-  /** Restores the secret, and removes the rows of a later checkpoint. */
+  /**
+   * Restores the secret that hashes the keys' names, and removes the rows of a later checkpoint.
+   */
   private void prepareRows(VersionedStore store, LostRows.Editor editor) {
     byte[] secretKey = KeyspaceRepair.secretKey();
     try (Cursor rows = store.read().scan(new byte[0], new byte[0])) {
@@ -202,7 +206,9 @@ final class SalvagedState {
     state.skipReport().forEach(report::onOtherLoss);
   }
 
-  /** Reports what a log that does not open lacks after the replayed entries. */
+  /**
+   * Reports the entries and journal records that a damaged log has lost after the replayed ones.
+   */
   void reportLostEnd(Applied at) {
     long entries = Math.max(source.lastIndex(), source.log.minLastIndex()) - at.index();
     long records = source.isLogSound ? 0 : source.log.lostEndRecords();
@@ -235,7 +241,7 @@ final class SalvagedState {
             + " wrote cannot be named, and have their earlier values.");
   }
 
-  /** Closes the access that lost data may have opened. */
+  /** Turns users off if their passwords or rights may be lost, so that the loss opens no access. */
   void protectUsers(RestoredState state) {
     if (areUsersInDoubt || UserRepair.mayLackDefault(lost)) {
       state.write(keyspace -> UserRepair.turnOff(keyspace, areUsersInDoubt));

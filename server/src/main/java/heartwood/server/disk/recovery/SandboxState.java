@@ -22,12 +22,15 @@ public final class SandboxState {
   /** The pins last longer than any sandbox. */
   static final long PIN_MILLIS = TimeUnit.DAYS.toMillis(3650);
 
-  /** This one, and those of {@link RestorePins}. */
+  /** The pins that a sandbox needs: {@link #PIN}, and the two of {@link RestorePins}. */
   private static final int PIN_COUNT = 3;
 
   private SandboxState() {}
 
-  /** The removed pins lose only their names, because the sandbox keeps all history. */
+  /**
+   * Removes pins if there are too many. Only their names are lost, because the sandbox keeps all
+   * history.
+   */
   static void makeSpaceForPins(RestoredState restored) {
     restored.write(
         keyspace -> {
@@ -50,7 +53,7 @@ public final class SandboxState {
     RestorePins.tryPut(restored, PIN, start, now.stamp() + PIN_MILLIS, null);
   }
 
-  /** Without history, nothing could show what a rehearsal has changed. */
+  /** Turns history on. Without it, nothing could show what a rehearsal has changed. */
   private static void keepHistory(Keyspace keyspace) {
     HistorySettings old = HistorySettings.read(keyspace.reads());
     if (old.isOff()) {
@@ -66,7 +69,10 @@ public final class SandboxState {
     }
   }
 
-  /** The pinned history cannot give way, so the quota would refuse writes that the source takes. */
+  /**
+   * Removes max-data-bytes. The pinned history cannot be dropped, so that limit would refuse writes
+   * that the source accepts.
+   */
   private static void removeQuota(Keyspace keyspace) {
     SharedLimit quota = SharedLimit.MAX_DATA_BYTES;
     keyspace

@@ -51,7 +51,8 @@ public final class SelfRepair {
       check(config, origin);
     }
     if (!origin.isCopy()) {
-      FileIdentity.forget(directory); // Further damage is in place, also in a later copy.
+      // These are the node's own files, and a later copy must not explain further damage.
+      FileIdentity.forget(directory);
     }
     NodeData data = openOrRepair(config, peers, origin);
     try {
@@ -128,7 +129,7 @@ public final class SelfRepair {
     }
   }
 
-  /** Reads all that a start would use. */
+  /** Reads all that a start would use, and returns the first damage, or null. */
   static @Nullable RuntimeException findDamage(ServerConfig config, boolean isLiveCopy) {
     Path state = NodeFile.STATE.in(NodeData.directoryOf(config));
     try {
@@ -143,7 +144,7 @@ public final class SelfRepair {
         if (applied < log.baseIndex()) {
           return new StorageException.Corrupt("the state ends before the log begins");
         }
-        // In place, the running node drops a damaged entry that its state includes.
+        // In its own files, a running node drops a damaged entry that its state includes.
         NodeData.forEachEntry(
             log, isLiveCopy ? log.baseIndex() : applied, log.lastIndex(), entry -> {});
         return null;
@@ -156,7 +157,10 @@ public final class SelfRepair {
     }
   }
 
-  /** Returns false if the rules for a cluster apply. */
+  /**
+   * Repairs the files of a single node, or throws if it must not. Returns false if the node may
+   * have peers, or the damage is not one that it may repair alone.
+   */
   private static boolean tryRepair(ServerConfig config, RuntimeException damage, Origin origin) {
     if (!StartPlan.mayRepairAlone(damage)) {
       return false;

@@ -72,7 +72,10 @@ final class SkippedEntries {
     return new LogEntry(entry.index(), entry.term(), EntryKind.COMMANDS, idle);
   }
 
-  /** A fence without a ticket. */
+  /**
+   * A command that does nothing but take a revision: the fence of blocking commands, without a
+   * ticket.
+   */
   private byte[] idleCommand() {
     Arguments fence = BlockedRetry.fence(0);
     byte[] command = new byte[CommandHeader.MIN_BYTES + (int) Arguments.encodedBytes(fence)];
@@ -119,7 +122,7 @@ final class SkippedEntries {
     return words + " in database " + database;
   }
 
-  /** Refuses an index that was not among the entries after a state. */
+  /** Throws if an index to skip was not among the entries that follow the state. */
   void requireAllFound(long stateIndex, long lastIndex) {
     for (long index : indexes) {
       if (!skipped.containsKey(index)) {

@@ -68,7 +68,7 @@ final class TimeReset {
           keyspace.scriptClock().clear();
         });
     store.raiseHorizon(Long.MAX_VALUE);
-    state.sweep(); // The authors of the dropped history have leases in the old time.
+    state.sweep(); // The authors of the dropped history expire in the old time, so sweep them now.
     report.addAll(new FutureTimestamps(store, nowMillis).find());
     return true;
   }
@@ -82,7 +82,10 @@ final class TimeReset {
     }
   }
 
-  /** The floor stays above every token that a client with a correct clock can have used. */
+  /**
+   * Lowers the time below which ONCE refuses tokens. It stays above every token that a client with
+   * a correct clock can have used.
+   */
   private void lowerTokenFloor(Keyspace keyspace, long nowMillis) {
     long floorMillis =
         Math.min(OnceTokens.floorMillis(keyspace), nowMillis + OnceExecutor.MAX_AHEAD_MILLIS);

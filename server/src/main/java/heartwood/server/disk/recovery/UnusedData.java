@@ -24,7 +24,10 @@ public final class UnusedData {
 
   private UnusedData() {}
 
-  /** Only a complete log proves it: a state without keys may be the result of FLUSHALL. */
+  /**
+   * Whether the directory has such data. Only a complete log proves it: a state without keys may be
+   * the result of FLUSHALL.
+   */
   public static boolean isIn(ServerConfig config) {
 
     try {
