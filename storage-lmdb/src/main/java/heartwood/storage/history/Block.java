@@ -55,7 +55,7 @@ final class Block {
   /** A longer value is large. */
   private static final int MAX_SMALL_BYTES = 1024;
 
-  /** A block that leaves at most this fraction of its pages unused is full enough. */
+  /** A block that leaves at most 1/16 of its pages unused is full enough. */
   private static final int UNUSED_DIVISOR = 16;
 
   static final byte COMPRESSED = 1;
@@ -66,7 +66,7 @@ final class Block {
   /** The maximum length of the numbers before one version. */
   private static final int MAX_HEADER_BYTES = 5 + 5 + 10 + 10 + 5;
 
-  /** Only a block of several pages can have this many. */
+  /** The most groups in a block. Only a block of several pages can have this many. */
   private static final int MAX_GROUPS = Byte.MAX_VALUE;
 
   private final BlockLayout layout;

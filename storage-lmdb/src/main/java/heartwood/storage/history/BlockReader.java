@@ -23,7 +23,7 @@ final class BlockReader {
 
   private int position;
 
-  /** 0 in a plain block. */
+  /** The number of groups; 0 in a plain block. */
   private int groupCount;
 
   /** The number of versions in a full group; a power of two. */
@@ -44,7 +44,7 @@ final class BlockReader {
   private final int[] valueLengths = new int[Block.LONG_GROUP_VERSIONS];
   private final int[] baseSlots = new int[Block.LONG_GROUP_VERSIONS];
 
-  /** The values of {@link #decodedGroup} that were needed. A backward walk needs them again. */
+  /** A cache of the decoded values of {@link #decodedGroup}. A backward walk needs them again. */
   private final byte[] @Nullable [] decoded = new byte[Block.LONG_GROUP_VERSIONS][];
 
   private int decodedGroup;

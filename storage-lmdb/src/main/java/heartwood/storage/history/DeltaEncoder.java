@@ -20,7 +20,7 @@ final class DeltaEncoder {
   /** What {@link #encode} returns for a value that is better stored as it is. */
   static final int NO_GAIN = -1;
 
-  /** A delta must save this fraction of a value, or it is not worth the reader's time. */
+  /** A delta must save 1/8 of a value, or it is not worth the reader's time. */
   private static final int MIN_SAVING_DIVISOR = 8;
 
   /** See {@link #encodeLarge}. */
@@ -50,7 +50,7 @@ final class DeltaEncoder {
   /** The first position of the window that the delta does not cover yet. */
   private int pending;
 
-  /** Random values would only waste CPU time. */
+  /** Skips searches while they fail, because random values would only waste CPU time. */
   private final SearchPause commonPause = new SearchPause();
 
   private final SearchPause firstVersionsPause = new SearchPause();
@@ -77,7 +77,7 @@ final class DeltaEncoder {
   }
 
   /**
-   * @param savingDivisor a search succeeds if it saves this fraction of the value
+   * @param savingDivisor a search counts as a success if it saves 1 / savingDivisor of the value
    */
   private int encode(byte[] base, byte[] value, SearchPause pause, int savingDivisor) {
     if (value.length < MIN_VALUE_BYTES) {
@@ -124,14 +124,14 @@ final class DeltaEncoder {
     return delta;
   }
 
-  /** 0 if it is too short for a match. */
+  /** The length of the common prefix; 0 if it is too short for a match. */
   private static int commonPrefix(byte[] base, byte[] value) {
     int mismatch = Arrays.mismatch(base, value);
     int same = mismatch < 0 ? value.length : mismatch;
     return same < Delta.MIN_MATCH_BYTES ? 0 : same;
   }
 
-  /** 0 if it is too short for a match. It does not overlap the prefix. */
+  /** The length of the common suffix after the prefix; 0 if it is too short for a match. */
   private static int commonSuffix(byte[] base, byte[] value, int prefix) {
     int most = Math.min(base.length, value.length) - prefix;
     int same = 0;
@@ -148,7 +148,10 @@ final class DeltaEncoder {
     return (long) LONG.get(bytes, bytes.length - suffix - Long.BYTES);
   }
 
-  /** Every second position is enough, because a match is extended backwards. */
+  /**
+   * Adds a range of the base to the hash table. Every second position is enough, because a match is
+   * extended backwards.
+   */
   private void index(int from, int to) {
     for (int at = from; at + Delta.MIN_MATCH_BYTES <= to; at += 2) {
       table[hash(intAt(at))] = (short) at;

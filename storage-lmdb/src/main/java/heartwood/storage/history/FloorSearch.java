@@ -7,9 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a run for a version below an urgent floor. It skips from a version to the next floor,
- * and from there to the next version. Either may be millions, so it goes in steps, and keeps only
- * its position. Confined to the thread that writes.
+ * Searches a run for a version below an urgent floor. A floor is the oldest readable revision of a
+ * key prefix, and is urgent if older versions must leave the disk soon, as after a purge. The
+ * search skips from a version to the next floor, and from there to the next version. There may be
+ * millions of either, so it works in steps, and keeps only its position. Confined to the thread
+ * that writes.
  */
 final class FloorSearch {
   enum Outcome {

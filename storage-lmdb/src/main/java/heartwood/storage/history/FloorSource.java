@@ -3,8 +3,9 @@ package heartwood.storage.history;
 import heartwood.storage.TablesView;
 
 /**
- * Tells a merge which versions to remove. There may be a floor for every key, so the floors are not
- * loaded into memory: the merge reads them in key order, along with the versions. Stateless.
+ * Tells a merge which versions to remove: those that died at or before their key's floor, its
+ * oldest readable revision. There may be a floor for every key, so the floors are not loaded into
+ * memory: the merge reads them in key order, along with the versions. Stateless.
  */
 public interface FloorSource {
   /** Removes no version. */

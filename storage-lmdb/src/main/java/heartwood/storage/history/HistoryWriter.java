@@ -27,7 +27,7 @@ public final class HistoryWriter {
     void visit(byte[] key, long born, ByteBuffer value);
   }
 
-  /** More than this might leave the memory again before it is used. */
+  /** Pages beyond this size might be evicted from the page cache before they are used. */
   private static final long MAX_READ_AHEAD_BYTES = 1L << 30;
 
   private final Tables tables;
@@ -100,7 +100,10 @@ public final class HistoryWriter {
     layout = BlockLayout.COMPRESSED;
   }
 
-  /** The same, with {@link BlockLayout#WIDE wide} blocks, which release 0.9.0 cannot read. */
+  /**
+   * Like {@link #startCompressing}, but with {@link BlockLayout#WIDE wide} blocks, which release
+   * 0.9.0 cannot read.
+   */
   public void startWideBlocks() {
     layout = BlockLayout.WIDE;
   }
@@ -167,7 +170,7 @@ public final class HistoryWriter {
     return null;
   }
 
-  /** Throws if that run lacks rows or has stale ones. */
+  /** Throws if the run of the interrupted checkpoint lacks rows or has stale ones. */
   public void checkUnfinished(TablesView view) {
     int slot = UnfinishedRun.slot(view, runTables.list());
     new TableCheck(runTables.list()).finish(view);
@@ -288,7 +291,7 @@ public final class HistoryWriter {
     wantedRewrites.incrementAndGet();
   }
 
-  /** Any thread. */
+  /** Whether a call of {@link #rewriteAll} is unfinished. Any thread. */
   public boolean isRewriting() {
     return finishedRewrites < wantedRewrites.get();
   }
@@ -319,8 +322,8 @@ public final class HistoryWriter {
   }
 
   /**
-   * Has the runs with versions below the urgent floors rewritten without those versions. Call it
-   * whenever one of these floors has risen.
+   * Starts a search of all runs for versions below the urgent floors, as after a purge. A run that
+   * has some is rewritten without them. Call it whenever one of these floors has risen.
    */
   public void searchRuns(UrgentFloors stored) {
     urgentFloors = stored;

@@ -16,7 +16,9 @@ final class KeyFilter {
   private static final int WORDS_PER_LINE = 8;
   private static final int PROBES = 6;
 
-  /** Each number up to eight divides this one. */
+  /**
+   * A shrinkable filter has a multiple of this many lines, so it can shrink by any factor up to 8.
+   */
   private static final int DIVISIBLE_LINES = 840;
 
   /** For a run that has no filter yet: it may contain any key. */
@@ -33,7 +35,7 @@ final class KeyFilter {
     this.words = words;
   }
 
-  /** Creates an empty filter for at most so many keys, which can be {@link #shrunkFor shrunk}. */
+  /** Creates an empty filter for at most this many keys, which can be {@link #shrunkFor shrunk}. */
   static KeyFilter shrinkable(long maxKeys) {
     long lines = (linesFor(maxKeys) + DIVISIBLE_LINES - 1) / DIVISIBLE_LINES * DIVISIBLE_LINES;
     return new KeyFilter(new long[Math.toIntExact(lines * WORDS_PER_LINE)]);
@@ -49,8 +51,8 @@ final class KeyFilter {
   }
 
   /**
-   * The same keys in fewer lines. {@link #line} scales a hash, so with a third of the lines, each
-   * has the keys of three neighbours.
+   * A smaller filter with the same keys. {@link #line} scales a hash, so with a third of the lines,
+   * each has the keys of three neighbours.
    */
   KeyFilter shrunkFor(long keyCount) {
     int lines = words.length / WORDS_PER_LINE;

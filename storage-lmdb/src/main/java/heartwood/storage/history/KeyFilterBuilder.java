@@ -17,7 +17,8 @@ final class KeyFilterBuilder {
   private long keyCount;
 
   /**
-   * @param maxKeys 0 for the keys of an overlay, which are in memory anyway
+   * @param maxKeys the most keys of a merged run. It is 0 for a checkpoint's run, whose keys are in
+   *     memory anyway
    */
   KeyFilterBuilder(long maxKeys) {
     this.maxKeys = maxKeys;

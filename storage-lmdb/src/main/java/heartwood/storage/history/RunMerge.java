@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RunMerge {
   private final List<Table> sources;
 
-  /** They follow the merge, so they read pages that are in memory. */
+  /** Check the sources. They follow the merge, so they read pages that are in memory. */
   private final List<TableCheck> checks;
 
   private final RunWriter target;

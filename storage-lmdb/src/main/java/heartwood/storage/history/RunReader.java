@@ -99,7 +99,8 @@ public final class RunReader implements AutoCloseable {
     return cursor;
   }
 
-  private RunCursor openCursor(int run) {
+  /** Opens a new cursor. A walk needs its own, because others use this reader between its moves. */
+  RunCursor openCursor(int run) {
     return new RunCursor(view.cursor(tables.slot(runs.get(run).slot())));
   }
 
@@ -139,11 +140,6 @@ public final class RunReader implements AutoCloseable {
       }
     }
     return -1;
-  }
-
-  /** Opens a separate cursor for a walk, because others may use this reader between its moves. */
-  RunCursor openCursorOf(int run) {
-    return openCursor(run);
   }
 
   @Override

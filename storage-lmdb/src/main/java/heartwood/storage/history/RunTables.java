@@ -28,7 +28,7 @@ public final class RunTables {
   private final Table list;
   private final List<Table> slots;
 
-  /** By run id. A run never changes, so neither does its filter. */
+  /** The filters by run id. A run never changes, so neither does its filter. */
   private final Map<Long, KeyFilter> filters = new ConcurrentHashMap<>();
 
   public RunTables(Tables tables) {

@@ -10,9 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The senders in a segment of the {@link ChangeList}. A segment spells out each of its senders and
- * addresses once, so nothing outside it grows with the number of connections. All numbers are
- * varints.
+ * The senders (client connections and addresses) in a segment of the {@link ChangeList}. A segment
+ * spells out each of its senders and addresses once, so nothing outside it grows with the number of
+ * connections. All numbers are varints.
  *
  * <pre>
  *   sender   0                           unknown
@@ -65,7 +65,7 @@ final class SegmentSenders {
       int distance = near == null ? 0 : newPlace - places.getOrDefault(near, newPlace);
       long difference = sender.connection() - (near == null ? 0 : near.connection());
       int position = Varint.put(target, offset, 2L * distance + 2);
-      position = Varint.put(target, position, (difference << 1) ^ (difference >> 63));
+      position = Varint.put(target, position, Varint.zigzag(difference));
       return putAddress(target, position, sender.address());
     }
 
@@ -145,7 +145,7 @@ final class SegmentSenders {
       }
       long zigzag = varint();
       long near = distance == 0 ? 0 : connections[count - distance];
-      connections[count] = near + ((zigzag >>> 1) ^ -(zigzag & 1));
+      connections[count] = near + Varint.unzigzag(zigzag);
       if (connections[count] <= 0) {
         throw damaged();
       }

@@ -154,7 +154,7 @@ public final class StampList {
     return stamps.forget(writer, horizon, segmentLimit);
   }
 
-  /** What the list takes in the tables; 0 if they do not say. */
+  /** The size of the list in the tables; 0 if they do not report sizes. */
   public long byteCount(TablesView view) {
     return view.byteCount(stamps.table()).orElse(0) + view.byteCount(times.table()).orElse(0);
   }
@@ -219,7 +219,7 @@ public final class StampList {
 
     private long varint() {
       if (position < segment.length && segment[position] >= 0) {
-        return segment[position++]; // A search passes thousands of these.
+        return segment[position++]; // A fast path for one byte, because a search passes thousands.
       }
       int end = Varint.end(segment, position, segment.length);
       if (end < 0) {

@@ -4,7 +4,10 @@ import heartwood.storage.TablesView;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the floors whose versions must leave the disk soon. Confined to the thread that writes. */
+/**
+ * Finds the urgent floors. A floor is the oldest readable revision of a key prefix. It is urgent if
+ * older versions must leave the disk soon, as after a purge. Confined to the thread that writes.
+ */
 @FunctionalInterface
 public interface UrgentFloors {
   /**

@@ -69,7 +69,7 @@ public final class Varint {
     target.put((byte) rest);
   }
 
-  /** Writes a number in exactly so many bytes, so that a larger one can take its place. */
+  /** Writes a number in exactly this many bytes, so that a larger one can take its place. */
   public static void putPadded(ByteBuffer target, long value, int byteCount) {
     for (int i = 0; i < byteCount; i++) {
       target.put((byte) (((value >>> (7 * i)) & 0x7f) | (i < byteCount - 1 ? 0x80 : 0)));

@@ -36,7 +36,7 @@ public final class VersionWalk implements AutoCloseable {
       if (run < 0) {
         return false;
       }
-      present = runs.openCursorOf(run);
+      present = runs.openCursor(run);
       cursor = present;
       on = toYoungest(present);
     }

@@ -72,7 +72,9 @@ final class CheckpointDriver {
 
   private volatile Applied durable;
 
-  /** The pages of the current rows before the first of those slices; empty without slices. */
+  /**
+   * The size of the current rows before the checkpoint's first slice; empty between checkpoints.
+   */
   private volatile OptionalLong bytesBeforeSlices = OptionalLong.empty();
 
   /**
@@ -131,11 +133,11 @@ final class CheckpointDriver {
   }
 
   /**
-   * Writes nothing that the release of the stored format cannot read. That release still opens the
-   * tables, for example after a refused upgrade, and it would take a newer block for a plain one.
-   * The format cannot be raised in advance, because it also names the rules of the replay. So even
-   * the checkpoint that records new rules is written in the old way: if a crash interrupts it, the
-   * older release may have to roll it back.
+   * Allows the newer layouts that the stored format permits, and no others. The release of that
+   * format still opens the tables, for example after a refused upgrade, and it would take a newer
+   * block for a plain one. The format cannot be raised in advance, because it also names the rules
+   * of the replay. So even the checkpoint that records new rules is written in the old way: if a
+   * crash interrupts it, the older release may have to roll it back.
    */
   private void onDurableRules(int rules) {
     if (rules >= WIDE_BLOCKS_RULES) {
@@ -250,8 +252,8 @@ final class CheckpointDriver {
   }
 
   /**
-   * Does one short step of a merge, or else of the first sums; durable on return. False if there
-   * was nothing to do.
+   * Does one short step of a merge, or else of computing the tables' first sums; durable on return.
+   * False if there was nothing to do.
    */
   boolean maybeMerge() {
     if (slices != null) {

@@ -20,8 +20,7 @@ final class CheckpointThread implements Runnable {
   private static final long LOG_POLL_NANOS = 500_000;
 
   /**
-   * Without urgent work the thread rests nine times as long as it works: it uses a tenth of a
-   * processor.
+   * Without urgent work the thread rests nine times as long as it works: it uses a tenth of a CPU.
    */
   private static final int REST_FACTOR = 9;
 
@@ -134,7 +133,7 @@ final class CheckpointThread implements Runnable {
     rest(Math.min(REST_FACTOR * worked, MAX_REST_NANOS), isUrgent);
   }
 
-  /** Leaves the processor and the disk to other threads, for this long or until work is urgent. */
+  /** Leaves the CPU and the disk to other threads, for this long or until work is urgent. */
   void rest(long nanos, BooleanSupplier isUrgent) {
     long left = nanos;
     lock.lock();

@@ -67,11 +67,14 @@ final class CheckpointWriter implements AutoCloseable {
   /** The horizon of the previous checkpoint, which is restored after a crash. */
   private final long durableHorizon;
 
-  /** Whether any old version can still be read. */
-  private final boolean isRemembered;
+  /**
+   * Whether this checkpoint keeps any old version, because its horizon is below its last revision.
+   */
+  private final boolean keepsVersions;
 
   /**
-   * The floors written in this checkpoint. Older floors do not cover deaths that came after them.
+   * The floors (oldest readable revisions of keys) that this checkpoint writes. Older floors cannot
+   * cover its versions, which died after them.
    */
   private final FloorWalk floors;
 
@@ -149,7 +152,7 @@ final class CheckpointWriter implements AutoCloseable {
     this.shortensKeys = shortensKeys;
     this.changeAt = log.firstChangeAfter(horizon);
     this.stamps = target.stamps.appender();
-    this.isRemembered = horizon < checkpoint.applied().revision();
+    this.keepsVersions = horizon < checkpoint.applied().revision();
     this.isSliced =
         overlay.rowCount() > sliceSize.rows()
             || overlay.filledBytes() > sliceSize.bytes()
@@ -226,11 +229,11 @@ final class CheckpointWriter implements AutoCloseable {
       }
     }
     newRows.endSlice(writer);
-    return !isOnRow && goesOn();
+    return !isOnRow && mayContinue();
   }
 
   /** Whether the slice may continue with the next kind of data. The last slice must be small. */
-  private boolean goesOn() {
+  private boolean mayContinue() {
     return !isSliced || sliceBytes == 0;
   }
 
@@ -293,7 +296,7 @@ final class CheckpointWriter implements AutoCloseable {
    * overlay.
    */
   private void beginRow(TablesWriter writer, byte[] key) {
-    boolean hasPast = isRemembered && target.kinds.hasPast(key);
+    boolean hasPast = keepsVersions && target.kinds.hasPast(key);
     versionsLeft = 0;
     isRowNew = false;
     if (hasPast) {
@@ -399,7 +402,7 @@ final class CheckpointWriter implements AutoCloseable {
       maybeRest(changeAt);
     }
     changes.end(writer);
-    return goesOn();
+    return mayContinue();
   }
 
   private boolean writeStamps(TablesWriter writer) {
@@ -416,7 +419,7 @@ final class CheckpointWriter implements AutoCloseable {
       maybeRest(stampAt);
     }
     stamps.end(writer);
-    return goesOn();
+    return mayContinue();
   }
 
   private void maybeRest(int at) {

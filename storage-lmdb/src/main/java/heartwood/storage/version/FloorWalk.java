@@ -6,7 +6,11 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the floor rows of the tables or of an overlay, in key order. Confined to one thread. */
+/**
+ * Reads the floor rows of the tables or of an overlay, in key order. A floor is the oldest readable
+ * revision of the rows with a prefix. It is urgent if older versions must leave the disk soon.
+ * Confined to one thread.
+ */
 final class FloorWalk implements FloorSource.Walk {
   /** After this many steps from floor to floor, a search is cheaper. */
   private static final int STEPS = 8;

@@ -31,7 +31,7 @@ abstract class IndexCursor implements RowSource {
   /** Called when the cursor has moved to a row. */
   void onRow() {}
 
-  /** Starts to follow this cursor through the tombstones that shadow lower rows. */
+  /** Creates the tracker of this cursor's run of tombstones that shadow lower rows. */
   abstract TombstoneRun newRun();
 
   @Override
@@ -64,7 +64,7 @@ abstract class IndexCursor implements RowSource {
     return stand(now -> index.skipTombstones(placeAt(now), limit, revision, isForward));
   }
 
-  /** Whether the layer has no version above the revision. Then the index knows the live rows. */
+  /** Whether the layer has no version above the revision, so that the index's live bits apply. */
   boolean seesNewestVersions() {
     return true;
   }
@@ -85,7 +85,10 @@ abstract class IndexCursor implements RowSource {
     return rows[0];
   }
 
-  /** Keys are never removed. If rows have moved, the present key has another place. */
+  /**
+   * The place of the current row. Keys are never removed, so if rows have moved, it is found by
+   * key.
+   */
   private long placeAt(long now) {
     return now == sequence ? place : index.ceiling(keyBytes(row));
   }
@@ -131,7 +134,7 @@ abstract class IndexCursor implements RowSource {
     return row;
   }
 
-  /** Newer versions are invisible. */
+  /** The revision that the cursor reads. Newer versions are invisible. */
   final long revision() {
     return revision;
   }

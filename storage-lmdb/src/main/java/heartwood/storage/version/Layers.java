@@ -26,7 +26,7 @@ final class Layers {
   private final RunTables runTables;
   private final TablesReader reader;
 
-  /** Newer versions are invisible. */
+  /** The revision that these layers show. Newer versions are invisible. */
   private final long revision;
 
   private Overlay active;
@@ -52,10 +52,10 @@ final class Layers {
   /** The runs in the tables, as of the last renewal. */
   private RunReader runs;
 
-  /** Null in a snapshot, where it would cost more to create than it saves. */
+  /** A cache of the tables' rows. Null in a snapshot, where it would cost more than it saves. */
   private @Nullable RepeatedRows repeated;
 
-  /** Null in a snapshot too. */
+  /** The range of keys that the tables are known not to have. Null in a snapshot. */
   private @Nullable UnusedKeys unused;
 
   private long tablesRevision;
@@ -112,7 +112,7 @@ final class Layers {
     unused = null;
   }
 
-  /** From now on, reports the size of each value before its reader gets it. */
+  /** From now on, reports the size of each value before it is returned. */
   void reportValuesTo(IntConsumer listener) {
     onValue = listener;
   }

@@ -31,13 +31,13 @@ final class MergeCursor implements Cursor {
    * short runs, as among the keys of a cache. So after each row, it first tries a few single steps.
    */
 
-  /** Most scans end sooner, and would prefetch in vain. */
+  /** A layer prefetches only after this many moves, because most scans end sooner. */
   private static final int MOVES_BEFORE_PREFETCH = 4;
 
-  /** Up to so many rows, single steps are cheaper than a skip. */
+  /** Up to this many rows, single steps are cheaper than a skip. */
   private static final int FEW_ROWS = 16;
 
-  /** Up to so many adjacent tombstones, single steps are cheaper than a search for their end. */
+  /** Up to this many adjacent tombstones, single steps are cheaper than a search for their end. */
   private static final int FEW_TOMBSTONES = 6;
 
   /** A shorter skip has cost more than reading its rows in a batch. */

@@ -39,7 +39,10 @@ final class NewRows {
   /** About how many of the last rows count for the mean size. */
   private static final int MEAN_ROWS = 16;
 
-  /** Finding a gap's end costs a search, which is wasted on scattered rows. So few rows do it. */
+  /**
+   * Finding a gap's end costs a search, which is wasted on scattered rows. So only one in this many
+   * rows outside a known gap does it.
+   */
   private static final int ROWS_PER_SEARCH = 32;
 
   private record Row(ByteBuffer key, ByteBuffer value) {}
@@ -53,7 +56,7 @@ final class NewRows {
   private int rowsOutsideGaps;
   private double meanRowBytes;
 
-  /** The sum of the shares to defer, less the rows that were deferred. */
+  /** How many rows are due to be deferred. Each row adds a fraction, and a deferred one takes 1. */
   private double credit;
 
   NewRows(Table table) {
@@ -89,13 +92,7 @@ final class NewRows {
 
   private byte @Nullable [] keyAfter(TablesWriter writer, byte[] key) {
     try (TableCursor cursor = writer.cursor(table)) {
-      if (!cursor.seek(ByteBuffer.wrap(key))) {
-        return null;
-      }
-      ByteBuffer found = cursor.key();
-      byte[] copy = new byte[found.remaining()];
-      found.get(found.position(), copy);
-      return copy;
+      return cursor.seek(ByteBuffer.wrap(key)) ? MergeCursor.bytesOf(cursor.key()) : null;
     }
   }
 

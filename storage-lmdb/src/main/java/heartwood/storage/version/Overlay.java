@@ -263,7 +263,8 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
   }
 
   /**
-   * The oldest version born after a revision, from a version back. That version if there is none.
+   * The oldest version born after a revision, among {@code newest} and those before it. Returns
+   * {@code newest} if there is none.
    */
   int oldestAfter(int newest, long revision) {
     int version = newest;

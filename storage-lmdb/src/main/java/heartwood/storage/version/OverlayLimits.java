@@ -23,12 +23,12 @@ record OverlayLimits(long bytes, long replayNanos) {
   /** More than half, because a larger checkpoint writes fewer pages for each row. */
   private static final double SEALED_REPLAY_SHARE = 0.6;
 
-  // The share of its room that the next overlay may use without delay, at both ends of a
-  // checkpoint.
+  // The share of its capacity that the next overlay may use without delay, at the start and at the
+  // end of a checkpoint.
   private static final double FIRST_FREE_SHARE = 0.25;
   private static final double LAST_FREE_SHARE = 0.9;
 
-  /** From this share of the way to its seal on, an overlay will be sealed soon. */
+  /** An overlay that has 90 % of the size or time for its seal will be sealed soon. */
   private static final double NEAR_SEAL_SHARE = 0.9;
 
   boolean isSealDue(Overlay active) {

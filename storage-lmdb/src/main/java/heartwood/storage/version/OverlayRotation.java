@@ -34,7 +34,9 @@ final class OverlayRotation {
 
   private volatile boolean isCheckpointWanted;
 
-  /** The active overlay's written bytes, as a share of what one run should cover. */
+  /**
+   * The active overlay's written bytes, as a share of the size that its run of history should have.
+   */
   private volatile double runShare;
 
   /** See {@link VersionedStore#setIdle}. */
@@ -171,7 +173,7 @@ final class OverlayRotation {
     return isIdle && view.checkpoint == null && layers.heldBytes() > MAX_IDLE_BYTES;
   }
 
-  /** It clears no overlay, so open snapshots keep theirs. */
+  /** Drops the overlays that an idle store keeps. It clears none, so open snapshots keep theirs. */
   void releaseMemory(boolean isAllDurable) {
     if (isAllDurable) {
       layers.releaseMemory();

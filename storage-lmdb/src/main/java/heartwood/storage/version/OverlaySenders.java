@@ -14,17 +14,19 @@ final class OverlaySenders {
   /** A power of two. */
   private static final int RECENT_SLOTS = 1024;
 
-  /** A sender, and a string of its own without the characters. */
+  /** The memory of a sender and its address string, without the characters. */
   private static final int SENDER_BYTES = 72;
 
-  /** By change: where its sender is. A change beyond the end has the first, unknown one. */
+  /**
+   * For each change, the index of its sender. Changes beyond the end have 0, the unknown sender.
+   */
   private int[] positions = NO_POSITIONS;
 
   private Sender[] senders = ONLY_UNKNOWN;
   private int count = 1;
   private long senderBytes;
 
-  /** By the low bits of a connection: the position of the last sender that had them. */
+  /** A cache of indexes into {@link #senders}, by a hash of the connection. */
   private int[] recent = NO_POSITIONS;
 
   /** A copy for any thread, as {@link OverlayLog#frozen} makes it. */

@@ -45,7 +45,7 @@ final class RedoBuffer {
   private int rowCount;
   private long bytes;
 
-  /** Each place plus one. Has every row of a long list, and none of a short one. */
+  /** Maps a key to its place plus one. It has every row of a long list, and none of a short one. */
   private HashIndex hashIndex = new HashIndex(INDEXED_ROWS);
 
   private final HashIndex.KeyCheck hasKey = (row, key) -> Arrays.equals(keys[row - 1], key);

@@ -33,8 +33,10 @@ final class RepeatedRows implements HashIndex.KeyCheck {
   private static final int FIRST_ROWS = 256;
   private static final int SEEN_BITS = 1 << 20;
 
-  /** A first read is remembered for one miss for this many bytes of the limit. */
-  private static final int BYTES_A_MISS = 256;
+  /**
+   * Each miss counts as this many bytes, plus its row's size, towards {@link #isRepeated}'s limit.
+   */
+  private static final int BYTES_PER_MISS = 256;
 
   private final Function<byte[], @Nullable ByteBuffer> table;
 
@@ -47,7 +49,7 @@ final class RepeatedRows implements HashIndex.KeyCheck {
   /** Never reused, because callers may still hold their buffers. */
   private Slabs slabs = new Slabs();
 
-  /** Has addresses in place of row numbers. */
+  /** Maps a key to its address in the slabs, in place of a row number. */
   private HashIndex index = new HashIndex(FIRST_ROWS);
 
   private boolean isEmpty = true;
@@ -89,14 +91,17 @@ final class RepeatedRows implements HashIndex.KeyCheck {
     return Arrays.equals(slab, from, from + length, key, 0, key.length);
   }
 
-  /** Forgets the first reads once their rows would have filled the cache. */
+  /**
+   * Notes a read, and returns whether the key was read recently. It forgets all reads once their
+   * rows would have filled the cache.
+   */
   private boolean isRepeated(long keyHash, int rowBytes) {
     int bit = (int) keyHash & (SEEN_BITS - 1);
     if (seen.get(bit)) {
       return true;
     }
-    seenCount += 1 + rowBytes / BYTES_A_MISS;
-    if (seenCount > maxBytes / BYTES_A_MISS) {
+    seenCount += 1 + rowBytes / BYTES_PER_MISS;
+    if (seenCount > maxBytes / BYTES_PER_MISS) {
       forgetReads();
     }
     seen.set(bit);

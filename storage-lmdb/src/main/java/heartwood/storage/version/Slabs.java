@@ -87,7 +87,7 @@ final class Slabs {
     return address;
   }
 
-  /** No limit counts free slabs, so they must make room for a piece that cannot use them. */
+  /** Releases free slabs to make room for an oversized piece, because no limit counts them. */
   private void dropFreeSlabs(int length) {
     int kept = Math.max(slabCount, heldCount - (length - 1) / SLAB_BYTES - 1);
     Arrays.fill(slabs, kept, heldCount, null);

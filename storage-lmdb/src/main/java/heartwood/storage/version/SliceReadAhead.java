@@ -39,7 +39,7 @@ final class SliceReadAhead {
       diskReads = reader.diskReads();
       long pages = Math.max(0, diskReads - before);
       if (TablesReader.isReadAheadWorthwhile(sliceRows, pages)) {
-        preloader.onDiskReads(Math.min(pages, sliceRows)); // The rest is not of these rows.
+        preloader.onDiskReads(Math.min(pages, sliceRows)); // Further reads were not for these rows.
         reader.readAhead(table, keys.apply(reader));
       }
     }

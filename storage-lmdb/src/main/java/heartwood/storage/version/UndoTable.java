@@ -62,9 +62,7 @@ final class UndoTable {
     try (TableCursor rows = view.cursor(table)) {
       boolean on = from.length == 0 ? rows.first() : rows.seek(ByteBuffer.wrap(from));
       for (int count = 0; on; on = rows.next()) {
-        ByteBuffer stored = rows.key();
-        byte[] key = new byte[stored.remaining()];
-        stored.get(stored.position(), key);
+        byte[] key = MergeCursor.bytesOf(rows.key());
         if (count++ == maxRows) {
           return key;
         }

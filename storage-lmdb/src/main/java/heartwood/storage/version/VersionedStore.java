@@ -55,7 +55,10 @@ public final class VersionedStore implements Store {
   /** The approximate size of a version without its key and value. */
   private static final int VERSION_BYTES = 16;
 
-  /** The first rules under which a listed change counts as written bytes without a version too. */
+  /**
+   * The first rules under which a listed change counts as written bytes, even if its version is not
+   * kept.
+   */
   private static final int COUNTED_CHANGES_RULES = 10;
 
   /** No size of the history makes checkpoints smaller than this. */
@@ -103,10 +106,12 @@ public final class VersionedStore implements Store {
 
   private long deletedBytes;
 
-  /** {@link #writtenBytes} at the last seal, and how many more ask for the next; apply thread. */
+  /** {@link #writtenBytes} at the last seal; apply thread. */
   private long sealedWrittenBytes;
 
-  /** The deleted values that the next run gets. They are not among the written bytes. */
+  /**
+   * The size of the deleted values that the next run gets. They are not among the written bytes.
+   */
   private long diedBytes;
 
   private long runBytes = Long.MAX_VALUE;
@@ -689,7 +694,7 @@ public final class VersionedStore implements Store {
     rotation.wakeCheckpointThread();
   }
 
-  /** Whether that is unfinished. Any thread. */
+  /** Whether {@link #rewriteHistory} is unfinished. Any thread. */
   public boolean isRewritingHistory() {
     return driver.isRewritingHistory();
   }
@@ -753,7 +758,7 @@ public final class VersionedStore implements Store {
   }
 
   /**
-   * While a checkpoint is half written, the pages of the current rows before it; otherwise empty.
+   * While a checkpoint is half written, the size of the current rows before it; otherwise empty.
    * Its slices go by key, so they may have all of its deletes and none of its puts. Any thread.
    */
   public OptionalLong bytesBeforeSlices() {

@@ -1,6 +1,6 @@
 package heartwood.storage.version;
 
-/** Lets long work pause, so that other threads get the processor. */
+/** Lets long work pause, so that other threads get the CPU. */
 @FunctionalInterface
 interface WorkThrottle {
   /** Never pauses. */
