@@ -170,7 +170,7 @@ public final class StateDefrag implements AutoCloseable {
 
   /**
    * The largest copy that may use the space of disk-min-free. A small copy is the way out of a full
-   * disk, and ends before much is written. It must shrink the file by the margin of the {@link
+   * disk, and ends before much is written. It must shrink the file by the margin of the {@code
    * DiskAccount}, and leave half as much free as it takes.
    */
   private long maxWayOutBytes() {
