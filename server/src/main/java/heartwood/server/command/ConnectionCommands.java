@@ -120,13 +120,19 @@ final class ConnectionCommands {
         user, logins.check(user, password), tilde < 0 ? null : name.substring(tilde + 1));
   }
 
-  /** Until the users are changed, the default user has all rights. */
+  /**
+   * The login for the rescue password, or null if this is another password. Until the users are
+   * first changed, it is the default user, who has all rights then.
+   */
   private @Nullable Login checkRescue(byte[] password) {
     Login login = logins.checkRescue(password);
     return login == null || logins.users().table().revision() > 0 ? login : Login.DEFAULT;
   }
 
-  /** A client on this machine that connects to one of its addresses comes from that address. */
+  /**
+   * Whether a client runs on this machine. Such a client has the same IP address as the one that it
+   * connected to.
+   */
   private static boolean isLocal(Connection connection) {
     if (connection.isUnixSocket()) {
       return true;

@@ -203,7 +203,9 @@ final class HotKeysCommands {
     return numbers;
   }
 
-  /** A range is its first and last slot, or its only one. */
+  /**
+   * Writes the slots as ranges. Each is an array of its first and last slot, or of its only slot.
+   */
   private static void writeRanges(BitSet slots, ReplySink reply) {
     List<List<Integer>> ranges = new ArrayList<>();
     for (int first = slots.nextSetBit(0); first >= 0; ) {

@@ -27,7 +27,10 @@ final class SaveCommands {
 
   private final Exports exports;
 
-  /** The connections that have asked for a snapshot only, and whether it has keys. */
+  /**
+   * The connections that have asked with REPLCONF for only a snapshot. The value is false if they
+   * want only the functions.
+   */
   private final Map<Connection, Boolean> snapshotReaders =
       Collections.synchronizedMap(new WeakHashMap<>());
 

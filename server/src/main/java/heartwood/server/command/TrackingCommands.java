@@ -60,10 +60,10 @@ public final class TrackingCommands {
    * [OPTIN] [OPTOUT] [NOLOOP]. Errors come in Redis' order.
    */
   private void tracking(Arguments args, Connection connection, ReplySink reply) {
-    Wish wish = new Wish(args);
+    Request request = new Request(args);
     Tracking client = connection.state().tracking();
     if (args.is(2, "on")) {
-      TrackingOptions options = wish.options(client.options());
+      TrackingOptions options = request.options(client.options());
       if (!trackingTable.hasRoom(client, options)) {
         throw new CommandException(FULL);
       }
@@ -76,9 +76,9 @@ public final class TrackingCommands {
     reply.ok();
   }
 
-  /** The options of one request. */
+  /** The options of one CLIENT TRACKING command. */
   @SuppressWarnings("ByteBufferBackingArray") // A prefix wraps a whole array, which sorts faster.
-  private final class Wish {
+  private final class Request {
     private long redirect;
     private boolean isBroadcast;
     private boolean isOptin;
@@ -86,7 +86,7 @@ public final class TrackingCommands {
     private boolean isNoLoop;
     private final List<ByteBuffer> prefixes = new ArrayList<>();
 
-    Wish(Arguments args) {
+    Request(Arguments args) {
       for (OptionCursor words = new OptionCursor(args, 3); words.hasNext(); ) {
         if (words.tryTake("redirect", 1)) {
           redirectTo(words.takeLong());
@@ -168,7 +168,10 @@ public final class TrackingCommands {
       return List.copyOf(all);
     }
 
-    /** Finds the prefixes that overlap with another. Those that begin with one follow it. */
+    /**
+     * Finds the prefixes that overlap with another. In sorted order, a prefix is directly followed
+     * by all that begin with it.
+     */
     private static Set<ByteBuffer> overlapping(List<ByteBuffer> sorted) {
       Set<ByteBuffer> found = new HashSet<>();
       ByteBuffer shortest = null;

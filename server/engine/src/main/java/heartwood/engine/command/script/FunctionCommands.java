@@ -91,7 +91,10 @@ final class FunctionCommands {
         });
   }
 
-  /** The key among the compiled scripts. It is longer than a SHA-1, so EVALSHA cannot name it. */
+  /**
+   * The key of a library in the cache of compiled scripts. It is longer than a SHA-1, so EVALSHA
+   * cannot name it.
+   */
   private static byte[] keyOf(String library) {
     return ("the function library " + library).getBytes(UTF_8);
   }
@@ -285,7 +288,10 @@ final class FunctionCommands {
     reply.bulk(FunctionPayload.encode(codes));
   }
 
-  /** While a long function runs, the client's node answers instead, except in a transaction. */
+  /**
+   * FUNCTION STATS: reports no running function. While a long function runs, the client's node
+   * replies without this method, except in a transaction.
+   */
   private static void stats(Arguments args, Keyspace keyspace, ReplySink reply) {
     FunctionLibraries libraries = new FunctionLibraries(keyspace);
     FunctionStats.reply(

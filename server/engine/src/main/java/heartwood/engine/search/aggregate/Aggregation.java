@@ -41,7 +41,9 @@ public final class Aggregation {
   private static final int MAX_WORDS_OF_STAGE = 128;
   private static final int STAGE_STEPS = 20;
 
-  /** What one byte of a step takes once it is parsed, in bytes and in steps. */
+  /**
+   * The cost of parsing one byte of a step, charged both as bytes of memory and as steps of work.
+   */
   private static final int PARSED_BYTE_COST = 64;
 
   /**
@@ -55,7 +57,7 @@ public final class Aggregation {
   private final Reducers reducers;
   private final List<Stage> stages = new ArrayList<>();
 
-  /** What LOAD names, by its alias. */
+  /** The fields that LOAD names, by their aliases. */
   private final Map<String, String> loaded = new LinkedHashMap<>();
 
   /** The properties that the stages so far give to a row. */
@@ -67,7 +69,10 @@ public final class Aggregation {
   /** The last SORTBY, until a LIMIT or a GROUPBY follows. */
   private @Nullable Ordering openSort;
 
-  /** The total counts the rows after so many stages. */
+  /**
+   * The number of stages up to the last FILTER or GROUPBY. The total counts the rows that leave
+   * them.
+   */
   private int countedStages;
 
   private boolean isGrouped;
@@ -277,7 +282,11 @@ public final class Aggregation {
     return Wanted.ALL;
   }
 
-  /** Only a hash's number sorts here as in the index. A JSON array is a string in a row. */
+  /**
+   * The matches that a first SORTBY needs. The index can preselect them only for a numeric field of
+   * a hash, because other values sort differently in a row. A JSON array, for example, is a string
+   * there.
+   */
   private Wanted wantedBy(Ordering sort, IndexDefinition definition) {
     String name = sort.firstKey().property();
     Field field = definition.field(name);

@@ -17,10 +17,13 @@ import java.util.function.ToLongFunction;
 
 /** The table of the functions in expressions. Stateless. */
 final class Functions {
-  /** Enough to convert an argument between a number and its text. */
+  /** The steps that each argument costs, which cover a conversion between a number and its text. */
   private static final int ARGUMENT_STEPS = 400;
 
-  /** Functions read their arguments byte by byte. */
+  /**
+   * The steps that each byte of an argument costs, because functions read their arguments byte by
+   * byte.
+   */
   private static final int BYTE_STEPS = 4;
 
   private record Definition(

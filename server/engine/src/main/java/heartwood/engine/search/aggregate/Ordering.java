@@ -44,7 +44,7 @@ final class Ordering implements Stage {
     return keys.get(0);
   }
 
-  /** No row after so many is passed on. */
+  /** The offset plus the count. Rows from this position on are dropped. */
   long end() {
     return offset + count;
   }

@@ -45,7 +45,9 @@ final class Reducers {
     this.properties = properties;
   }
 
-  /** Returns what makes the reducer for each group. */
+  /**
+   * Parses a reducer's arguments, and returns a factory that creates one reducer for each group.
+   */
   Supplier<Reducer> parse(String name, OptionCursor words) {
     Supplier<Reducer> reducer =
         switch (name) {

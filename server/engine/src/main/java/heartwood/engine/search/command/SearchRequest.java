@@ -53,7 +53,7 @@ final class SearchRequest {
   final QueryOptions options;
   final ParsedQuery query;
 
-  /** Empty for all fields. */
+  /** The fields of RETURN. If the list is empty, the reply has all fields. */
   final List<Returned> returned = new ArrayList<>();
 
   boolean hasContent = true;
@@ -66,7 +66,10 @@ final class SearchRequest {
 
   private final SearchMeter meter;
 
-  /** They are parsed last, because the dialect may follow them. */
+  /**
+   * The options FILTER and GEOFILTER. They are parsed after all options, because DIALECT may follow
+   * them.
+   */
   private final List<Function<QueryParser, Query>> filters = new ArrayList<>();
 
   private List<String> inFields = List.of();

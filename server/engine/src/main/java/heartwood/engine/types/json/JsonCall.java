@@ -63,7 +63,10 @@ record JsonCall(Arguments args, Keyspace keyspace, JsonMeter meter, StepLimit li
     return argument < args.count() ? args.bytes(argument) : LEGACY_ROOT;
   }
 
-  /** RedisJSON parses a path only if the key exists, but its reply depends on the path's style. */
+  /**
+   * Whether a path has the legacy style, without parsing it. RedisJSON parses a path only if the
+   * key exists, but its reply depends on the style even if it does not.
+   */
   boolean isLegacy(int argument) {
     return JsonPath.isLegacy(pathText(argument));
   }
@@ -117,7 +120,10 @@ record JsonCall(Arguments args, Keyspace keyspace, JsonMeter meter, StepLimit li
     return new CommandException("WRONGTYPE wrong type of path value - expected " + type);
   }
 
-  /** An index as a position that exists. A negative one counts from the end. The size is not 0. */
+  /**
+   * Clamps an index to a position in an array, which must not be empty. A negative index counts
+   * from the end.
+   */
   static int clamp(long index, int size) {
     return (int) (index < 0 ? Math.max(0, size + index) : Math.min(index, size - 1L));
   }

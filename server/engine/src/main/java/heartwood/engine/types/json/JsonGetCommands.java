@@ -23,7 +23,7 @@ import java.util.TreeSet;
 
 /** The commands that reply with JSON text: JSON.GET and JSON.MGET. */
 final class JsonGetCommands {
-  /** A position in a list. */
+  /** The memory that one element of {@link GetOptions#paths} takes. */
   private static final int BYTES_A_PATH = 24;
 
   private JsonGetCommands() {}
@@ -94,7 +94,10 @@ final class JsonGetCommands {
     }
   }
 
-  /** Several paths give an object. They count as legacy paths only if all of them are. */
+  /**
+   * Prints the result of one path, or an object with a member for each of several paths. Several
+   * paths count as legacy paths only if all of them are.
+   */
   private static void printPaths(
       JsonCall call, JsonDocument document, List<Integer> paths, JsonPrinter printer) {
     if (paths.size() == 1) {

@@ -30,7 +30,10 @@ import java.util.function.BooleanSupplier;
 
 /** The commands that store a value at a path: JSON.SET, JSON.MSET and JSON.MERGE. */
 final class JsonSetCommands {
-  /** A patch is a literal, which has no meter of its own. */
+  /**
+   * The steps that are charged for each member of a patch. A parsed patch does not meter its own
+   * traversal.
+   */
   private static final int STEPS_A_MEMBER = 100;
 
   /** The objects that remember one triple of JSON.MSET, besides its value. */
@@ -116,7 +119,10 @@ final class JsonSetCommands {
     reply.ok();
   }
 
-  /** Finds where a value goes. The result stores it there, and tells whether it did. */
+  /**
+   * Finds where a value belongs, and returns an edit that stores it there. The edit returns whether
+   * it stored the value.
+   */
   private static BooleanSupplier plan(
       JsonCall call,
       JsonDocument document,
@@ -151,7 +157,10 @@ final class JsonSetCommands {
     };
   }
 
-  /** Only the last name of a static path can be new. */
+  /**
+   * Returns an edit that adds a member to an existing object. The path must be static, and only its
+   * last name may be new.
+   */
   private static BooleanSupplier planNewMember(
       JsonCall call, JsonDocument document, JsonPath path, JsonValue value) {
     Errors.require(path.isStatic(), "Err wrong static path");
@@ -220,7 +229,10 @@ final class JsonSetCommands {
     }
   }
 
-  /** What a patch makes of a value that is no object. */
+  /**
+   * The patch without its null members. This is the result of applying it to a value that is not an
+   * object.
+   */
   private static JsonValue withoutNulls(JsonValue patch, JsonMeter meter) {
     if (patch.kind() != JsonKind.OBJECT) {
       return patch;

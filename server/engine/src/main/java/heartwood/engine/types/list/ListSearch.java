@@ -24,7 +24,10 @@ record ListSearch(long rank, long count, long maxLength) {
   /** Limits the number of matches, which are held in memory until the reply's length is known. */
   private static final int MAX_MATCHES = 4 << 20;
 
-  /** The memory of a match. A write has the command budget in place of the limit above. */
+  /**
+   * The memory of a match. If the command is metered, its budget applies instead of {@link
+   * #MAX_MATCHES}.
+   */
   private static final int MATCH_BYTES = 24;
 
   /** LPOS key element [RANK rank] [COUNT num-matches] [MAXLEN len]. */

@@ -108,7 +108,7 @@ final class ScoreCombination {
     return combination;
   }
 
-  /** The argument after the keys. */
+  /** The position of the first argument after the keys. */
   static int endOfKeys(Arguments args, int countAt, String command) {
     long keys = Numbers.requireLong(args, countAt);
     if (keys < 1) {
@@ -162,7 +162,7 @@ final class ScoreCombination {
     };
   }
 
-  /** Refuses a result that surely is too large to be collected and stored. */
+  /** Throws if the result is certain to be too large to collect and store. */
   void requireRoomToStore() {
     long[] sizes = sources.stream().mapToLong(each -> each.source.size()).toArray();
     long least =

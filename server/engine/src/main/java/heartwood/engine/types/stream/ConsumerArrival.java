@@ -11,7 +11,9 @@ import java.util.stream.IntStream;
  * consumers that look idle, and lose their pending entries with them. Immutable.
  */
 record ConsumerArrival(StreamRequest request) implements BlockingRequest.Arrival {
-  /** A refresh needs a log entry, so faster polls share one. */
+  /**
+   * A consumer's seen time is refreshed at most this often, because each refresh needs a log entry.
+   */
   private static final long REFRESH_MILLIS = 1000;
 
   @Override

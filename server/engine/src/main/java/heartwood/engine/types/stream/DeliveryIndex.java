@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryIndex {
   static final int MAX_BYTES = 1 + 4 * Varint.MAX_BYTES;
 
-  /** How many older entries one command adds, and how many deleted ones it drops. */
+  /**
+   * The limit for the older pending entries that one command adds to the index, and for the deleted
+   * entries that it drops from it.
+   */
   static final int BATCH_ENTRIES = 2000;
 
   private static final byte FORMAT = 1 << 4;
@@ -50,7 +53,8 @@ final class DeliveryIndex {
   private long releasedCount;
 
   /**
-   * Invariant: the index has every pending entry below this id, unless it was deleted. Null: all.
+   * The id from which older pending entries may still be missing in the index, or null if none is.
+   * Invariant: every pending entry below it is indexed, unless its stream entry was deleted.
    */
   private @Nullable StreamId missingFrom = StreamId.ZERO;
 
@@ -100,7 +104,11 @@ final class DeliveryIndex {
     return releasedCount;
   }
 
-  /** Stores a pending entry in place of an earlier state of it, and indexes it. */
+  /**
+   * Stores a pending entry, and indexes it if the index is on.
+   *
+   * @param was the state of the entry that this replaces, or null
+   */
   void put(PendingEntry pending, @Nullable PendingEntry was) {
     if (!isOn()) {
       pendingRows.put(pending);
@@ -130,9 +138,9 @@ final class DeliveryIndex {
   }
 
   /**
-   * 1 if {@link #forEachIdle} would find an entry, and {@link BlockingRequest#UNKNOWN} if its batch
-   * may end before one. Otherwise 0, and the keyspace's clock learns when the next entry becomes
-   * idle. Only reads.
+   * Returns 1 if {@link #forEachIdle} would find an entry, and {@link BlockingRequest#UNKNOWN} if
+   * its batch may end before it finds one. Otherwise returns 0, and reports to the keyspace's clock
+   * when the next entry becomes idle. Only reads.
    */
   long idleSupply(long minIdleMillis, long nowMillis) {
     boolean[] isFound = {false};
@@ -176,7 +184,10 @@ final class DeliveryIndex {
     return unseen != null && mayContinue ? BlockingRequest.UNKNOWN : 0;
   }
 
-  /** Whether a scan ends after so many deleted entries. The next command continues after them. */
+  /**
+   * Whether a scan must stop after it has met this many deleted entries. The next command continues
+   * after them.
+   */
   private boolean endsScan(int deletedCount) {
     return deletedCount >= BATCH_ENTRIES && keyspace.has(Feature.BOUNDED_CLAIMS);
   }
@@ -223,7 +234,10 @@ final class DeliveryIndex {
     target.add(pending);
   }
 
-  /** Visits the next batch of older entries. Returns the id after it, or null at the end. */
+  /**
+   * Visits the pending entries that are not indexed yet, in the batch that begins at {@link
+   * #missingFrom}. Returns the first id of the next batch, or null if there is none.
+   */
   private @Nullable StreamId scanMissing(Consumer<PendingEntry> visitor) {
     @Nullable StreamId[] next = new StreamId[1];
     int[] rest = {BATCH_ENTRIES};

@@ -28,7 +28,10 @@ public final class FeedArguments {
     return new FeedRequest(after, null, request.count());
   }
 
-  /** The parts of a stream's id are unsigned. No change has a part above the signed range. */
+  /**
+   * Converts a stream id, whose parts are unsigned. A part above the signed range becomes {@link
+   * Long#MAX_VALUE}, which no change exceeds.
+   */
   private static ChangeId changeId(StreamId id) {
     return new ChangeId(
         id.millis() < 0 ? Long.MAX_VALUE : id.millis(),

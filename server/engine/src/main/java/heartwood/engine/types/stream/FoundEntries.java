@@ -18,7 +18,7 @@ final class FoundEntries {
    */
   private record Found(StreamId id, @Nullable StreamEntry entry, @Nullable Delivery delivery) {}
 
-  /** How long ago, and how often, an entry was delivered before. */
+  /** The time since an entry's previous delivery, and its delivery count before this command. */
   record Delivery(long idleMillis, long count) {
     static final Delivery NEVER = new Delivery(0, 0);
   }

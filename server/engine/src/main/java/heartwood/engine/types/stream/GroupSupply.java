@@ -6,7 +6,7 @@ import heartwood.engine.command.Errors;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.version.Feature;
 
-/** What the streams of a blocking XREADGROUP hold for it. Immutable. */
+/** Estimates how many entries each stream has for a blocking XREADGROUP. Immutable. */
 record GroupSupply(StreamRequest request) implements BlockingRequest.KeySupply {
   /** Throws if the group is gone. */
   @Override
@@ -26,7 +26,10 @@ record GroupSupply(StreamRequest request) implements BlockingRequest.KeySupply {
     return request.claims() ? group.idleSupply(request.minIdleMillis(), nowMillis) : 0;
   }
 
-  /** Handles one batch of one stream. That write makes the leader check the stream again. */
+  /**
+   * Advances the search for idle entries by one batch, in the first stream whose count is unknown.
+   * That write makes the leader check the stream again.
+   */
   @Override
   public void continueSearch(Arguments args, Keyspace keyspace) {
     for (int i = 0; i < request.keyCount(); i++) {

@@ -10,9 +10,9 @@ import java.nio.ByteBuffer;
 /**
  * The option IDMP or IDMPAUTO of XADD. Immutable.
  *
- * @param producerAt the argument that names the producer
- * @param isAutomatic whether the idempotent id follows from the entry; if not, it is the argument
- *     after the producer
+ * @param producerAt the position of the producer's name
+ * @param isAutomatic whether the idempotent id is computed from the entry; if not, it is the
+ *     argument after the producer
  */
 record Idempotency(int producerAt, boolean isAutomatic) {
 
@@ -34,7 +34,10 @@ record Idempotency(int producerAt, boolean isAutomatic) {
     return args.bytes(producerAt);
   }
 
-  /** An automatic id is the sum of the hashes of all fields, so their order does not matter. */
+  /**
+   * The idempotent id. An automatic one is the sum of a hash of each field and its value, so the
+   * order of the fields does not matter.
+   */
   byte[] id(Arguments args, int firstField) {
     if (!isAutomatic) {
       return args.bytes(producerAt + 1);

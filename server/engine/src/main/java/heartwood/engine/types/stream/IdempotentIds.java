@@ -57,7 +57,7 @@ public final class IdempotentIds {
     long seconds = DEFAULT_SECONDS;
     long maxPerProducer = DEFAULT_MAX_PER_PRODUCER;
 
-    /** Also the number of the next id. */
+    /** How many ids were ever added. This is also the number that the next id gets. */
     long addedCount;
 
     long duplicateCount;
@@ -65,7 +65,7 @@ public final class IdempotentIds {
     /** Ids with a lower number are expired, because the settings have changed. */
     long firstValid;
 
-    /** These two count what is stored, expired or not. */
+    /** This and {@link #idCount} include expired ids that are still stored. */
     long producerCount;
 
     long idCount;
@@ -142,7 +142,10 @@ public final class IdempotentIds {
     }
   }
 
-  /** Returns the entry that a producer has added under an id, and counts the duplicate; or null. */
+  /**
+   * If the producer has already used this idempotent id, counts a duplicate and returns the id of
+   * the earlier entry. Otherwise returns null.
+   */
   public @Nullable StreamId tryCountDuplicate(byte[] producer, byte[] id) {
     Known known = find(producerHash(producer), hash(id));
     if (known == null || isExpired(known)) {
@@ -153,7 +156,10 @@ public final class IdempotentIds {
     return known.entry;
   }
 
-  /** Remembers an id that is no duplicate. A producer that has too many loses its oldest one. */
+  /**
+   * Stores an id that is not a duplicate. If the producer is at its limit, its oldest id is
+   * deleted.
+   */
   public void add(byte[] producerName, byte[] idText, StreamId entry) {
     byte[] producer = producerHash(producerName);
     byte[] id = hash(idText);
@@ -272,7 +278,10 @@ public final class IdempotentIds {
     stream.save(summary);
   }
 
-  /** After a change of the settings a producer has another hash, so its old ids do not count. */
+  /**
+   * The hash that identifies a producer in row keys. It changes with the settings, so that older
+   * ids do not count toward the producer's limit.
+   */
   private byte[] producerHash(byte[] name) {
     return hash(
         ByteBuffer.allocate(HASH_BYTES + Long.BYTES)

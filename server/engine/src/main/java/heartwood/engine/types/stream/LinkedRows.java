@@ -25,7 +25,10 @@ final class LinkedRows implements ReadTxn {
   private final long objectId;
   private final StreamId lastUnlinked;
 
-  /** The numbers that groups have; null until a row needs them. */
+  /**
+   * The numbers that existing groups use in the keys of their rows; null until they are first
+   * needed.
+   */
   private @Nullable Set<Long> numbers;
 
   private LinkedRows(ReadTxn view, long objectId, StreamId lastUnlinked) {
@@ -53,7 +56,7 @@ final class LinkedRows implements ReadTxn {
     return new LinkedCursor(new Range(from, to), true);
   }
 
-  /** The unlinked range that has a row, or null. */
+  /** The unlinked range that contains a raw key, or null if that row is linked. */
   private @Nullable Range unlinkedAround(ByteBuffer rawKey) {
     byte kind = StreamLayout.kindOf(rawKey);
     if (kind == StreamLayout.ENTRY && !StreamLayout.idOf(rawKey).isAfter(lastUnlinked)) {

@@ -57,7 +57,7 @@ public record PendingEntry(
     return isReleased || minIdleMillis == 0 || nowMillis - deliveredMillis >= minIdleMillis;
   }
 
-  /** When the entry will have been idle for so long. */
+  /** The time at which the entry reaches this idle time, in milliseconds since 1970. */
   long idleAt(long minIdleMillis) {
     return deliveredMillis + Math.min(minIdleMillis, Long.MAX_VALUE - Math.max(0, deliveredMillis));
   }

@@ -30,7 +30,7 @@ final class PendingIndex {
     this.group = group;
   }
 
-  /** Whether the index has one of the consumer's pending entries. */
+  /** Whether a pending entry is in the index. The entry must belong to this consumer. */
   boolean contains(StreamConsumer owner, StreamId id) {
     return owner.indexedCount() > 0
         && (owner.isFullyIndexed() || keyspace.reads().get(rawKey(owner, id)) != null);

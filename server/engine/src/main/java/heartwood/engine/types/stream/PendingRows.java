@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingRows {
   static final int MAX_BYTES = 4 * Varint.MAX_BYTES;
 
-  /** The minimum number of deliveries between two moves. */
+  /** The minimum number of deliveries between two moves of the rows to a new number. */
   private static final int LEAST_DELIVERIES = 256;
 
   /** The minimum number of deliveries before the next move, per entry moved. */
@@ -118,7 +118,10 @@ final class PendingRows {
     return KeyLayout.numberedKey(stream.entry().objectId(), StreamLayout.PENDING, number);
   }
 
-  /** Lets later scans begin at the first entry that is still pending. */
+  /**
+   * Below cluster version 3, raises {@link #lowest} to the first entry that is still pending, so
+   * that later scans skip the tombstones before it.
+   */
   void skipAcknowledged() {
     if (keyspace.has(Feature.PENDING_INDEX)) {
       return;
@@ -141,8 +144,8 @@ final class PendingRows {
   }
 
   /**
-   * Counts entries that are about to become pending. First moves the existing entries if a move is
-   * due.
+   * Below cluster version 3, counts entries that are about to become pending. If a move is due,
+   * first moves the existing rows to a new number.
    */
   void willDeliver(int count) {
     if (keyspace.has(Feature.PENDING_INDEX)) {

@@ -145,7 +145,7 @@ final class StreamClaimCommands {
       group.active(consumer);
     }
 
-    /** An entry that was deleted from the stream is no longer pending. */
+    /** Removes the pending entry, if there is one, of an entry that was deleted from the stream. */
     void forget(@Nullable PendingEntry pending) {
       if (pending != null) {
         group.removePending(pending);
@@ -219,7 +219,10 @@ final class StreamClaimCommands {
     final List<PendingEntry> idle = new ArrayList<>();
     final List<PendingEntry> deleted = new ArrayList<>();
 
-    /** The first pending entry that it did not look at, or 0-0. */
+    /**
+     * The id of the first pending entry that the search did not examine, or 0-0 if it reached the
+     * end.
+     */
     StreamId next = StreamId.ZERO;
 
     Search(StreamGroup group, long minIdle, long now, long count, FoundBytes bytes) {

@@ -87,8 +87,10 @@ final class StreamCommands {
   }
 
   /**
+   * The id for a new entry. Throws unless it is above the stream's last id.
+   *
    * @param given the whole id, if the client has given it
-   * @param millis its time, if the client has given only that
+   * @param millis the id's time, if the client has given only that
    */
   private static StreamId newId(
       StreamValue stream, @Nullable StreamId given, @Nullable Long millis, Keyspace keyspace) {
@@ -257,7 +259,9 @@ final class StreamCommands {
   }
 
   /**
-   * @param earlier the value of an earlier such option, or 0
+   * Takes the value of an option of XCFGSET.
+   *
+   * @param earlier the value that the same option already has in this command, or 0
    */
   private static long takeLimit(OptionCursor words, long earlier, long max, String unit) {
     String name = "ERR " + words.keyword().toUpperCase(Locale.ROOT);

@@ -25,7 +25,10 @@ public final class StreamConsumer {
   /** The value of {@link #activeMillis()} for a consumer that has never received an entry. */
   public static final long NEVER = -1;
 
-  /** The number of a consumer that has never had an indexed entry. */
+  /**
+   * The value of {@link #number()} for a consumer that has never had an entry in the {@link
+   * PendingIndex}.
+   */
   static final long NO_NUMBER = 0;
 
   private static final byte FORMAT = 1 << 4;
@@ -37,7 +40,10 @@ public final class StreamConsumer {
   private long activeMillis = NEVER;
   private long number = NO_NUMBER;
 
-  /** Invariant: at most {@link #pendingCount}. */
+  /**
+   * How many of its pending entries are in the {@link PendingIndex}. Invariant: at most {@link
+   * #pendingCount}.
+   */
   private long indexedCount;
 
   private boolean isChanged;

@@ -13,18 +13,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a large trim divides a stream. Immutable.
  *
- * <p>In a dense section, the places of two entries say how many lie between them, so a few lookups
- * find the cut. In a section with gaps, the shorter side is counted. See {@link StreamGaps}.
+ * <p>Places number the entries in order: see {@link StreamHead}. In a section without gaps, the
+ * places of two entries say how many lie between them, so a few lookups find the cut. In a section
+ * with gaps, the shorter side is counted. See {@link StreamGaps}.
  *
- * @param count how many entries go
- * @param kept the first one that stays, or null. Only its id and place are valid
+ * @param count how many entries the trim removes
+ * @param kept the first entry that it keeps, or null. Only its id and place are valid
  */
 record StreamCut(long count, @Nullable StreamEntry kept) {
   /**
-   * Finds the cut, or null if so few entries go that they are better deleted.
+   * Finds the cut. Returns null if the trim removes so few entries that they are better deleted one
+   * by one.
    *
-   * @param limit how many entries may go
-   * @param isInBlocks whether only whole blocks may go
+   * @param limit the maximum number of entries to remove
+   * @param isInBlocks whether only whole blocks may be removed
    */
   static @Nullable StreamCut find(
       StreamValue stream, long maxSize, StreamId minId, long limit, boolean isInBlocks) {
@@ -48,7 +50,7 @@ record StreamCut(long count, @Nullable StreamEntry kept) {
     return cut != null && cut.count > few ? cut : null;
   }
 
-  /** The number of entries before one. If there are more than {@code max}, it may return that. */
+  /** The number of entries before the given entry. Counting may stop at {@code max}. */
   private static long countBefore(StreamValue stream, StreamEntry entry, long max) {
     Section section =
         stream.head().lastSection(stream.size(), each -> each.from() <= entry.place());
@@ -94,7 +96,10 @@ record StreamCut(long count, @Nullable StreamEntry kept) {
     return new StreamCut(rank, found[0]);
   }
 
-  /** The first entry from a place on, or null. A binary search over ids, of at most 128 lookups. */
+  /**
+   * The first entry at or after a place, or null. This is a binary search over ids, with at most
+   * 128 lookups.
+   */
   private static @Nullable StreamEntry search(StreamValue stream, long place) {
     BigInteger low = numberOf(stream.firstId());
     BigInteger high = numberOf(stream.lastId());

@@ -126,7 +126,10 @@ final class StreamDeleteCommands {
       references = policy == Policy.KEEPREF ? null : new StreamReferences(keyspace, stream);
     }
 
-    /** A command must not open a group twice: each instance would store its own counts. */
+    /**
+     * The group of this name, or null. It reuses the instance that {@link #references} has, because
+     * two instances of one group would overwrite each other's counts.
+     */
     @Nullable StreamGroup group(byte[] name) {
       return references == null ? stream.group(name) : references.group(name);
     }

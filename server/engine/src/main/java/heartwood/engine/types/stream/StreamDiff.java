@@ -36,7 +36,10 @@ final class StreamDiff {
     marks = values.sortedMarks();
   }
 
-  /** A mark ends before a name. So it stands for all groups, or for all consumers of a group. */
+  /**
+   * How many leading bytes of a row's element key are recorded as the mark of a write to it. Names
+   * are left out, so one mark stands for all groups, or for all consumers of a group.
+   */
   static int markedBytes(byte kind) {
     return switch (kind) {
       case StreamLayout.ENTRY -> 1 + ID_BYTES;
@@ -56,7 +59,10 @@ final class StreamDiff {
     return stream.exists() ? Change.text(stream.lastId()) : null;
   }
 
-  /** The footprint has no marks for unlinked entries, so all of those are compared. */
+  /**
+   * Compares the entries. Unlinking entries records no marks, so the unlinked range is compared in
+   * full.
+   */
   private boolean diffEntries() {
     StreamId unlinked = is.head().lastUnlinked;
     if (marks == null || !unlinked.isAfter(was.head().lastUnlinked)) {

@@ -65,7 +65,10 @@ final class StreamDump {
     }
   }
 
-  /** The format needs an owner for each pending entry, so released ones get the empty name. */
+  /**
+   * Writes a consumer with the empty name. It owns the released entries, because the format needs
+   * an owner for each pending entry.
+   */
   private static void writeUnnamed(StreamGroup group, long pendingCount, StreamWriter out) {
     out.consumer(new byte[0], 0, 0, pendingCount);
     group.forEachPending(

@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Where a long stream has places without an entry, so that a trim counts entries in one section at
- * most. It is part of a {@link StreamHead}, and confined like it.
+ * Counts the gaps of a long stream by section, so that a trim scans at most one section. A gap is a
+ * place (see {@link StreamHead}) without an entry. This is part of the head, and confined like it.
  *
- * <p>Section n has the places from {@code n * width} on. The gaps before {@link #firstSection} are
- * not recorded: they are all that the stream's size leaves over. So a trim needs no count of the
- * gaps that it passes, and recording can begin in a stream that has gaps already.
+ * <p>Section n begins at the place {@code n * width}. The gaps before {@link #firstSection} are not
+ * recorded, because their number follows from the stream's size. So a trim need not count the gaps
+ * that it removes, and recording can begin in a stream that has gaps already.
  *
  * <pre>
  *   varint    width │ varint   the first section │ varint   the number of counts │ varints   counts
@@ -21,15 +21,21 @@ final class StreamGaps {
 
   static final int MAX_BYTES = (3 + MAX_SECTIONS) * Varint.MAX_BYTES;
 
-  /** A multiple of the block size. It doubles when the sections do not suffice. */
+  /**
+   * The number of places in a section, a multiple of the block size. It doubles when {@link
+   * #MAX_SECTIONS} would be exceeded.
+   */
   private long width;
 
   private long firstSection;
 
-  /** The gaps in each section from the first on. Later sections have none. */
+  /** The number of gaps in each section from {@link #firstSection} on. Later sections have none. */
   private long[] counts = {};
 
-  /** Records the gaps in the sections after that of a place. They must have none yet. */
+  /**
+   * Begins to record with the section after the one that contains a place. There must be no gaps
+   * from that section on.
+   */
   StreamGaps(long width, long place) {
     this.width = width;
     firstSection = place / width + 1;
@@ -52,7 +58,7 @@ final class StreamGaps {
     }
   }
 
-  /** Records gaps in the block of a place. */
+  /** Adds to the count of the section that contains a place, if that section is recorded. */
   void add(long place, long count) {
     while (place / width - firstSection >= MAX_SECTIONS) {
       doubleWidth();
@@ -75,7 +81,7 @@ final class StreamGaps {
     firstSection = (firstSection + 1) / 2;
   }
 
-  /** Forgets the sections up to that of the stream's first entry. */
+  /** Drops the counts up to and including the section of the stream's first entry. */
   void forgetUpTo(long firstPlace) {
     long passed = firstPlace / width + 1 - firstSection;
     if (passed > 0) {
@@ -89,7 +95,7 @@ final class StreamGaps {
     return counts.length;
   }
 
-  /** The first place of a section, by its position among the counts. */
+  /** The first place of the section at this position of {@link #counts}. */
   long startOf(int position) {
     return (firstSection + position) * width;
   }

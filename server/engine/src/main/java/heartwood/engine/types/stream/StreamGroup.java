@@ -43,7 +43,9 @@ public final class StreamGroup {
     boolean visit(PendingEntry pending);
   }
 
-  /** The consumers of a group, and the pending entries that they have. */
+  /**
+   * The number of a group's consumers, and of their pending entries. Released entries do not count.
+   */
   record Totals(long consumerCount, long pendingCount) {}
 
   private static final byte FORMAT = 1 << 4;
@@ -51,7 +53,7 @@ public final class StreamGroup {
   private static final byte HAS_TOTALS = 2;
   private static final int PAGE_ROWS = 512;
 
-  /** A group stores its totals once a new consumer makes it larger than this. */
+  /** A group begins to store its {@link Totals} when it gets more consumers than this. */
   private static final int FEW_CONSUMERS = 16;
 
   /** The memory of a decoded group or consumer, besides its name. */
@@ -67,13 +69,16 @@ public final class StreamGroup {
   private StreamId lastDelivered = StreamId.ZERO;
   private long entriesRead = StreamValue.UNKNOWN;
 
-  /** Null if the group's row does not store them. */
+  /** Null if the group's row does not store the totals. Then they are counted on demand. */
   private @Nullable Totals totals;
 
   private boolean hasNewConsumer;
   private boolean isChanged;
 
-  /** The consumers that were looked up. */
+  /**
+   * The consumers that this command has read or added, by name. {@link #save} writes the changed
+   * ones.
+   */
   private final TreeMap<ByteBuffer, StreamConsumer> consumers = new TreeMap<>();
 
   StreamGroup(Keyspace keyspace, StreamValue stream, byte[] name, long number) {
@@ -126,7 +131,7 @@ public final class StreamGroup {
     return groups;
   }
 
-  /** Counts a group or a consumer that is kept in memory. */
+  /** Charges the memory of a decoded group or consumer to the command's budget. */
   private static void collect(Keyspace keyspace, Cursor row) {
     keyspace.meter().collect((long) OPEN_BYTES + row.key().remaining() + row.value().remaining());
   }
@@ -230,7 +235,10 @@ public final class StreamGroup {
     }
   }
 
-  /** It counts no steps, so that a script can join a group that was large before the upgrade. */
+  /**
+   * Counts the totals from the consumers' rows. The scan is not charged, so that a script can add a
+   * consumer to a group that was large before totals were stored.
+   */
   private Totals countRows() {
     long consumerCount = 0;
     long pendingCount = 0;
@@ -340,7 +348,6 @@ public final class StreamGroup {
 
   // Consumers.
 
-  /** A consumer, or null. */
   public @Nullable StreamConsumer consumer(byte[] consumerName) {
     StreamConsumer known = consumers.get(ByteBuffer.wrap(consumerName));
     if (known != null) {
@@ -378,13 +385,15 @@ public final class StreamGroup {
     return added;
   }
 
-  /** Notes that a consumer asks for entries. */
+  /** Sets a consumer's seen time to now, because it asks for entries. */
   public void seen(StreamConsumer consumer) {
     consumer.seen(now());
     pendingRows.skipAcknowledged();
   }
 
-  /** Writes at once that a consumer was seen. The stream gets no new version. */
+  /**
+   * Updates a consumer's seen time and writes its row at once, without a new version of the stream.
+   */
   void refresh(StreamConsumer consumer) {
     consumer.seen(now());
     byte[] rawKey = consumerKey(consumer.name());
@@ -396,7 +405,10 @@ public final class StreamGroup {
     return consumersWith(0);
   }
 
-  /** The consumers whose rows count at least this many pending entries. It is charged for all. */
+  /**
+   * The consumers with at least this many pending entries, as their stored rows say. The command is
+   * charged for the rows of all consumers.
+   */
   List<StreamConsumer> consumersWith(long leastPending) {
     List<StreamConsumer> found = new ArrayList<>();
     try (Cursor cursor = scanConsumers()) {
@@ -457,7 +469,8 @@ public final class StreamGroup {
   }
 
   /**
-   * @param max ends the walk after this many entries. Scripts pay for the rows that it reads
+   * @param max ends the walk after this many entries. The rows that the walk reads count against a
+   *     script's budget, so this bound affects replay
    */
   private void forEachPendingOf(
       StreamConsumer consumer, StreamId from, long max, PendingVisitor visitor) {
@@ -569,12 +582,11 @@ public final class StreamGroup {
     deliveries.forEachIdle(minIdleMillis, now(), visitor);
   }
 
-  /** Notes that a consumer gets entries. */
+  /** Sets a consumer's active time to now, because it receives entries. */
   public void active(StreamConsumer consumer) {
     consumer.active(now());
   }
 
-  /** Removes an entry from the pending entries. */
   public void removePending(PendingEntry pending) {
     if (!pending.isReleased()) {
       takeFrom(ownerOf(pending), pending.id());
@@ -584,7 +596,10 @@ public final class StreamGroup {
     onPartChanged();
   }
 
-  /** A merge finds the writes of a group in the history of the group's own row. */
+  /**
+   * Makes {@link #save} rewrite the group's row after a change of a consumer or a pending entry. A
+   * merging REWIND finds the group's writes in the history of that row.
+   */
   private void onPartChanged() {
     isChanged |= keyspace.has(Feature.MERGING_REWIND);
   }

@@ -111,11 +111,11 @@ final class StreamGroupCommands {
       throw new CommandException("BUSYGROUP Consumer Group name already exists");
     }
     stream.addGroup(args.bytes(3), id, options.entriesRead);
-    tell(keyspace, stream, "xgroup-create");
+    emitEvent(keyspace, stream, "xgroup-create");
     reply.ok();
   }
 
-  private static void tell(Keyspace keyspace, StreamValue stream, String event) {
+  private static void emitEvent(Keyspace keyspace, StreamValue stream, String event) {
     keyspace.events().ofKey(NotificationClass.STREAM, event, stream.entry());
   }
 
@@ -127,7 +127,7 @@ final class StreamGroupCommands {
     StreamId id = args.is(4, "$") ? stream.lastId() : StreamIds.requireAny(args, 4);
     group.setPosition(id, options.entriesRead);
     group.save();
-    tell(keyspace, stream, "xgroup-setid");
+    emitEvent(keyspace, stream, "xgroup-setid");
     reply.ok();
   }
 
@@ -137,7 +137,7 @@ final class StreamGroupCommands {
     StreamGroup group = stream.onlyGroup(args.bytes(3));
     if (group != null) {
       group.remove();
-      tell(keyspace, stream, "xgroup-destroy");
+      emitEvent(keyspace, stream, "xgroup-destroy");
     }
     reply.integer(group == null ? 0 : 1);
   }
@@ -165,7 +165,7 @@ final class StreamGroupCommands {
 
   static StreamConsumer addConsumer(StreamGroup group, byte[] name, Keyspace keyspace) {
     StreamConsumer added = group.addConsumer(name);
-    tell(keyspace, group.stream(), "xgroup-createconsumer");
+    emitEvent(keyspace, group.stream(), "xgroup-createconsumer");
     return added;
   }
 
@@ -177,7 +177,7 @@ final class StreamGroupCommands {
     long pendingCount = 0;
     if (consumer != null) {
       pendingCount = group.removeConsumer(consumer);
-      tell(keyspace, stream, "xgroup-delconsumer");
+      emitEvent(keyspace, stream, "xgroup-delconsumer");
     }
     reply.integer(pendingCount);
   }
@@ -206,7 +206,7 @@ final class StreamGroupCommands {
   /**
    * The range of XPENDING.
    *
-   * @param consumer the argument that names a consumer, or 0
+   * @param consumer the position of the consumer's name, or 0
    */
   private record Range(StreamId from, StreamId to, long count, long minIdleMillis, int consumer) {
     static Range parse(Arguments args) {

@@ -75,13 +75,15 @@ final class StreamHead {
   /** See {@link SharedLimit#STREAM_BLOCK_SIZE}. It may change only while the stream is empty. */
   int blockSize = (int) SharedLimit.STREAM_BLOCK_SIZE.defaultValue();
 
-  /** Whether the object may have rows that {@link LinkedRows} must hide. */
+  /**
+   * Whether unlinked rows may still be stored for this stream, which {@link LinkedRows} must hide.
+   */
   boolean hasUnlinkedRows;
 
   /** The entries up to this id were unlinked; or 0-0. Invariant: not above {@link #last}. */
   StreamId lastUnlinked = StreamId.ZERO;
 
-  /** Null if the stream is dense or short, and below cluster version 7. */
+  /** The recorded gaps. Null if the stream has no gaps or is short, and below cluster version 7. */
   private @Nullable StreamGaps gaps;
 
   /** Null until the stream's first XADD IDMP or XCFGSET. */
@@ -217,7 +219,11 @@ final class StreamHead {
     }
   }
 
-  /** Forgets the gaps that a stream of the given size has left behind. Call it after a change. */
+  /**
+   * Drops the recorded gaps that lie before the first entry. Call it after a change.
+   *
+   * @param size the number of entries after the change
+   */
   void forgetOldGaps(long size) {
     if (size == 0 || isDense(size)) {
       gaps = null;
@@ -226,7 +232,11 @@ final class StreamHead {
     }
   }
 
-  /** The last section that passes a test, or else the first, in a stream of the given size. */
+  /**
+   * The last section that passes a test, or the first section if none does.
+   *
+   * @param size the number of entries in the stream
+   */
   Section lastSection(long size, Predicate<Section> test) {
     long to = nextPlace;
     long before = size;

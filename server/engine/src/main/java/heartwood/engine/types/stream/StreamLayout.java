@@ -59,7 +59,7 @@ final class StreamLayout {
     return raw.get(raw.position() + KeyLayout.ELEMENT_HEAD - 1);
   }
 
-  /** Whether the keys of a kind go on with one of a group's numbers. */
+  /** Whether the keys of this kind of row have a group's number after the kind byte. */
   static boolean hasGroupNumber(byte kind) {
     return kind == CONSUMER || kind == PENDING || kind == PENDING_INDEX || kind == DELIVERY_INDEX;
   }

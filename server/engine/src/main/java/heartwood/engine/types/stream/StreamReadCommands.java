@@ -35,7 +35,7 @@ final class StreamReadCommands {
         StreamReadCommands::begin);
   }
 
-  /** 1 if a stream has entries for an XREAD. */
+  /** Returns 1 if a stream has an entry after the id that a blocking XREAD names, otherwise 0. */
   private static long supply(
       StreamRequest request, Arguments args, int index, Keyspace keyspace, boolean isFirst) {
     KeyEntry entry = keyspace.find(args.bytes(request.key(index)));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the thread of its keyspace, valid within one command.
  */
 final class StreamReferences {
-  /** What deleting an entry does about the groups. */
+  /** How the deletion of an entry treats the groups that have it pending or have not read it. */
   public enum Policy {
     /** Deletes it, and leaves it pending. */
     KEEPREF,
@@ -28,7 +28,7 @@ final class StreamReferences {
   private final StreamValue stream;
   private final List<StreamGroup> groups;
 
-  /** The lowest id that a group has delivered last. */
+  /** The lowest of the groups' last delivered ids, so all groups have read the entries up to it. */
   private final StreamId readByAll;
 
   public StreamReferences(Keyspace keyspace, StreamValue stream) {
@@ -69,11 +69,13 @@ final class StreamReferences {
   }
 
   /**
-   * Like {@link StreamValue#trim}, for DELREF and ACKED. With ACKED, entries that are needed stay,
-   * and later ones go in their place. As in Redis, trimming ends with the first block that may not
-   * go as a whole, even if more than {@code maxSize} entries remain.
+   * Like {@link StreamValue#trim}, for DELREF and ACKED. With ACKED, entries that a group still
+   * needs are kept, and later entries are removed instead. As in Redis, trimming ends with the
+   * first block that cannot be removed as a whole, even if more than {@code maxSize} entries
+   * remain.
    *
-   * @param limit 0, or stops before a block that could take the number removed above this
+   * @param limit trimming stops before a block that could raise the number of removed entries above
+   *     this; 0 for no limit
    */
   public long trim(long maxSize, StreamId minId, long limit, Policy policy) {
     Plan plan = new Plan(maxSize, minId, limit, policy == Policy.ACKED);
@@ -136,7 +138,10 @@ final class StreamReferences {
     }
   }
 
-  /** Entries that were deleted earlier stay pending, as in Redis. */
+  /**
+   * Removes a group's pending entries up to an id. Those whose stream entry was deleted earlier
+   * stay pending, as in Redis.
+   */
   private void removePendingUpTo(StreamId last, StreamGroup group) {
     List<PendingEntry> page = new ArrayList<>();
     StreamId from = stream.firstId();

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * The arguments of XREAD and XREADGROUP. Immutable.
  *
  * @param count the maximum number of entries per stream
- * @param timeout the argument with the milliseconds to wait, or 0
- * @param group the argument that names the group, before the consumer; 0 for XREAD
- * @param minIdleMillis the argument of CLAIM, or {@link #NO_CLAIM}
+ * @param timeout the position of the value of BLOCK, or 0
+ * @param group the position of the group's name, which the consumer's name follows; 0 for XREAD
+ * @param minIdleMillis the value of CLAIM, or {@link #NO_CLAIM}
  * @param needsAck false with NOACK
- * @param firstKey the first of the keys, which the ids follow
+ * @param firstKey the position of the first key. The ids follow the keys
  */
 record StreamRequest(
     long count,

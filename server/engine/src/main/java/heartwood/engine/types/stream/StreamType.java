@@ -48,7 +48,10 @@ public enum StreamType implements DataType, GroupedType {
     StreamParts.register(table);
   }
 
-  /** Streams with the same entries differ if their heads have other ids. */
+  /**
+   * Compares the heads first, because streams with the same entries can differ there, as in their
+   * last ids.
+   */
   @Override
   public ValueComparison.Result compare(ValueComparison values) {
     if (!values.is().payload().equals(values.was().payload())) {
@@ -59,7 +62,10 @@ public enum StreamType implements DataType, GroupedType {
         : values.compareRows();
   }
 
-  /** A waiting read refreshes its consumer without a write, so that time does not count. */
+  /**
+   * Compares two rows, but ignores a consumer's seen time. A blocked read updates that time without
+   * a new version of the stream.
+   */
   private static boolean isSameRow(Cursor left, Cursor right) {
     return StreamLayout.kindOf(left.key()) == StreamLayout.CONSUMER
         ? Arrays.equals(withoutSeenTime(left), withoutSeenTime(right))
@@ -128,7 +134,7 @@ public enum StreamType implements DataType, GroupedType {
   @Override
   public void finishDraft(Keyspace keyspace, KeyEntry draft, KeyEntry before, KeyEntry now) {
     StreamValue.open(keyspace, draft)
-        .succeed(StreamValue.open(keyspace, before), StreamValue.open(keyspace, now));
+        .prepareToReplace(StreamValue.open(keyspace, before), StreamValue.open(keyspace, now));
   }
 
   @Override

@@ -23,7 +23,9 @@ final class StreamUnits {
   private static final String ENTRY = "entry";
   private static final String GROUP = "group";
 
-  /** Pending entries are copied in pages, because a write ends a cursor. */
+  /**
+   * Pending entries are copied in pages of this size, because a write invalidates an open cursor.
+   */
   private static final int PAGE_ROWS = 512;
 
   private StreamUnits() {}

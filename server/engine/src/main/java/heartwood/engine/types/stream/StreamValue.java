@@ -37,7 +37,10 @@ public final class StreamValue implements Value {
   /** Means that the number of entries is unknown. */
   public static final long UNKNOWN = -1;
 
-  /** The greatest block, also for the setting 0. Redis' limit of 4 KB has about this effect. */
+  /**
+   * The maximum number of entries in a block, which also applies if stream-node-max-entries is 0.
+   * Redis' limit of 4 KB has about this effect.
+   */
   private static final int MAX_BLOCK_SIZE = 512;
 
   /** About the memory that Redis needs for a pending entry. */
@@ -90,7 +93,10 @@ public final class StreamValue implements Value {
   }
 
   /**
-   * Adds up an amount for each released entry and each consumer, without keeping them in memory.
+   * Sums over all groups, without keeping them in memory.
+   *
+   * @param ofReleased the amount for each released entry
+   * @param ofConsumer the amount for a consumer
    */
   long sumOverGroups(long ofReleased, ToLongFunction<StreamConsumer> ofConsumer) {
     long sum = 0;
@@ -281,7 +287,7 @@ public final class StreamValue implements Value {
     save(size() + 1);
   }
 
-  /** Gives an entry other parts. Returns false if there is no such entry. */
+  /** Replaces an entry's fields and values. Returns false if there is no such entry. */
   boolean replace(StreamId id, List<ByteBuffer> parts) {
     StreamEntry found = find(id);
     if (found != null) {
@@ -291,10 +297,12 @@ public final class StreamValue implements Value {
   }
 
   /**
-   * Prepares a merged stream to replace the present one. It will hand out no id that this one or
-   * the old one has used, and it keeps the present idempotent ids.
+   * Prepares this merged stream to replace the current one. It will generate no id that any of the
+   * three streams has used, and it keeps the current idempotent ids.
+   *
+   * @param old the stream at the moment that the undo goes back to
    */
-  void succeed(StreamValue old, StreamValue present) {
+  void prepareToReplace(StreamValue old, StreamValue present) {
     if (!exists() && !present.exists()) {
       return;
     }
@@ -399,7 +407,12 @@ public final class StreamValue implements Value {
     return true;
   }
 
-  /** Unlinks the rows from a key up to the last one that has a prefix. */
+  /**
+   * Unlinks the rows from the raw key {@code from} through the last row that begins with {@code
+   * lastPrefix}.
+   *
+   * @param size the number of entries that remain
+   */
   private void unlink(byte[] from, byte[] lastPrefix, long size) {
     head.hasUnlinkedRows = true;
     save(size);
@@ -451,7 +464,10 @@ public final class StreamValue implements Value {
     keyspace.writer().save(entry); // Queues the old rows for the sweep right away.
   }
 
-  /** Copies the groups, and the entries from one on, if any. The caller saves the key. */
+  /**
+   * Copies the groups to a new object id, together with the entries from {@code first} on unless
+   * that is null. The caller saves the key.
+   */
   private void copyToNewObject(@Nullable StreamEntry first) {
     long oldObject = entry.objectId();
     // The rows of groups follow those of entries.
@@ -559,7 +575,11 @@ public final class StreamValue implements Value {
     return head.firstBlockCount();
   }
 
-  /** An XTRIM that removes nothing cannot cache the count, and job queues send one for each job. */
+  /**
+   * Counts the entries of the first block, without a scan if the stream has no gaps. That matters
+   * because an XTRIM that removes nothing cannot cache the count, and job queues send one for each
+   * job.
+   */
   private long findFirstBlockCount() {
     long places = head.placesInFirstBlock();
     if (head.isDense(size()) && places < size()) {
@@ -602,7 +622,10 @@ public final class StreamValue implements Value {
     }
   }
 
-  /** Removes entries, given in the order of their ids. Unlike XDEL's, they leave no deleted id. */
+  /**
+   * Removes entries, given in the order of their ids. Unlike XDEL, this does not raise {@link
+   * #highestDeletedId}.
+   */
   void removeTrimmed(List<StreamEntry> entries) {
     if (!entries.isEmpty()) {
       delete(entries);
@@ -681,12 +704,14 @@ public final class StreamValue implements Value {
 
   // Consumer groups.
 
-  /** A group, or null. */
   public @Nullable StreamGroup group(byte[] name) {
     return entry.exists() ? StreamGroup.find(keyspace, this, name) : null;
   }
 
-  /** Like {@link #group}, for a command that adds no entry and gives no other group work. */
+  /**
+   * Like {@link #group}, and limits this command's wake-ups to the blocked clients of that group.
+   * The command must neither add an entry nor change another group.
+   */
   @Nullable StreamGroup onlyGroup(byte[] name) {
     entry.wakeOnly(name);
     return group(name);
@@ -725,7 +750,7 @@ public final class StreamValue implements Value {
     keyspace.writer().requireRoom();
   }
 
-  /** Unlinks the rows of a group that is gone. */
+  /** Unlinks the rows with this prefix, which belong to a deleted group. */
   void unlinkRows(byte[] prefix) {
     try (Cursor rows = keyspace.reads().scan(prefix, KeyLayout.after(prefix))) {
       if (!rows.next()) {

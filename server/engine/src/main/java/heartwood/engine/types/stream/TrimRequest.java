@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param isTrimming whether there is a threshold
  * @param maxLength the maximum number of entries to keep
  * @param minId the lowest id to keep
- * @param limit how many entries to remove at most; 0: no limit; negative: the usual one
- * @param end the argument after the options
+ * @param limit the maximum number of entries to remove; 0 for no limit, negative for the default
+ * @param end the position of the first argument after the options
  */
 record TrimRequest(
     boolean isTrimming,

@@ -15,10 +15,10 @@ final class XnackCommand {
 
   /** What a release does to the delivery count. */
   private enum Mode {
-    /** The last delivery does not count. */
+    /** Lowers the count by one, as if the last delivery had not happened. */
     SILENT,
     FAIL,
-    /** Marks an entry that no consumer can process. */
+    /** Sets the count to its maximum, which marks an entry that no consumer can process. */
     FATAL;
 
     long apply(long deliveryCount) {

@@ -21,7 +21,9 @@ final class IncrexOptions {
   private boolean persists;
   private boolean onlyIfNoExpiry;
 
-  /** The positions of arguments; 0 if the option is not given. */
+  /**
+   * The position of the value of LBOUND, or 0 without that option. The next two fields are alike.
+   */
   private int lowerBound;
 
   private int upperBound;

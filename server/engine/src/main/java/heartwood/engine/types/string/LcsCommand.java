@@ -98,7 +98,10 @@ final class LcsCommand {
     return StringValue.open(keyspace, entry).copy();
   }
 
-  /** The length for each pair of prefixes, row by row. Column 0 and row 0 are zero. */
+  /**
+   * The length of the longest common subsequence for each pair of prefixes, row by row. Column 0
+   * and row 0 are zero.
+   */
   private static int[] table(byte[] a, byte[] b) {
     int width = b.length + 1;
     int[] table = new int[(a.length + 1) * width];

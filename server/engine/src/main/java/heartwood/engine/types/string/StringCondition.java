@@ -12,7 +12,7 @@ enum StringCondition {
   IFDEQ,
   IFDNE;
 
-  /** A missing key is equal to nothing. */
+  /** Whether a string meets the condition. A missing key counts as different from any operand. */
   boolean isMet(StringValue string, Arguments args, int operand) {
     boolean isEqual =
         string.exists()

@@ -22,10 +22,10 @@ final class StringOptions {
   private boolean persist;
   private @Nullable StringCondition condition;
 
-  /** The argument that the condition compares with. */
+  /** The position of the value that the condition compares with. */
   private int operand;
 
-  /** The argument with the expiry, or 0 if there is none. */
+  /** The position of the value of EX, PX, EXAT or PXAT, or 0 if there is none. */
   private int expireArgument;
 
   private String expireUnit = "";

@@ -198,7 +198,10 @@ public final class HistoryCommand {
     throw Errors.syntax();
   }
 
-  /** Collects the events of the reply: either the first or the last ones of the walk. */
+  /**
+   * Collects the events of the reply from a walk that visits the newest first. With REV it keeps
+   * the last COUNT events of the walk, otherwise the first.
+   */
   private static final class Gathered {
     private final Deque<HistoryEvent> events = new ArrayDeque<>();
     private final Options options;

@@ -28,8 +28,8 @@ final class Moments {
   }
 
   /**
-   * Finds the revision of a moment. If the moment is later than the stamp but not later than now,
-   * the command waits for the next entry.
+   * Finds the revision of a moment. If the moment is later than the command's timestamp but not in
+   * the future, the command waits for the next entry.
    */
   Timeline.Point find(Moment moment) {
     boolean isAgo = moment instanceof Moment.Ago;
@@ -42,7 +42,10 @@ final class Moments {
     return timeline.find(moment, nowMillis);
   }
 
-  /** A script can store the error, so entries of earlier versions must get their old one. */
+  /**
+   * Parses a moment. Before {@link Feature#MOMENT_HINTS} the error has no hint. A script can store
+   * an error's text, so older entries must replay with the older text.
+   */
   Moment parse(String text) {
     return keyspace.has(Feature.MOMENT_HINTS) ? Moment.parse(text) : Moment.parseWithoutHints(text);
   }
@@ -68,7 +71,7 @@ final class Moments {
     return find(new Moment.Time(time.millis() - 1)).revision() + 1;
   }
 
-  /** Whether a moment has left the history. */
+  /** Whether a moment is older than the oldest revision that history still keeps. */
   boolean isBeforeHorizon(Moment moment) {
     long horizon = keyspace.past().horizon();
     if (moment instanceof Moment.Ago ago) {

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 
 /** The options FIELD and PATH, which may be repeated. Confined to one command. */
 final class PartOptions {
-  /** Each slice and each page of an undo stores them. */
+  /**
+   * The limit for all values of FIELD and PATH together. Each slice and each page of an undo stores
+   * them again.
+   */
   private static final int MAX_BYTES = 64 << 10;
 
   private final Keyspace keyspace;
@@ -30,7 +33,7 @@ final class PartOptions {
     this.keyspace = keyspace;
   }
 
-  /** Reads the option at an argument, with the word after it. */
+  /** Reads the option at a position. Its value is the next argument. */
   void take(Arguments args, int argument) {
     bytes += args.length(argument + 1);
     if (bytes > MAX_BYTES) {

@@ -24,13 +24,16 @@ public final class PinCommands {
 
   private static final long MAX_SECONDS = 100 * 366L * 86_400;
 
-  /** The most pins of a user that is no administrator. */
+  /** The maximum number of pins of a user who is not an administrator. */
   private static final int MAX_PINS_PER_USER = 32;
 
-  /** Only administrators may make the last pins. */
+  /** How many of the {@link Pins#MAX_PINS} pins only administrators may create. */
   private static final int RESERVED_PINS = 16;
 
-  /** A user that may run this can already erase the moment of any pin. */
+  /**
+   * A user who may run this command counts as an administrator, because it can erase the moment of
+   * any pin.
+   */
   private static final Arguments SET = Arguments.of("timeline", "set", "history-retention", "0");
 
   private PinCommands() {}
@@ -76,7 +79,7 @@ public final class PinCommands {
     reply(pin, reply);
   }
 
-  /** Before pins had owners, every user could do what an administrator can. */
+  /** Whether the caller may manage all pins. Before {@link Feature#PIN_OWNERS}, every user may. */
   private static boolean isAdmin(Keyspace keyspace) {
     return !keyspace.has(Feature.PIN_OWNERS) || keyspace.rights().allows(SET);
   }

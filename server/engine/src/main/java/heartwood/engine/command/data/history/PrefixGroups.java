@@ -19,13 +19,18 @@ final class PrefixGroups {
   private static final int MAX_DEPTH = 8;
   private static final String SEPARATORS = ":/.|#_- ";
 
-  /** A branch is small if it has less than one part in so many of both the bytes and the keys. */
+  /** A branch is small if it has at most 1/PARTS of all bytes and at most 1/PARTS of all keys. */
   private static final int PARTS = 500;
 
-  /** Where names go on with so many different bytes, an id begins. */
+  /**
+   * An id begins at a position where the names of a branch have at least this many different bytes.
+   */
   private static final int ID_BRANCHES = 8;
 
-  /** So long a number is an id too. With a fixed width, its first digits have few values. */
+  /**
+   * A number of at least this many digits counts as an id too. {@link #ID_BRANCHES} would miss ids
+   * of a fixed width, because their first digits have few values.
+   */
   private static final int ID_DIGITS = 3;
 
   private final List<Usage> keys = new ArrayList<>();
@@ -41,7 +46,10 @@ final class PrefixGroups {
     total.add(key);
   }
 
-  /** The groups in the order of their prefixes, and then those of UUIDs. Call it once. */
+  /**
+   * Returns the groups in the order of their prefixes, followed by the groups of keys that are
+   * named by a UUID. Call it once.
+   */
   List<Usage> finish() {
     if (!keys.isEmpty()) {
       keys.sort((one, other) -> Arrays.compareUnsigned(one.name, other.name));
@@ -68,6 +76,8 @@ final class PrefixGroups {
   }
 
   /**
+   * Adds the keys of a branch, sorted by name, to new groups or to the group above.
+   *
    * @param from how many bytes these names share with their siblings
    * @param isInId whether the next byte may be part of an id
    */

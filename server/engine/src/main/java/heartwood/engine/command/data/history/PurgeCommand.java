@@ -163,7 +163,10 @@ public final class PurgeCommand {
     reply.bulk(Timeline.iso(keyspace.stampOf(first)));
   }
 
-  /** TIMELINE PURGE * ORPHANS [id ...]: the ids are from RAFT ERASE, and may be of any key. */
+  /**
+   * TIMELINE PURGE * ORPHANS [id ...]: purges the orphans that RAFT ERASE has listed. They may
+   * belong to any key, so the caller needs the right to read and write all keys.
+   */
   private static void purgeOrphans(Arguments args, Keyspace keyspace, ReplySink reply) {
     if (!args.text(2).equals("*") || args.count() - 4 > Orphan.MAX_PAGE) {
       throw Errors.syntax();

@@ -62,7 +62,10 @@ public final class RevisionCommands {
     }
   }
 
-  /** Equal states are not enough: a key may have been created and deleted. */
+  /**
+   * Whether a key has not been written since a moment. Comparing its two states is not enough,
+   * because it may have been created and deleted in between.
+   */
   private static boolean isUnchangedSince(KeyWatch is, Keyspace then, byte[] key) {
     try {
       return new KeyWatch(then, key).state() == is.state()

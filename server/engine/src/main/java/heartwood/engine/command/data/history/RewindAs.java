@@ -58,13 +58,19 @@ final class RewindAs {
     return job;
   }
 
-  /** A version has no time of its own, so its TTLs count from its write. */
+  /**
+   * The keyspace of a version ~n, with the time at which that version was written. Such a version
+   * names no time, so its TTLs are counted from its write.
+   */
   private static Keyspace whenWritten(Keyspace keyspace, byte[] key, Keyspace version) {
     long written = Math.max(version.find(key).version(), keyspace.past().horizon());
     return keyspace.at(version.context().revision(), keyspace.stampOf(written));
   }
 
-  /** Each slice checks this again, because a client may create the key meanwhile. */
+  /**
+   * Throws BUSYKEY if the new key exists. Each slice checks this, because a client may create the
+   * key between two slices.
+   */
   static void requireAbsent(Keyspace keyspace, byte[] newKey) {
     if (keyspace.find(newKey).exists()) {
       throw new CommandException(Errors.BUSY_KEY);

@@ -53,18 +53,25 @@ public final class RewindCommand {
   /** A page ends once it has this many rows to copy. */
   private static final long MAX_PAGE_ROWS = 10_000;
 
-  /** A page also ends once its keys, without their elements, take this part of the budget. */
+  /**
+   * A page also ends once its keys, without their elements, take 1/PAGES_IN_BUDGET of the command
+   * budget.
+   */
   private static final int PAGES_IN_BUDGET = 4;
 
   /** The most rows that one revision writes for several named keys. */
   private static final long MAX_ROWS_OF_KEYS = 100_000;
 
   /**
-   * The undo of a damage may write another small value than the old one, and stores its progress.
+   * The extra bytes that a page reserves for each key if the command has {@link UndoOptions}. Such
+   * an undo may write a small value that differs from the old one, and it stores its progress.
    */
   private static final int UNDO_BYTES = 8 << 10;
 
-  /** The switch reads each key of such a page at several moments, which costs this many rows. */
+  /**
+   * The extra rows that a page counts for each key if the command has {@link UndoOptions}. The
+   * revision that finishes such a page reads each key at several moments.
+   */
   private static final int UNDO_ROWS = 10;
 
   private static final int MAX_VERSIONS_BACK = 1000;
@@ -195,7 +202,7 @@ public final class RewindCommand {
     UndoScope scope = null;
     if (!options.isEmpty()) {
       if (args.text(time).startsWith("~")) {
-        throw options.lack("a time after TO, not ~n");
+        throw options.needsError("a time after TO, not ~n");
       }
       CommandContext then = moments.get(0).context();
       scope = options.scope(then.revision(), then.stampMillis(), until, false);
@@ -247,7 +254,10 @@ public final class RewindCommand {
     return versionsBack;
   }
 
-  /** The moment before one of a key's last events. The stamp 0 hides no expired values. */
+  /**
+   * The keyspace just before a key's n-th last event, for TO ~n. Its timestamp is 0, so expired
+   * values are visible.
+   */
   private static Keyspace versionBack(Keyspace keyspace, byte[] key, long versionsBack) {
     List<HistoryEvent> events = new ArrayList<>();
     KeyHistory history = new KeyHistory(keyspace, key);
@@ -351,10 +361,13 @@ public final class RewindCommand {
     private boolean hasAllKeys;
     private long pageRows;
 
-    /** A page lists one cache key, which stands for all. Millions would only slow the undo. */
+    /**
+     * Whether {@link #missing} has a cache key already. A page reports only one, because listing
+     * millions would slow the undo.
+     */
     private boolean hasCacheKey;
 
-    /** What the revision that switches the page's keys writes, without their elements. */
+    /** The bytes that the revision which finishes this page writes, without the keys' elements. */
     private long pageBytes;
 
     PageRequest(Arguments args, int time, Keyspace keyspace, CommandTable table, boolean isSliced) {
@@ -363,7 +376,7 @@ public final class RewindCommand {
       this.options = new RewindOptions(args, time, isSliced, keyspace, table);
     }
 
-    /** Whether a key exists now, or did at the moment to go back to. */
+    /** Whether a key exists now, or existed at the moment after TO. */
     boolean hasKey(byte[] key) {
       Timeline.Point point = moments.find(options.moment);
       try {
@@ -459,7 +472,10 @@ public final class RewindCommand {
           restoresIndexes ? point.revision() : RewindJob.NONE);
     }
 
-    /** With KEY, a cursor is the number of listed keys that earlier pages have taken. */
+    /**
+     * Plans a page of the keys that KEY lists. The cursor is the number of listed keys that earlier
+     * pages have covered.
+     */
     private Plan planListedKeys(
         Keyspace then, @Nullable UndoScope scope, long until, long confirmedRevision) {
       List<byte[]> listed = options.undo.keys();
@@ -484,7 +500,8 @@ public final class RewindCommand {
     }
 
     /**
-     * Like any other page, one of listed keys leaves out those that the interval has not written.
+     * Whether the interval has written a listed key, or the key's history is too short to tell. As
+     * on any other page, the remaining keys are left out.
      */
     private boolean mayBeWritten(byte[] key, Keyspace then, long until) {
       long to = then.context().revision();
@@ -513,7 +530,7 @@ public final class RewindCommand {
           indexRevision);
     }
 
-    /** The last flush or swap of the database among the writes that are undone, or 0. */
+    /** The revision of the last flush or swap of the database that this command undoes, or 0. */
     private long lastUndoneFlush(long to, long until, @Nullable UndoScope scope) {
       RevisionAuthors authors = new RevisionAuthors(keyspace);
       return options.isOnlyRewound
@@ -527,7 +544,7 @@ public final class RewindCommand {
               .orElse(0);
     }
 
-    /** Returns whether the page has room for more. */
+    /** Adds a key to the page, unless it is a cache key. Returns whether the page can take more. */
     private boolean add(byte[] key, Keyspace then) {
       if (isCacheKey(key)) { // Its value from before the setting may be stale.
         return !options.listsMissing
@@ -543,7 +560,10 @@ public final class RewindCommand {
       return hasRoom();
     }
 
-    /** A name that is not whole may match the pattern. */
+    /**
+     * Reports a key without history, if the options select it. A truncated name counts as matching
+     * the pattern. Returns whether the page can take more.
+     */
     private boolean addMissing(MissingKeys.Key key, long revision) {
       boolean isOfCache = key.reason() == FloorReason.CACHE;
       if (!(isOfCache && hasCacheKey)
@@ -568,7 +588,10 @@ public final class RewindCommand {
       return pageRows < MAX_PAGE_ROWS && pageBytes < maxBytes;
     }
 
-    /** REWIND is never part of a transaction, so the first change speaks for its revision. */
+    /**
+     * Whether a REWIND wrote a revision. Checking the first change is enough, because REWIND is
+     * never part of a transaction.
+     */
     private boolean isRewind(long revision) {
       return revision > keyspace.past().horizon()
           && SlicedRewind.isRewind(KeyHistory.firstOperationOf(keyspace, revision));

@@ -27,14 +27,17 @@ import org.jspecify.annotations.Nullable;
 final class RewindHolds {
   private static final byte[] ALL_KEYS = {'*'};
 
-  /** The name of a hold, and its moment. */
+  /** The name of a hold, and the revision that it keeps readable. */
   private record Held(String name, long revision) {}
 
   private final Keyspace keyspace;
   private final Pins pins;
   private final long job;
 
-  /** Null for a dry run, before cluster version 11, and after the hold was given up. */
+  /**
+   * This job's hold. Null for a dry run, before cluster version 11, and in a slice whose hold has
+   * been removed.
+   */
   private final @Nullable Held held;
 
   private RewindHolds(Keyspace keyspace, long job, @Nullable Held held) {
@@ -68,8 +71,8 @@ final class RewindHolds {
   }
 
   /**
-   * Holds the moment of a page that the quota refuses, so that even a first page can be repeated.
-   * It renews nothing, or a client that retries would keep the cluster full for ever.
+   * Creates a hold for a page that the quota refuses, so that even a first page can be retried. An
+   * existing hold is not renewed, or a client that retries would keep the cluster full forever.
    */
   static void onRefused(Arguments page, Keyspace keyspace) {
     Held held = ofPages(page, keyspace);
@@ -87,7 +90,10 @@ final class RewindHolds {
     return new Held(UndoHold.nameOf(revision, database, pattern, options), revision);
   }
 
-  /** The same command gets the same name, so its repetition removes the hold. */
+  /**
+   * The hold of a REWIND of named keys. Its name has a hash of the arguments, so a successful retry
+   * of the command removes the hold of a failed attempt.
+   */
   private static Held ofKeys(Arguments rewind, long revision, Keyspace keyspace) {
     long hash = 0;
     for (int i = 1; i < rewind.count(); i++) {
@@ -98,14 +104,17 @@ final class RewindHolds {
     return new Held(UndoHold.nameOf(revision, database, words, List.of()), revision);
   }
 
-  /** More slices follow. */
+  /** Creates or renews the hold after a slice that is not the last. */
   void onUnfinished() {
     if (held != null) {
       put(held);
     }
   }
 
-  /** The job has failed for a reason that a repetition meets again. Other pages may still work. */
+  /**
+   * Removes the hold of a failed REWIND of named keys, because a retry would fail too. A paged
+   * REWIND keeps its hold, because its other pages may still succeed.
+   */
   void onAbandoned(RewindJob.Mode mode) {
     if (held != null && mode.cursor() == RewindJob.NONE) {
       remove(held);
@@ -126,8 +135,8 @@ final class RewindHolds {
   }
 
   /**
-   * The undo of a FLUSHALL goes from database to database, and the quota must not take its history
-   * between two of them. So the hold passes to the next one that still lacks most of its keys.
+   * Creates a hold for the next flushed database that still lacks more than half of its keys. A
+   * FLUSHALL is undone one database at a time, and the quota must not drop its history in between.
    */
   private void maybeHoldNextFlushedDatabase(Held ended, @Nullable UndoScope scope) {
     int selected = keyspace.databases().selected();
@@ -142,7 +151,10 @@ final class RewindHolds {
     }
   }
 
-  /** A hold would outlive an undo that does not select the flush, or if it emptied only a cache. */
+  /**
+   * Whether the undo covers a flush or swap that removed keys with history from a database.
+   * Otherwise no undo of that database follows, and nothing would remove its hold.
+   */
   private boolean undoesLossOfLastingKeys(int database, long revision, @Nullable UndoScope scope) {
     long until = scope == null ? keyspace.lastRevision() : scope.untilRevision();
     List<Namespaces.Span> spans = Namespaces.spans(keyspace.past(), database, revision, until);
@@ -162,7 +174,10 @@ final class RewindHolds {
     return count;
   }
 
-  /** If there are too many holds, that of the newest moment goes: the older ones cover it. */
+  /**
+   * Creates or renews a hold. If there are too many, the hold of the newest moment is dropped,
+   * because the older holds keep its history too.
+   */
   private void put(Held hold) {
     Pins.Pin pin =
         new Pins.Pin(
@@ -188,7 +203,9 @@ final class RewindHolds {
     }
   }
 
-  /** A user may have given this name to a pin, which an undo must neither move nor remove. */
+  /**
+   * Whether a user's pin has the name of this hold. An undo must neither move nor remove that pin.
+   */
   private boolean isUsersPin(Held hold) {
     Pins.Pin pin = pins.find(hold.name);
     return pin != null && !pin.isHold();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of REWIND MATCH and REWIND DB. Confined to one command. */
 final class RewindOptions {
-  /** Sums of sizes up to this cannot overflow. */
+  /** The limit for the value of SPACE. It keeps the sum with a page's size from overflowing. */
   private static final long MAX_SPACE_BYTES = 1L << 60;
 
   final TimelineCommands.PageOptions page = new TimelineCommands.PageOptions();
@@ -28,7 +28,9 @@ final class RewindOptions {
   boolean listsCauses;
   boolean isOnlyRewound;
 
-  /** The number after SPACE, or {@link RewindJob#NONE}. */
+  /**
+   * The value of SPACE: the bytes that the earlier pages add. {@link RewindJob#NONE} without SPACE.
+   */
   long earlierBytes = RewindJob.NONE;
 
   /**

@@ -113,7 +113,10 @@ final class RewindSlices {
     }
   }
 
-  /** Repeats the checks of the command. With history turned off, the horizon passes any pin. */
+  /**
+   * Repeats the checks of REWIND before a slice. Even the job's pinned moment may be gone, because
+   * pins do not keep history that is turned off.
+   */
   private static void requireStillAllowed(RewindJob job, Keyspace keyspace) {
     new Moments(keyspace).find(new Moment.Revision(job.oldestRevision()));
     if (job.isCopy()) {

@@ -25,16 +25,23 @@ import org.jspecify.annotations.Nullable;
  * to the thread of its keyspace, valid within one revision.
  */
 final class RewindSpace {
-  /** A larger value is extrapolated from so many rows. */
+  /** The size of a value with more rows than this is extrapolated from its first rows. */
   private static final int SAMPLE_ROWS = 256;
 
-  /** What a key takes beside its name and payload: its row's head, and its entry in history. */
+  /**
+   * The bytes that a key takes besides its name and payload: its row header and its history record.
+   */
   private static final int KEY_BYTES = 32;
 
-  /** Rows that share a page leave about a third of it empty. */
+  /**
+   * The bytes of LMDB pages for each byte of small rows, which leave about a third of a page empty.
+   */
   private static final double PAGE_EXPANSION = 1.5;
 
-  /** The advised limit has this much space for each byte, so that it also leaves history alone. */
+  /**
+   * The warning advises a max-data-bytes of this multiple of the size after the undo. The margin
+   * keeps the quota from dropping history.
+   */
   private static final double ADVISED_EXPANSION = 1.3;
 
   private static final long MB = 1 << 20;
@@ -44,7 +51,7 @@ final class RewindSpace {
   private final SpaceUse use;
 
   /**
-   * @param revision the oldest one that the undo reads
+   * @param revision the oldest revision that the undo reads
    */
   RewindSpace(Keyspace keyspace, long revision, SpaceUse use) {
     this.keyspace = keyspace;
@@ -52,7 +59,9 @@ final class RewindSpace {
     this.use = use;
   }
 
-  /** Replies with the bytes of the pages so far, and with a warning or nil. */
+  /**
+   * Replies with the bytes that this page and the earlier pages add, and with a warning or null.
+   */
   void reply(long earlierBytes, List<RewindJob.KeyResult> results, ReplySink reply) {
     Keyspace then = keyspace.at(revision, 0);
     long bytes = earlierBytes;
@@ -132,7 +141,10 @@ final class RewindSpace {
         + "mb";
   }
 
-  /** About how much history is older than the moment, and can give way to the undo. */
+  /**
+   * Estimates the bytes of history from before the undo's moment, which can be dropped to free
+   * space.
+   */
   private long olderHistoryBytes(long neededBytes) {
     boolean isPinned =
         Pins.all(keyspace.reads(), keyspace.context().stampMillis()).stream()

@@ -26,14 +26,19 @@ import org.jspecify.annotations.Nullable;
  * have is refused, because it would silently select nothing. Confined to one command.
  */
 final class SelectorLists {
-  /** An error quotes this much of a value. No valid one is longer. */
+  /**
+   * Values are truncated to this length, which bounds an error that quotes one. No valid value is
+   * longer.
+   */
   private static final int MAX_VALUE_CHARS = 64;
 
-  /** History shows the commands inside these. */
+  /**
+   * Commands that run other commands. History records the inner commands, so COMMAND refuses these.
+   */
   private static final Set<String> CARRIERS =
       Set.of("eval", "evalsha", "fcall", "exec", "multi", "once");
 
-  /** Whenever these remove a key, that is {@link Removal#DELETED}. */
+  /** The commands whose removal of a key always counts as {@link Removal#DELETED}. */
   private static final Set<String> DELETIONS = Set.of("del", "unlink", "flushdb", "flushall");
 
   private final Keyspace keyspace;
@@ -47,14 +52,14 @@ final class SelectorLists {
     this.table = table;
   }
 
-  /** Whether COMMAND takes this command. */
+  /** Whether the option COMMAND accepts this command as its value. */
   static boolean isSelectable(CommandSpec command) {
     return command.isWrite()
         && !CARRIERS.contains(command.name())
         && !SlicedRewind.isRewind(command.id());
   }
 
-  /** Reads the option at an argument, with the word after it. */
+  /** Reads the option at a position. Its value is the next argument. */
   void take(Arguments args, int argument) {
     String whole = args.text(argument + 1);
     String value = whole.substring(0, Math.min(whole.length(), MAX_VALUE_CHARS));
@@ -94,7 +99,10 @@ final class SelectorLists {
     return connection;
   }
 
-  /** A container such as XGROUP stands for its subcommands that write. */
+  /**
+   * The write commands that a name selects. A container such as XGROUP selects all its subcommands
+   * that write.
+   */
   private List<CommandSpec> commands(String name) {
     CommandSpec named = table.named(name);
     if (CARRIERS.contains(name)) {
@@ -113,7 +121,10 @@ final class SelectorLists {
     return writes;
   }
 
-  /** All nodes must give the same answer, also those of a later release. */
+  /**
+   * Whether a command exists in the current cluster version. A node of a later release has more
+   * commands in its table, but must give the same reply.
+   */
   private boolean isKnown(CommandSpec command) {
     return command.facts().clusterVersion() <= keyspace.clusterVersion();
   }
@@ -136,7 +147,10 @@ final class SelectorLists {
         isOnlyDeleted ? removal() : Removal.NONE);
   }
 
-  /** A queue's last pop removes its key too. Such a write counts only if COMMAND asks for it. */
+  /**
+   * The kind of removal that ONLYDELETED selects. The pop of a last element removes its key too,
+   * but counts only if COMMAND names a command that is not in {@link #DELETIONS}.
+   */
   private Removal removal() {
     return commands.stream()
             .allMatch(each -> DELETIONS.contains(requireNonNull(table.byId(each)).name()))

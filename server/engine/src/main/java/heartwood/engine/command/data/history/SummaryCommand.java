@@ -154,7 +154,10 @@ final class SummaryCommand {
     }
   }
 
-  /** A preview takes its moments as REWIND does. A diff makes the most of an early one. */
+  /**
+   * Resolves the two moments of a first page. With PREVIEW, a start before the history is an error,
+   * as in REWIND. Otherwise the start moves to the oldest readable revision.
+   */
   private Interval findInterval() {
     Moments moments = new Moments(keyspace);
     Moment first = moments.parse(args.text(2));
@@ -185,7 +188,10 @@ final class SummaryCommand {
     return true;
   }
 
-  /** The cursor has the moments, so they may be relative. */
+  /**
+   * Reads the interval of a later page from its cursor. That is why the command may name relative
+   * times.
+   */
   private Interval resumeInterval(CursorReader in) {
     Interval interval = new Interval(pointIn(in), pointIn(in), in.choice(Start.class));
     CursorReader.require(interval.from.revision() <= interval.until.revision());

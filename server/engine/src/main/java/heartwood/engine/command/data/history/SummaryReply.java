@@ -26,7 +26,11 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
   private static final List<String> EXPIRY_COMMANDS =
       List.of("expire", "pexpire", "expireat", "pexpireat", "persist");
 
-  /** Only the last page has rows. */
+  /**
+   * Writes the field "rows", which is empty on all pages but the last.
+   *
+   * @param getsUndo whether a row is shown with the options that undo it
+   */
   void rows(Summary summary, boolean isLast, Predicate<SummaryRow> getsUndo) {
     List<SummaryRow> rows = isLast ? summary.rows() : List.of();
     reply.bulk("rows");

@@ -120,7 +120,10 @@ public final class TimelineCommands {
           && excluded.stream().noneMatch(each -> each.matches(key, keyspace.budget()));
     }
 
-    /** False only if it surely matches no key of another pattern. */
+    /**
+     * Whether MATCH and EXCLUDE may select a key that matches another pattern. In doubt, returns
+     * true.
+     */
     boolean mayMatchSomeOf(GlobPattern other) {
       byte[] prefix = other.literalPrefix();
       return pattern.mayMatchWith(prefix)

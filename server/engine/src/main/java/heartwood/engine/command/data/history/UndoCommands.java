@@ -48,7 +48,7 @@ final class UndoCommands {
   private static final int MAX_CONFLICTS = 1000;
   private static final int RESULT_WORDS = 5;
 
-  /** A verdict names so many fields. */
+  /** The maximum number of damaged fields in the reply to VERDICT. */
   private static final int NAMED_FIELDS = 4;
 
   private static final Arguments SELECT = Arguments.of("SELECT", "1");
@@ -66,7 +66,10 @@ final class UndoCommands {
   }
 
   private record Interval(Timeline.Point to, Timeline.Point until) {
-    /** Reads two moments. A later page needs fixed ones. */
+    /**
+     * Reads two consecutive arguments as moments. If the cursor is not 0, they must not be
+     * relative.
+     */
     static Interval at(Arguments args, int argument, Keyspace keyspace, long cursor) {
       Moments moments = new Moments(keyspace);
       Moment first = moments.parse(args.text(argument));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * {@link PartOptions}, which describe an {@link UndoScope}. Confined to one command.
  */
 final class UndoOptions {
-  /** A job stores the user and the pattern in each slice. */
+  /** The limit for the values of BY and CLIENT, which a job stores again in each slice. */
   private static final int MAX_TEXT_BYTES = 1024;
 
   final UndoRules rules;
@@ -46,7 +46,7 @@ final class UndoOptions {
   }
 
   /**
-   * Whether an argument is one of these options in the entry's cluster version, and takes a word.
+   * Whether an argument is one of these options that has a value, in the entry's cluster version.
    */
   boolean isOption(Arguments args, int argument) {
     return SlicedRewind.isDamageOption(args, argument)
@@ -134,7 +134,7 @@ final class UndoOptions {
     return List.copyOf(keys);
   }
 
-  /** Whether KEY names a key, or was not given. */
+  /** Whether a key is among the values of KEY. Without KEY, true for every key. */
   boolean hasKey(byte[] key) {
     return keys.isEmpty() || keys.contains(key);
   }
@@ -148,7 +148,7 @@ final class UndoOptions {
   }
 
   /** The error for a command that lacks what these options need. */
-  CommandException lack(String needed) {
+  CommandException needsError(String needed) {
     if (hasOptionsOfVersion12()) {
       return new CommandException("ERR FIELD, PATH, KEY, ONLYDELETED and REQUEUE need " + needed);
     }
@@ -157,10 +157,14 @@ final class UndoOptions {
         "ERR " + (lists.isEmpty() ? options : "ADDRESS, CONNECTION and COMMAND need ") + needed);
   }
 
-  /** The writes after a moment and up to a revision, which is {@link RewindJob#NONE} if missing. */
+  /**
+   * The scope of an undo with these options, for the writes after {@code toRevision} and up to
+   * {@code untilRevision}. Throws if the options conflict, or if {@code untilRevision} is {@link
+   * RewindJob#NONE}.
+   */
   UndoScope scope(long toRevision, long toStampMillis, long untilRevision, boolean isOnlyRewound) {
     if (untilRevision == RewindJob.NONE) {
-      throw lack("UNTIL: the end of the bad writes");
+      throw needsError("UNTIL: the end of the bad writes");
     } else if (isOnlyRewound && !lists.isEmpty()) {
       throw new CommandException("ERR ONLYREWOUND does not go with ADDRESS, CONNECTION or COMMAND");
     }

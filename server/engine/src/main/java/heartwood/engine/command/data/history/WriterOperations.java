@@ -14,7 +14,9 @@ final class WriterOperations implements WriteLog.Operations {
   private final Names removing = new Names(".*(del|unlink|expire|pop|rem|trim|getex|forget).*");
   private final Names incrementing = new Names("(incr|decr)(by)?|[hz]incrby|json.numincrby");
 
-  /** Tests the name of each command once. */
+  /**
+   * The commands whose names match a regular expression. It caches the result for each command id.
+   */
   private final class Names {
     private final Pattern pattern;
     private final BitSet tested = new BitSet();

@@ -38,17 +38,23 @@ import java.util.stream.Stream;
 
 /** TIMELINE WRITERS: who wrote what in an interval, as a few rows with their undo. */
 final class WritersCommand {
-  /** With two lines for each, and the steady rows, the tool's list fits one screen. */
+  /**
+   * The default of COUNT. At two lines a row, these rows and those of steady writers fit on one
+   * screen of the command-line tool.
+   */
   private static final int DEFAULT_COUNT = 8;
 
-  /** With its baseline, this takes about half of the default long-read-max-ms. */
+  /**
+   * The default of LIMIT. Reading this many changes, and the baseline before them, takes about half
+   * of the default long-read-max-ms.
+   */
   private static final long DEFAULT_LIMIT = 12_000_000;
 
   private final Keyspace keyspace;
   private final CommandTable table;
   private final ReplySink reply;
 
-  /** Whether the reply has the further fields of WITHOPTIONS. */
+  /** Whether the reply has the extra fields of WITHOPTIONS, which DELETIONS implies. */
   private boolean hasOptions;
 
   private WritersCommand(Keyspace keyspace, CommandTable table, ReplySink reply) {
@@ -240,7 +246,10 @@ final class WritersCommand {
         new Parts(selector.fields().stream().map(GlobPattern::new).toList(), List.of()));
   }
 
-  /** A revision that a restore has skipped is no moment. */
+  /**
+   * The revision itself, or the last one before it if a restore has skipped its number. A client
+   * cannot use a skipped number as a moment.
+   */
   private long outsideGaps(long revision) {
     RevisionGaps.Gap gap = keyspace.gaps().around(revision);
     return gap == null ? revision : gap.before();
