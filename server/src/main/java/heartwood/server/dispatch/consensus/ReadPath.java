@@ -28,26 +28,37 @@ public final class ReadPath {
   private final BatchCompletion completion;
   private final BooleanSupplier isOnForFollowers;
   private final LeaderWait leaderWait;
-  private final ArrayDeque<Asked> parked = new ArrayDeque<>();
+
+  /** The reads that have failed, and those that came after them. Each tick retries them. */
+  private final ArrayDeque<PendingRead> parked = new ArrayDeque<>();
 
   /** A batch with more reads than this is left to the apply thread. */
   private static final int MAX_QUICK_READS = 64;
 
   private static final long LATE_LOG_TIME_NANOS = 3_000_000;
 
-  /** Work for the apply thread, once this node has applied everything that was committed. */
-  private interface Work {
-    void run(Reads.Mode mode);
+  /** Work that waits for a read index. It is offered to Raft again after each failure. */
+  private abstract class PendingRead implements ReadRequest {
+    private final @Nullable NodeId peer;
+    private final long term;
+    private final long sinceNanos = leaderWait.nowNanos();
 
-    /** No leader said in time what is committed. */
-    void fail();
+    /** This node's role when it last asked for the read index. */
+    Reads.Mode mode = Reads.Mode.LEADER;
 
-    boolean isQuick();
+    PendingRead(@Nullable NodeId peer, long term) {
+      this.peer = peer;
+      this.term = term;
+    }
 
-    int count();
+    /** No leader has given a read index in time. Runs on the apply thread. */
+    abstract void giveUp();
+
+    @Override
+    public final void failed() {
+      park(this);
+    }
   }
-
-  private record Asked(Work work, @Nullable NodeId peer, long term, long sinceNanos) {}
 
   /**
    * @param isOnForFollowers whether followers may answer reads themselves
@@ -85,17 +96,15 @@ public final class ReadPath {
    * @param term the term in which it did so, or 0
    */
   public void read(CommandBatch batch, @Nullable NodeId peer, long term) {
-    take(
-        peer,
-        term,
-        new Work() {
+    askOrPark(
+        new PendingRead(peer, term) {
           @Override
-          public void run(Reads.Mode mode) {
+          public void ready() {
             completion.read(batch, mode);
           }
 
           @Override
-          public void fail() {
+          void giveUp() {
             completion.readsNotExecuted(batch);
           }
 
@@ -116,17 +125,15 @@ public final class ReadPath {
    * one of the two actions.
    */
   public void catchUp(Runnable onDone, Runnable onFailed) {
-    take(
-        null,
-        0,
-        new Work() {
+    askOrPark(
+        new PendingRead(null, 0) {
           @Override
-          public void run(Reads.Mode mode) {
+          public void ready() {
             onDone.run();
           }
 
           @Override
-          public void fail() {
+          void giveUp() {
             onFailed.run();
           }
 
@@ -134,20 +141,14 @@ public final class ReadPath {
           public boolean isQuick() {
             return true;
           }
-
-          @Override
-          public int count() {
-            return 1;
-          }
         });
   }
 
-  private void take(@Nullable NodeId peer, long term, Work work) {
-    Asked asked = new Asked(work, peer, term, leaderWait.nowNanos());
-    if (!parked.isEmpty()) {
-      parked.addLast(asked);
+  private void askOrPark(PendingRead read) {
+    if (parked.isEmpty()) {
+      askForReadIndex(read);
     } else {
-      ask(asked);
+      parked.addLast(read);
     }
   }
 
@@ -156,13 +157,13 @@ public final class ReadPath {
     if (!needsTicks()) {
       return;
     }
-    List<Asked> again = List.copyOf(parked);
+    List<PendingRead> again = List.copyOf(parked);
     parked.clear();
-    for (Asked asked : again) {
+    for (PendingRead read : again) {
       if (parked.isEmpty()) {
-        ask(asked);
+        askForReadIndex(read);
       } else {
-        park(asked);
+        park(read);
       }
     }
   }
@@ -171,39 +172,17 @@ public final class ReadPath {
     return !parked.isEmpty();
   }
 
-  private void ask(Asked asked) {
-    Reads.Mode mode = mode();
-    ReadRequest request =
-        new ReadRequest() {
-          @Override
-          public void ready() {
-            asked.work().run(mode);
-          }
-
-          @Override
-          public void failed() {
-            park(asked);
-          }
-
-          @Override
-          public boolean isQuick() {
-            return asked.work().isQuick();
-          }
-
-          @Override
-          public int count() {
-            return asked.work().count();
-          }
-        };
-    NodeId peer = asked.peer();
+  private void askForReadIndex(PendingRead read) {
+    read.mode = currentMode();
+    NodeId peer = read.peer;
     if (peer == null) {
-      node.readIndex(request);
+      node.readIndex(read);
     } else {
-      node.readIndex(request, peer, asked.term());
+      node.readIndex(read, peer, read.term);
     }
   }
 
-  private Reads.Mode mode() {
+  private Reads.Mode currentMode() {
     if (!node.isLeader()) {
       return Reads.Mode.FOLLOWER;
     }
@@ -213,11 +192,11 @@ public final class ReadPath {
     return isAlone ? Reads.Mode.ALONE : Reads.Mode.LEADER;
   }
 
-  private void park(Asked asked) {
-    if (leaderWait.isOver(asked.sinceNanos())) {
-      apply.execute(asked.work()::fail);
+  private void park(PendingRead read) {
+    if (leaderWait.isOver(read.sinceNanos)) {
+      apply.execute(read::giveUp);
     } else {
-      parked.addLast(asked);
+      parked.addLast(read);
     }
   }
 }
