@@ -104,8 +104,9 @@ public final class AccessCheck {
   }
 
   /**
-   * Without users, the default user needs no password. Such a login may ask about the node, but
-   * must not control it, or see other clients and their messages.
+   * Whether a command must wait for the users although the client counts as logged in. A node that
+   * has no users yet lets the default user in without a password. Such a client may ask about the
+   * node, but must not control it, or see other clients and their messages.
    */
   private boolean isOpenOnlyForLackOfUsers(CommandSpec spec) {
     return (spec.has(CommandFlag.ADMIN)
@@ -129,8 +130,8 @@ public final class AccessCheck {
   }
 
   /**
-   * Reads and writes are checked when they run, against the users of that revision. This node's
-   * present users may be older.
+   * Checks the rights of a forwarded command. Reads and writes are checked later, when they run,
+   * against the users of that revision, because this node's current users may be older.
    */
   private @Nullable Outcome refuseForwarded(
       DispatchedClient client, CommandSpec spec, Request request) {

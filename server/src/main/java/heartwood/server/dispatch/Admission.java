@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Admission {
   private static final String SENTINEL_FAILOVER = "sentinel|failover";
 
-  /** The request whose right SENTINEL FAILOVER needs. */
+  /** A user may run SENTINEL FAILOVER if it may run this request. */
   private static final Arguments FAILOVER = Arguments.of("failover");
 
   /** A client with this number of unanswered commands is not read from until some are answered. */
@@ -130,7 +130,10 @@ public final class Admission {
     return mistyped == null ? null : localReplies.rejectAndAbort(client, spec, mistyped);
   }
 
-  /** Every user may find the master. Moving it, or listing other clients, needs the right. */
+  /**
+   * Whether ACL rules apply to a command on the Sentinel port. Every user may ask for the master's
+   * address, but a failover and commands such as CLIENT LIST need permission.
+   */
   private static boolean needsRightsAtSentinel(CommandSpec spec) {
     return spec.name().equals(SENTINEL_FAILOVER)
         || (spec.has(CommandFlag.ADMIN)
@@ -149,7 +152,7 @@ public final class Admission {
     return pauses.hold(client, spec, request);
   }
 
-  /** The node that has forwarded a command has checked which port it came from. */
+  /** Like the next method. The node that has forwarded a command has checked its port. */
   static @Nullable String refusal(DispatchedClient client, CommandSpec spec, int argumentCount) {
     return refusal(
         spec, argumentCount, client.state(), client.isProxied() && !client.isForwarded());

@@ -65,7 +65,10 @@ final class BatchAccumulator {
     };
   }
 
-  /** Makes the read that was added last wait for a round, even if a peer has forwarded it. */
+  /**
+   * Makes the client's latest read wait for a heartbeat round. Otherwise a read that a peer has
+   * forwarded may count that peer as a confirmation of the leader.
+   */
   void requireRound(DispatchedClient client) {
     PeerReads forwarded = peerReads.get(client.forwardedBy());
     if (forwarded != null) {
@@ -115,13 +118,17 @@ final class BatchAccumulator {
         });
   }
 
-  /** The reads that one peer forwards. They often need no round, so they have their own order. */
+  /**
+   * The reads that one peer forwards. The peer's request confirms the leader, so they often need no
+   * heartbeat round. They have their own batch and reply order, so that they do not wait for other
+   * reads.
+   */
   private final class PeerReads {
     private final NodeId peer;
     private final ReadReplyOrder order = new ReadReplyOrder();
     private @Nullable CommandBatch batch;
 
-    /** The term in which the peer has sent all reads of the batch, or 0. */
+    /** The term in which the peer sent all these reads; 0 if they need a heartbeat round. */
     private long term;
 
     PeerReads(NodeId peer) {

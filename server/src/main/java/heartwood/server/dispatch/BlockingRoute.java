@@ -40,7 +40,7 @@ record BlockingRoute(
     Outcome refused;
     if (present.isSelf()) {
       refused = spec.isWrite() ? space.refuse(client, spec, request) : null;
-    } else if (spec.isRead() && client.isReadOnly()) { // Such a client expects no redirect.
+    } else if (spec.isRead() && client.isReadOnly()) { // After READONLY, any node takes reads.
       refused = remote.refuseUnforwardable(client, spec, request, present);
     } else {
       refused = remote.redirect(client, spec, request, present);

@@ -73,7 +73,7 @@ public final class CommandEngine {
 
   private static final int SWEEP_TICKS = 10;
 
-  /** The time between two looks for a sweep while nothing is written, and nothing expires. */
+  /** The time between two checks for a due sweep while nothing is written, and nothing expires. */
   private static final int IDLE_SWEEP_TICKS = 100;
 
   /** The most tracked keys that one tick evicts. */
@@ -117,22 +117,22 @@ public final class CommandEngine {
   private long tickNanos;
   private long tickIndex = -1;
 
-  /** The applied index at the last look for a sweep, if none was due or near; otherwise -1. */
+  /** The applied index at the last check for a sweep; -1 if a sweep was due then, or nearly. */
   private volatile long sweptIndex = -1;
 
-  /** Whether the node slept before its last tick. */
+  /** Whether the node was idle and skipped ticks before its last one. */
   private volatile boolean hasSlept;
 
   // Confined to the apply thread.
   private final IdleRounds stateSamples = new IdleRounds(5);
-  private final IdleRounds sweepLooks = new IdleRounds(5);
+  private final IdleRounds sweepChecks = new IdleRounds(5);
 
   private boolean wasLeaderKnown;
 
   /** The apply thread has been asked whether a sweep is due, and has not answered yet. */
   private volatile boolean asksForSweep;
 
-  /** The applied index at the last {@link #measureSpace}. Confined to the apply thread. */
+  /** The {@link #progress} at the last {@link #measureSpace}. Confined to the apply thread. */
   private long measuredProgress;
 
   /**
@@ -228,7 +228,10 @@ public final class CommandEngine {
     destinations = new Destinations(node, local, freeSpace, leaderWait, writes, blocked);
   }
 
-  /** The first clients of a cluster should not wait for a tick. Apply thread. */
+  /**
+   * Runs the upgrade to the oldest supported cluster version at once, so that a new cluster's first
+   * clients need not wait for a tick. Apply thread.
+   */
   private void maybeHastenUpgrade() {
     if (!state.applied().isAtFloor() && leadership.present().isSelf()) {
       threads.raftLoop().execute(upgrade::tick);
@@ -319,7 +322,7 @@ public final class CommandEngine {
     }
   }
 
-  /** How many ticks after the last one may be skipped. Each part of {@link #tick} has its say. */
+  /** How many of the next ticks may be skipped, because {@link #tick} has no work. */
   public int idleTicks() {
     if (tickIndex != node.core().lastIndex()
         || destinations.reads.needsTicks()
@@ -339,13 +342,14 @@ public final class CommandEngine {
     return (int) Math.min(next.idleTicks(), idleNanos / (TICK_MILLIS * 1_000_000L));
   }
 
-  /** Makes the raft loop take a turn, after which it reviews its sleep. Any thread. */
+  /** Wakes the raft loop, so that it computes again how long it may sleep. Any thread. */
   public void wakeRaftLoop() {
     threads.raftLoop().execute(() -> {});
   }
 
   /**
-   * Takes a peer's {@link SpaceLimiter#cacheReport}. A learner's disk evicts nothing. Raft loop.
+   * Records how large a cache a peer's disk can hold ({@link SpaceLimiter#cacheReport}). Only a
+   * voter's limit causes evictions. Raft loop.
    */
   public void onCacheReport(NodeId from, long limitBytes) {
     boolean isVoter = node.core().configuration().isVoter(from);
@@ -356,11 +360,14 @@ public final class CommandEngine {
     return freeSpace;
   }
 
-  /** On the apply thread, so it runs after the last sweep. */
+  /**
+   * Decides whether the leader proposes a sweep, and of which kind. It runs on the apply thread, so
+   * it sees the effects of the previous sweep.
+   */
   private void maybeSweep(List<NodeId> otherVoters) {
     boolean isTight = freeSpace.isTight().getAsBoolean();
     boolean expiresSoon = state.sweeper().expiresWithin(2L * IDLE_SWEEP_TICKS * TICK_MILLIS);
-    if (!sweepLooks.isDue(state.appliedIndex())
+    if (!sweepChecks.isDue(state.appliedIndex())
         && hasSlept
         && sweptIndex >= 0
         && !isTight
@@ -409,7 +416,7 @@ public final class CommandEngine {
             freeSpace.refusal() == null ? freeSpace.headroomBytes().getAsLong() : 0);
   }
 
-  /** It grows with each entry and each checkpoint. */
+  /** A number that grows with each applied entry and each checkpoint. */
   private long progress() {
     return state.appliedIndex() + state.store().checkpointCount();
   }
@@ -475,7 +482,7 @@ public final class CommandEngine {
     }
   }
 
-  /** The leader may have just become a member, or may listen elsewhere now. */
+  /** The leader may have just become a member, or may have a new address. */
   public void onConfigurationChanged(Configuration configuration) {
     follow(configuration);
     RaftCore core = node.core();
@@ -527,7 +534,7 @@ public final class CommandEngine {
     return state;
   }
 
-  /** What this node tells its peers that it accepts. Raft loop. */
+  /** The cluster version and command budget that this node reports to its peers. Raft loop. */
   public NodeLimits limits() {
     return memberLimits.own();
   }
@@ -578,7 +585,7 @@ public final class CommandEngine {
     return local.counters();
   }
 
-  /** The followers in the smallest majority. At least so many have each answered write. */
+  /** How many followers a majority needs. At least that many store each acknowledged write. */
   int majorityFollowers() {
     Applied applied = state.store().applied();
     return applied.index() <= 0

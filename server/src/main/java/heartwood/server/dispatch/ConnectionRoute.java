@@ -33,7 +33,7 @@ record ConnectionRoute(
     LongAdder internalErrors) {
   private static final Logger logger = LoggerFactory.getLogger(ConnectionRoute.class);
 
-  /** A subscribing command with more names runs in slices, but in no more than so many. */
+  /** SUBSCRIBE and similar commands run in slices if they have more names than this. */
   private static final int NAMES_A_SLICE = 4000;
 
   private static final int MAX_SLICES = 64;
@@ -90,8 +90,8 @@ record ConnectionRoute(
   }
 
   /**
-   * Runs SUBSCRIBE or one of its kin for the next names, and lets the loop serve others until the
-   * next tick. Each name has a reply of its own, so the replies stay the same.
+   * Runs a command such as SUBSCRIBE for its next slice of names, and lets the loop serve other
+   * clients until the next tick. Each name has a reply of its own, so the replies stay the same.
    */
   private Outcome takeSlice(DispatchedClient client, CommandSpec spec, Request request) {
     int[] next = client.heldWork().beginOnce(() -> new int[] {1});
@@ -119,7 +119,10 @@ record ConnectionRoute(
     return !mayRunQueued(client, args) || tryRun(client, spec, args);
   }
 
-  /** Whether the client's user may run a queued command. If not, the error is left begun. */
+  /**
+   * Whether the client's user may run a queued command. If not, the error is in the buffer of
+   * {@link LocalReplies}.
+   */
   boolean mayRunQueued(DispatchedClient client, Arguments args) {
     String denial = users.rightsOf(client.userNumber(), client).refusal(args, Rights.Place.MULTI);
     if (denial != null) {
@@ -130,7 +133,8 @@ record ConnectionRoute(
 
   /**
    * Runs a queued command that never waits, and whose effect the caller undoes. If it fails, this
-   * returns false, and the error is left begun. Only a failure is observed.
+   * returns false, and the error is in the buffer of {@link LocalReplies}. Only a failure is
+   * reported to the observer.
    */
   boolean tryOut(DispatchedClient client, CommandSpec spec, Arguments args) {
     if (!mayRunQueued(client, args)) {
@@ -145,8 +149,8 @@ record ConnectionRoute(
   }
 
   /**
-   * Runs a command, and leaves its reply begun in {@link LocalReplies}. Returns false if the
-   * command must wait for work on another thread.
+   * Runs a command, and leaves its reply unsent in the buffer of {@link LocalReplies}. Returns
+   * false if the command must wait for work on another thread.
    */
   boolean tryRun(DispatchedClient client, CommandSpec spec, Arguments args) {
     long begin = System.nanoTime();

@@ -37,7 +37,7 @@ public final class EngineState {
   final MessageExchange exchange;
   final BatchCompletion completion;
 
-  /** Raft needs the state, and a read of the state may need a new entry from Raft. */
+  /** Connected later, because the advancer needs the Raft node, which needs this state. */
   final Relay<LogTimeAdvancer> timeAdvancer = new Relay<>();
 
   private final KeyspaceCounters counters = new KeyspaceCounters();
@@ -98,7 +98,7 @@ public final class EngineState {
     return present.isSelf() ? present.term() : 0;
   }
 
-  /** Reads wait for an entry with this stamp or a later one. Apply thread. */
+  /** Requests an entry with at least this timestamp, for reads that wait. Apply thread. */
   private void onTimeWanted(long atLeastMillis) {
     threads.raftLoop().execute(() -> timeAdvancer.get().want(atLeastMillis));
   }

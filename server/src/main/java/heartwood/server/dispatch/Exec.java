@@ -54,7 +54,7 @@ record Exec(
   /**
    * Takes EXEC of a transaction without errors. Called again while it is held.
    *
-   * @param token that of {@code ONCE token EXEC}, or null
+   * @param token the token of {@code ONCE token EXEC}, or null
    */
   Outcome take(DispatchedClient client, CommandSpec exec, @Nullable OnceToken token) {
     Transaction transaction = client.transaction();
@@ -106,7 +106,10 @@ record Exec(
     state.name(name);
   }
 
-  /** A command that fails in advance is not sent, so the engine cannot roll back the others. */
+  /**
+   * Aborts the transaction if its writes must be rolled back on an error. A command that fails in
+   * advance is never sent, so the engine would not see its error.
+   */
   private void maybeRollBack(Transaction transaction, CommandSpec failed, byte[] refusal) {
     long setting = applied.sharedLimits().get(SharedLimit.ROLLBACK_ON_ERROR);
     if (RollbackOnError.ofStored(setting) == RollbackOnError.YES
@@ -122,8 +125,10 @@ record Exec(
   }
 
   /**
-   * The log has one user for a transaction, the one that queued it. So the new user's rights are
-   * checked here, which is not possible for the calls of a script. A refusal is left begun.
+   * Whether a command may run after an AUTH inside its transaction. The log entry names only the
+   * user who queued the transaction. So the new user's rights are checked here, which is not
+   * possible for the calls of a script. If it may not, the error is in the buffer of {@link
+   * LocalReplies}.
    */
   private boolean mayRunAfterAuth(DispatchedClient client, QueuedCommand command) {
     if (command.spec().has(CommandTrait.RUNS_SCRIPT)) {

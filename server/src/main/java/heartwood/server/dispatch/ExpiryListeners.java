@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
  * invalidations or the change feed. Other reads hide expired keys by themselves. Thread-safe.
  */
 public final class ExpiryListeners {
-  /** Outlasts the pauses between a peer's gossip, and between the reads of a feed. */
+  /**
+   * How long a listener counts after it was last seen. That is longer than the pauses between a
+   * peer's gossip, and between the reads of a feed.
+   */
   private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final ReplicatedKeyspace state;
@@ -51,7 +54,7 @@ public final class ExpiryListeners {
             > 0;
   }
 
-  /** Takes a peer's gossip. */
+  /** Records whether a peer's gossip has reported listeners. */
   public void heard(boolean hasListeners) {
     if (hasListeners) {
       remoteUntilNanos = clock.monotonicNanos() + HOLD_NANOS;

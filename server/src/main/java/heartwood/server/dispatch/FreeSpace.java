@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ofDisk the error while this node's disk is nearly full, else null
  * @param ofQuota the error while {@code max-data-bytes} is exceeded, else null
- * @param isTight whether there is so little room that sweeps could fill the disk
+ * @param isTight whether there is so little space that sweeps could fill the disk
  * @param headroomBytes how much more of the disk may be used before writes are refused
  * @param ofState the space for the state; null while that is unknown
- * @param draftBytes what an unfinished export takes of the disk. It ends before writes are refused
- * @param maxCommandBytes a larger command would fill the disk
+ * @param draftBytes the disk space of an unfinished export, which is aborted before writes are
+ *     refused
+ * @param maxCommandBytes the size of the largest command that fits on the disk
  * @param hasRefused set when a write is refused, until the disk has space
  */
 public record FreeSpace(
@@ -37,7 +38,10 @@ public record FreeSpace(
     LongSupplier draftBytes,
     LongSupplier maxCommandBytes,
     AtomicBoolean hasRefused) {
-  /** ONCE stores the reply, which can have an element for each argument of a delete. */
+  /**
+   * Without space, a delete inside ONCE may have this many arguments. ONCE stores the reply, which
+   * can have an element for each of them.
+   */
   private static final int MAX_ARGUMENTS_WITH_TOKEN = 32;
 
   public FreeSpace(
@@ -63,7 +67,10 @@ public record FreeSpace(
     return refusal != null ? refusal : ofQuota.get();
   }
 
-  /** What the policy must know about the disk. A disk that has space again forgets its refusals. */
+  /**
+   * The disk's current state, for the {@link SpaceLimiter}. Clears {@link #hasRefused} if the disk
+   * has space again.
+   */
   SpaceLimiter.Disk disk() {
     boolean isLow = ofDisk.get() != null;
     if (!isLow) {
@@ -108,7 +115,7 @@ public record FreeSpace(
     return contents.rewrites ? ofQuota.get() : null;
   }
 
-  /** What a command does, or the commands that it carries. */
+  /** Sums up a command, or the commands inside it if it is a transaction or another wrapper. */
   private static final class Contents implements CarriedCommands.Visitor {
     boolean reads;
     boolean rewrites;

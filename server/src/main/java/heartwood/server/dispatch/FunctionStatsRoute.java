@@ -29,7 +29,7 @@ record FunctionStatsRoute(
     Users users,
     LocalReplies localReplies,
     CommandSender sender) {
-  /** The command's name, and the function's. */
+  /** How many words of a running FCALL every user sees: the command and the function's name. */
   private static final int PUBLIC_WORDS = 2;
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
@@ -60,7 +60,10 @@ record FunctionStatsRoute(
     return Outcome.TAKEN;
   }
 
-  /** Another user's arguments may hold keys and values that the viewer must not read. */
+  /**
+   * Writes the running function. It hides another user's arguments, which may hold keys and values
+   * that the viewer must not read.
+   */
   private void describe(LongScript function, Caller viewer, ReplySink reply) {
     int user = viewer.userNumber();
     boolean seesAll = function.user() == user || users.numbered(user).mayReadAnyKey();

@@ -67,7 +67,7 @@ final class HistoryReadRoute {
         : localReplies.reject(client, asked.spec(), refusal);
   }
 
-  /** Takes any command of a frozen connection. */
+  /** Runs a read of a frozen connection at its moment, and refuses any other command. */
   Outcome takeFrozen(DispatchedClient client, CommandSpec spec, Request request) {
     Moment frozenAt = requireNonNull(client.state().frozenAt());
     if (!spec.isRead()) {
@@ -91,7 +91,7 @@ final class HistoryReadRoute {
   }
 
   /**
-   * Asks for the revision and time of the moment that a command about the connection names. The
+   * Sends an internal query for the revision and time of a moment, such as that of CLIENT ASOF. The
    * command is held, and finds the answer when it is dispatched again.
    */
   Outcome ask(DispatchedClient client, Moment moment) {
@@ -101,7 +101,7 @@ final class HistoryReadRoute {
     isAsking = true;
     Outcome outcome = read(client, HistoryRead.ofMoment(moment, table.at()));
     isAsking = false;
-    // If the question is not on its way, it was refused, or waits for a leader.
+    // If the query is not in flight, it was refused, or waits for a leader.
     return client.awaitsReplies() ? Outcome.AWAITS_REPLIES : outcome;
   }
 
@@ -119,7 +119,10 @@ final class HistoryReadRoute {
     };
   }
 
-  /** Reads on this node, in the client's present lane if that is possible. */
+  /**
+   * Reads on this node. On the leader, the read joins the client's commands in flight if they are
+   * in the log or wait for a read index.
+   */
   private Outcome readHere(DispatchedClient client, HistoryRead asked, Moment moment) {
     Lane lane = client.lane();
     boolean joinsLane = (lane == Lane.LOG || lane == Lane.READ) && leader.present().isSelf();

@@ -49,6 +49,8 @@ final class HistoryReadRouting {
   }
 
   /**
+   * Decides where a read at a moment can be answered.
+   *
    * @param reached how far this node has applied the log
    */
   Way wayOf(Moment asked, AppliedView.Point reached) {

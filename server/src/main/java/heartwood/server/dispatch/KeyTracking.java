@@ -33,7 +33,7 @@ final class KeyTracking {
     this.attributed = AttributedCommands.of(table);
   }
 
-  /** To be called before each attempt to send a command. */
+  /** Records the keys that the client may cache. Called before each attempt to send. */
   void beforeCommand(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.isForwarded()) {
       return; // The client's own node tracks the keys.
@@ -68,6 +68,10 @@ final class KeyTracking {
     }
   }
 
+  /**
+   * Whether a command must be signed: wrapped in an internal command that names its client, for
+   * NOLOOP or to track the keys that a script reads.
+   */
   boolean mustSign(DispatchedClient client, CommandSpec spec) {
     Tracking tracking = client.state().tracking();
     return tracking.isOn()
@@ -100,7 +104,7 @@ final class KeyTracking {
     }
   }
 
-  /** The command that carries a signed one. */
+  /** The internal command that wraps a signed one. */
   CommandSpec carrierOf(CommandSpec spec) {
     return attributed.carrierOf(spec);
   }

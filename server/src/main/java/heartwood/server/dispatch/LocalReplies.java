@@ -51,9 +51,9 @@ final class LocalReplies {
   }
 
   /**
-   * Whether a command that this loop answers must wait for the client's earlier commands. Nothing
-   * runs behind a command that travels alone. And a returned command that is refused has its place
-   * in the middle of the queue, so it waits until it is first.
+   * Whether a command that this loop answers must wait for the client's earlier commands. No
+   * command runs after an unanswered blocking one, WAIT or REWIND. And the error for a resent
+   * command belongs in the middle of the reply queue, so it waits until it is first.
    */
   static boolean mustWait(DispatchedClient client) {
     return client.awaitsReplies()
@@ -65,7 +65,7 @@ final class LocalReplies {
     return scratch.begin(client);
   }
 
-  /** Reports the command whose reply is begun to the observer. */
+  /** Reports a command to the observer, with the reply that is in the buffer. */
   void ran(DispatchedClient client, CommandSpec spec, Arguments args, long nanos) {
     String error = CommandMeter.errorWord(scratch.bytes(), 0, scratch.length());
     observer.ran(spec, args, client, client.database(), nanos, error, scratch.length());
@@ -83,7 +83,10 @@ final class LocalReplies {
     client.replies().add(bytes, length, backlog);
   }
 
-  /** Runs an action that begins a reply when the client's earlier commands are answered. */
+  /**
+   * Runs an action once the client's earlier commands are answered, and sends the reply that it
+   * writes after {@link #begin}.
+   */
   void sendLate(DispatchedClient client, Runnable action) {
     client
         .replies()
@@ -107,20 +110,24 @@ final class LocalReplies {
   }
 
   /**
-   * Replies OK to a command that the dispatcher has run itself. The reply must not have to wait.
+   * Replies OK to a command that the dispatcher has run itself. The caller has checked {@link
+   * #mustWait}.
    */
   Outcome ok(DispatchedClient client, CommandSpec spec, Request request) {
     observer.ran(spec, Arguments.from(request), client, client.database(), 0, null, OK_BYTES);
     return ok(client);
   }
 
-  /** The same with an error. The command counts as failed, and MONITOR shows it. */
+  /**
+   * Replies with an error to a command that the dispatcher has run itself. The command counts as
+   * failed, and MONITOR shows it. The caller has checked {@link #mustWait}.
+   */
   Outcome fail(DispatchedClient client, CommandSpec spec, Request request, String message) {
     begin(client).error(message);
     return endBegun(client, spec, request);
   }
 
-  /** Answers a command in the leader's place. */
+  /** Answers a command that would usually go to the leader. */
   Outcome answer(
       DispatchedClient client, CommandSpec spec, Request request, Consumer<ReplySink> reply) {
     if (mustWait(client)) {
@@ -154,15 +161,15 @@ final class LocalReplies {
     return Outcome.TAKEN;
   }
 
-  /** Answers a request that is no known command with an error. */
+  /** Answers with an error that counts for no command. */
   Outcome error(DispatchedClient client, String message) {
     return reject(client, null, message);
   }
 
   /**
-   * Refuses a request that no command of the client's port takes.
+   * Refuses a command that the client's port does not know.
    *
-   * @param ofData the commands of the ports for data
+   * @param ofData the full command table, which the Sentinel port does not use
    */
   Outcome unknown(DispatchedClient client, Request request, CommandTable ofData) {
     if (mustWait(client)) {
@@ -250,7 +257,7 @@ final class LocalReplies {
   }
 
   private Outcome sendError(DispatchedClient client, String message) {
-    // If this refuses the dispatcher's question, the client's command ends too.
+    // If this refuses an internal query, the client's command ends too.
     client.query().end();
     if (!client.isSilent()) {
       begin(client).error(message);

@@ -99,7 +99,7 @@ public final class LoopDispatcher implements Dispatcher {
   }
 
   private boolean mayGoToCurrentLeader(DispatchedClient client) {
-    return client.inFlight().mayGoUnder(leadership.present().term(), this);
+    return client.inFlight().maySendInTerm(leadership.present().term(), this);
   }
 
   private Outcome admitAndRoute(

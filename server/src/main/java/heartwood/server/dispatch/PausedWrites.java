@@ -17,7 +17,7 @@ import java.util.Set;
  */
 final class PausedWrites {
 
-  /** A held client keeps its calls, so a transaction with more distinct ones counts as a write. */
+  /** A held client keeps its scripts in memory, so more than this many count as a write. */
   private static final int MAX_SCRIPTS = 100;
 
   private final Set<ScriptLookup.Call> scripts = new LinkedHashSet<>();
@@ -40,8 +40,8 @@ final class PausedWrites {
   }
 
   /**
-   * A follower's fence changes no data, and a change of users or settings is no write for its
-   * client.
+   * Whether the pause may apply to a command. Some logged commands are exempt: a follower's fence
+   * changes no data, and clients do not see a change of users or settings as a write.
    */
   private static boolean mayWrite(CommandSpec spec) {
     if (UserWrites.is(spec)
@@ -53,7 +53,7 @@ final class PausedWrites {
     return spec.isWrite() || spec.publishes();
   }
 
-  /** Whether a command other than a script is held. */
+  /** Whether the request is held whatever the flags of its scripts are. */
   boolean isAny() {
     return isAny;
   }

@@ -34,7 +34,7 @@ final class PublisherQueue {
   private final CommitListeners listeners;
   private final Set<DispatchedClient> waiting = new LinkedHashSet<>();
 
-  /** The client that is being resumed, and so may pass those that wait. */
+  /** The client that is being woken. It may publish although others still wait. */
   private @Nullable DispatchedClient resumed;
 
   private boolean isTimerSet;
@@ -71,7 +71,7 @@ final class PublisherQueue {
     return Outcome.AWAITS_PUSHES;
   }
 
-  /** A command has entered its lane. */
+  /** If the command that was just sent publishes, counts its bytes until it is answered. */
   void onSent(DispatchedClient client, CommandSpec spec, Request request) {
     if (spec.publishes()) {
       client.inFlight().countMessage(pace, CommandBatch.commandBytes(request));
@@ -79,8 +79,9 @@ final class PublisherQueue {
   }
 
   /**
-   * A write's messages reach the followers in the log, and that of PUBLISH on a link of its own. So
-   * a write that may publish waits until the followers have its client's earlier messages.
+   * Whether a write that may publish must wait until the client's earlier PUBLISH is answered. A
+   * write's messages reach the followers in the log, and that of PUBLISH on a link of its own, so
+   * they could change places.
    */
   boolean couldOvertakeMessage(DispatchedClient client, CommandSpec write) {
     return client.inFlight().hasMessage()

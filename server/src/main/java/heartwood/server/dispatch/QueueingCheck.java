@@ -28,9 +28,7 @@ record QueueingCheck(
     return refusal != null ? refusal : redirection(client, watch, slotOf(client, watch, request));
   }
 
-  /**
-   * The error if a command with this {@linkplain #slotOf slot} may not be queued, otherwise null.
-   */
+  /** The error if a command with keys in this slot may not be queued, otherwise null. */
   @Nullable String refusal(DispatchedClient client, CommandSpec spec, Request request, int slot) {
     if (!mayBeQueued(spec)) {
       return "ERR Command not allowed inside a transaction";

@@ -27,10 +27,13 @@ import org.jspecify.annotations.Nullable;
  * to an event loop.
  */
 record ScriptCarrying(CommandTable table, RecentScripts recent, AppliedView applied) {
-  /** An upper limit for what the carrier adds to the write, and to each text. */
+  /** The most bytes that the {@link #carrier} adds to the write, and to each text. */
   private static final int FRAMING_BYTES = 64;
 
-  /** The texts that a write must carry; null if that depends on unanswered commands. */
+  /**
+   * The script texts that must be logged with a write. Null if the client's unanswered commands may
+   * still load one of its scripts, so that the write must wait.
+   */
   @Nullable Collection<ScriptText> textsFor(
       DispatchedClient client, CommandSpec spec, Request write) {
     if (!ScriptMentions.arePossibleIn(spec)) {
@@ -41,6 +44,7 @@ record ScriptCarrying(CommandTable table, RecentScripts recent, AppliedView appl
     return needs.mustWait ? null : needs.texts.values();
   }
 
+  /** The internal command that holds a write together with script texts. */
   CommandSpec carrier() {
     return table.get(InternalCommand.WITH_SCRIPTS);
   }

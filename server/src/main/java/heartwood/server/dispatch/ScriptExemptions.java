@@ -35,7 +35,10 @@ record ScriptExemptions(ReplicatedKeyspace state, FreeSpace space, Executor appl
     return calls.isEmpty() ? Verdict.EXEMPT : verdict(client, calls, ScriptFlags::isReadOnly);
   }
 
-  /** Above {@code max-data-bytes}, a script may store nothing: not even its text or its reply. */
+  /**
+   * Whether a script may run although writes are refused for lack of space. Above {@code
+   * max-data-bytes}, it may store nothing: not even its text or its reply.
+   */
   Verdict fromLackOfSpace(DispatchedClient client, CommandSpec spec, Request request) {
     if (space.ofQuota().get() == null) {
       return verdict(client, spec, request, flags -> flags.isReadOnly() || flags.allowsOom());

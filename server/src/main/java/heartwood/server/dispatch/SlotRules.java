@@ -29,8 +29,9 @@ final class SlotRules {
   }
 
   /**
-   * The error for {@link #CROSS}, with the port that would take the command. go-redis compares the
-   * whole text with that of Redis, in {@code ErrCrossSlot}, so its connections get no more.
+   * The error for {@link #CROSS}, which names the port that would take the command. go-redis
+   * compares the whole text with that of Redis, in {@code ErrCrossSlot}, so its connections get the
+   * plain text.
    */
   String crossSlotError(DispatchedClient client) {
     return proxyPort == 0 || client.state().libraryName().startsWith("go-redis")

@@ -51,7 +51,10 @@ record TransactionRoute(
     return outcome;
   }
 
-  /** Called after each command that was taken, wherever it may have been refused. */
+  /**
+   * Records whether a TIMELINE WATCH has failed. Called after each request, because admission may
+   * have refused it.
+   */
   void onTaken(DispatchedClient client, @Nullable CommandSpec spec) {
     if (spec != null
         && spec.action() instanceof InTransaction action
@@ -117,7 +120,7 @@ record TransactionRoute(
 
   // ---- WATCH ----
 
-  /** Asks for the marks of the keys first. Meanwhile the command is held. */
+  /** Asks the leader for the versions of the keys, and holds the command until they arrive. */
   private Outcome watch(
       DispatchedClient client, CommandSpec spec, boolean isSince, Request request) {
     EncodedReply result = client.query().end();

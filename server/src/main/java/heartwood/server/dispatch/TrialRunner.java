@@ -70,7 +70,7 @@ final class TrialRunner implements TrialHost {
     local.observer.incidents().scripts().expectTrials(isAny);
   }
 
-  /** The other half of the headroom keeps other clients' writes from being refused. */
+  /** A trial may use half of the disk's headroom. The rest is for other clients' writes. */
   @Override
   public boolean lacksDisk() {
     long leftBytes = space.headroomBytes().getAsLong();

@@ -39,7 +39,7 @@ record UserChangeRoute(
 
   private static final long CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** Called again while the command is held. */
+  /** Sends the change, and replies once all nodes confirm it. Called again while it is held. */
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.awaitsReplies()) {
       return Outcome.AWAITS_REPLIES;
@@ -52,7 +52,10 @@ record UserChangeRoute(
     return result == null ? send(client, spec, request) : finish(client, spec, result);
   }
 
-  /** Called after each command that was taken. A held change may have been refused elsewhere. */
+  /**
+   * Forgets a finished change. Called after each request, because admission may refuse a held
+   * change.
+   */
   void onTaken(DispatchedClient client) {
     UserState state = client.userState();
     if (state.change != null) {
@@ -84,8 +87,9 @@ record UserChangeRoute(
   }
 
   /**
-   * Logs the users of the configuration, before the first command of a client. So any node can do
-   * that, also a follower. Returns null when they are applied.
+   * Logs the users of the configuration file if the cluster has none yet. It is an internal query
+   * before a client's command, so a follower can send it too. Returns null when the users are
+   * applied.
    */
   @Nullable Outcome initialize(DispatchedClient client, CommandSpec spec) {
     if (client.awaitsReplies()) {

@@ -29,7 +29,10 @@ record VersionCheck(AppliedView applied, LeaderAvailability leader, LocalReplies
         : localReplies.rejectAndAbort(client, spec, ErrorReplies.needsVersion(spec));
   }
 
-  /** A follower without a state passes commands on, and its leader checks them. */
+  /**
+   * Whether a command must wait until the state has the oldest supported cluster version. A
+   * follower without any state forwards its commands, and the leader checks them.
+   */
   private boolean needsFloor(CommandSpec spec) {
     return usesData(spec.action()) && (applied.isBelowFloor() || leader.present().isSelf());
   }
@@ -43,7 +46,8 @@ record VersionCheck(AppliedView applied, LeaderAvailability leader, LocalReplies
   }
 
   /**
-   * A new leader founds or raises the state at once, so a command waits as it does for a leader.
+   * Holds a command as long as it would wait for a leader, because a new leader creates or upgrades
+   * the state at once. After that it replies LOADING.
    */
   private Outcome awaitFloor(DispatchedClient client, CommandSpec spec) {
     return leader.mayAwait(leader.present())

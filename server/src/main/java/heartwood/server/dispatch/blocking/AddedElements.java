@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the raft loop.
  */
 final class AddedElements {
-  /** The usual form of a score. */
+  /** A plain decimal number, which is certain to be a valid score. */
   private static final Pattern SCORE = Pattern.compile("\\d+(\\.\\d+)?");
 
   private static final int MAX_SCORE_BYTES = 24;
@@ -49,7 +49,7 @@ final class AddedElements {
     return keys;
   }
 
-  /** How many elements a command adds, unless its key has another type. */
+  /** The most elements that a command adds to its key. */
   static int most(CommandSpec spec, Arguments args) {
     if (spec.has(CommandTrait.PUSHES)) {
       return args.count() - 2;
@@ -72,7 +72,10 @@ final class AddedElements {
         && SCORE.matcher(args.text(2)).matches();
   }
 
-  /** The group of the blocking commands that may take what a command adds; null for all groups. */
+  /**
+   * The data type, such as {@code list}, whose blocking commands may take what a command adds; null
+   * if it may be any.
+   */
   static @Nullable String takers(CommandSpec adding) {
     String added = adding.has(CommandTrait.ADDS_SCORES) ? "sorted-set" : adding.facts().group();
     return GROUPS_WITH_CLIENTS.contains(added) ? added : null;

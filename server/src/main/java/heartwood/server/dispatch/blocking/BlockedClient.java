@@ -15,7 +15,7 @@ import heartwood.server.replication.Ticket;
  */
 final class BlockedClient extends Waiter implements ScheduledRetry {
   /** The maximum number of bytes that a retry adds to the client's own command. */
-  private static final int TRY_HEAD_BYTES = 64;
+  private static final int RETRY_HEAD_BYTES = 64;
 
   private final BlockedClients owner;
   private final Ticket ticket;
@@ -35,9 +35,9 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
   }
 
   /** The maximum size of a retry in an entry. */
-  int tryBytes() {
+  int retryBytes() {
     // The command after a retry may have to repeat its sender.
-    return TRY_HEAD_BYTES + batch().maxLoggedBytes() + EntryNames.MAX_SENDER_BYTES;
+    return RETRY_HEAD_BYTES + batch().maxLoggedBytes() + EntryNames.MAX_SENDER_BYTES;
   }
 
   @Override

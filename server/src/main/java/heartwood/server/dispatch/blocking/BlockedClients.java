@@ -72,8 +72,8 @@ public final class BlockedClients implements WritePath.Retries {
   /** The clients that the next entry retries. It also has some that are no longer due. */
   private final ArrayDeque<BlockedClient> due = new ArrayDeque<>();
 
-  /** The size of the largest retry since no client waited. */
-  private int longestTryBytes;
+  /** The size of the largest retry since the last time that no client waited. */
+  private int longestRetryBytes;
 
   public BlockedClients(
       RaftNode node,
@@ -113,7 +113,7 @@ public final class BlockedClients implements WritePath.Retries {
     return queues.keyCount();
   }
 
-  /** The same for the clients in XREADGROUP. */
+  /** How many keys clients wait for in XREADGROUP. Any thread. */
   public int groupKeyCount() {
     return queues.groupKeyCount();
   }
@@ -140,7 +140,7 @@ public final class BlockedClients implements WritePath.Retries {
     }
     BlockedClient blocked = new BlockedClient(this, batch, asked, ticket);
     cacheQueues.onBlocked(blocked, beginNanos);
-    longestTryBytes = Math.max(count() == 0 ? 0 : longestTryBytes, blocked.tryBytes());
+    longestRetryBytes = Math.max(count() == 0 ? 0 : longestRetryBytes, blocked.retryBytes());
     if (!waiters.tryAdd(blocked, beginNanos) || waiters.tryEnd(blocked)) {
       return;
     }
@@ -151,7 +151,10 @@ public final class BlockedClients implements WritePath.Retries {
     }
   }
 
-  /** A new leader may not have applied a push that the last one acknowledged (Raft §8). */
+  /**
+   * Checks the keys after a read index, because a new leader may not have applied a push that the
+   * last one acknowledged (Raft §8).
+   */
   private void checkAfterEarlierTerms(BlockedClient blocked) {
     node.readIndex(
         new ReadRequest() {
@@ -170,8 +173,9 @@ public final class BlockedClients implements WritePath.Retries {
   }
 
   /**
-   * The check does not wait for the open entries, which saves a round trip. If they add an element,
-   * its key is signalled. If they take one, the retry does nothing.
+   * Checks whether any key of a new client has an element. It does not wait for the open entries,
+   * which saves a round trip. If they add an element, its key is signalled. If they take one, the
+   * retry does nothing.
    *
    * @param mayDefer whether to check once more if older clients will take all that is found
    */
@@ -201,7 +205,7 @@ public final class BlockedClients implements WritePath.Retries {
     }
   }
 
-  /** On the apply thread. */
+  /** Repeats the check, unless the client was served or has ended. Apply thread. */
   private void checkAgain(BlockedClient blocked) {
     raftLoop.execute(
         () -> {
@@ -215,7 +219,10 @@ public final class BlockedClients implements WritePath.Retries {
     return blocked.isFirst && (blocked.state() == State.NEW || blocked.state() == State.IDLE);
   }
 
-  /** The next entry retries the client. Its timeout waits, or it might hide an element. */
+  /**
+   * Lets the next entry retry the client. Its timeout is deferred until then, or the client might
+   * get an empty reply although there is an element.
+   */
   void makeDue(BlockedClient blocked) {
     blocked.become(State.DUE);
     due.addLast(blocked);
@@ -239,8 +246,8 @@ public final class BlockedClients implements WritePath.Retries {
   // ---- Entries ----
 
   @Override
-  public int maxTryBytes() {
-    return count() == 0 ? 0 : RetryPlanner.MAX_TRY_BYTES + longestTryBytes;
+  public int maxRetryBytes() {
+    return count() == 0 ? 0 : RetryPlanner.MAX_RETRY_BYTES + longestRetryBytes;
   }
 
   @Override
@@ -261,7 +268,7 @@ public final class BlockedClients implements WritePath.Retries {
   }
 
   @Override
-  public List<Tries> triesFor(List<CommandBatch> batches) {
+  public List<Tries> retriesFor(List<CommandBatch> batches) {
     if (count() == 0) {
       return List.of();
     }
@@ -289,7 +296,7 @@ public final class BlockedClients implements WritePath.Retries {
     cacheQueues.tick(waiters.all(), nowNanos);
   }
 
-  /** For how long after a moment {@link #tick} has nothing urgent to do. */
+  /** For how long after {@code sinceNanos} {@link #tick} has nothing urgent to do. */
   public long idleNanos(long sinceNanos) {
     return checks.needsTicks() ? 0 : Deadlines.until(waiters.firstTimeoutNanos(), sinceNanos);
   }
@@ -299,7 +306,7 @@ public final class BlockedClients implements WritePath.Retries {
     waiters.unblock(client, ending);
   }
 
-  /** A client has disconnected. It need not be here. */
+  /** Removes a client that has disconnected, if it is blocked here. */
   public void onLeft(DispatchedClient client) {
     waiters.onLeft(client);
   }

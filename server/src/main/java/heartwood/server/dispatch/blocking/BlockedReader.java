@@ -33,7 +33,7 @@ final class BlockedReader extends Waiter {
 
   private boolean hasGuessed;
 
-  /** Whether the wait had to end already when the last read began. */
+  /** Whether the timeout or CLIENT UNBLOCK had already come when the last read began. */
   private boolean wasEnding;
 
   BlockedReader(Shared shared, CommandBatch batch, BlockingRequest asked) {
@@ -60,8 +60,8 @@ final class BlockedReader extends Waiter {
   }
 
   /**
-   * The entry that is about to be proposed may add to one of the keys, so reading right after it
-   * saves a check. A read visits all keys, so after a wrong guess only checks wake the client.
+   * Reads again right after the entry that is about to be proposed, which may add to one of the
+   * keys. That saves a check. It happens only once for each wait, because a read visits all keys.
    */
   void serveOnGuess() {
     if (state() == State.IDLE && !hasGuessed) {
@@ -78,7 +78,8 @@ final class BlockedReader extends Waiter {
   }
 
   /**
-   * The read covers all signals so far. A key that is signalled later is checked after the read.
+   * Marks the queues as exhausted, because the coming read sees all writes that were signalled so
+   * far. A key that is signalled later is checked after the read.
    */
   private void becomeRunning() {
     become(State.RUNNING);
@@ -100,6 +101,8 @@ final class BlockedReader extends Waiter {
   }
 
   /**
+   * Takes the result of a read.
+   *
    * @param rest the command with which the client keeps waiting, or null if the client was answered
    */
   private void onRead(@Nullable CommandBatch rest) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * evicted. Confined to the raft loop, except {@link #latest}.
  */
 final class CacheQueues {
-  /** A worker may be busy for long between two blocking commands. */
+  /** How long a key is reported. A worker may be busy for long between two blocking commands. */
   private static final long KEPT_NANOS = TimeUnit.HOURS.toNanos(1);
 
   /** Bounds the work for a command with very many keys. */
@@ -58,7 +58,10 @@ final class CacheQueues {
     return true;
   }
 
-  /** A client without a timeout may have blocked before its key became a cache key. */
+  /**
+   * Forgets an outdated key, and checks all waiting clients again after a change of the settings. A
+   * client may have blocked before its key became a cache key.
+   */
   void tick(Iterable<Waiter> waiters, long nowNanos) {
     CacheSettings cache = settings.get();
     boolean isOutdated =

@@ -85,8 +85,8 @@ public final class FeedWaits {
   }
 
   /**
-   * For how long after a moment {@link #tick} has nothing urgent to do. The longest sleep is short
-   * enough for the probes, and for the age of cursors.
+   * For how long after {@code sinceNanos} {@link #tick} has nothing urgent to do. The probes and
+   * the expiry of cursors do not count, because the node's longest sleep is short enough for them.
    */
   public long idleNanos(long sinceNanos) {
     if (readers.isEmpty()) {

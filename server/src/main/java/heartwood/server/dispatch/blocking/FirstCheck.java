@@ -10,18 +10,22 @@ import java.util.List;
 /**
  * What the keys of a blocking write hold when its client begins to wait. Immutable.
  *
- * @param supplies of the command's first keys; of all, unless one of these makes the client due
+ * @param supplies what each key holds, in the command's order. The check may stop early if the
+ *     command can run
  * @param needsEntry whether the command must be logged even without an element: for an error, or to
  *     record its client's arrival
  */
 record FirstCheck(List<Supply> supplies, boolean needsEntry, long rowCount) {
-  /** A check that needs more rows leaves the decision to a retry, whose rows count as steps. */
+  /**
+   * If the check reads more rows, the command is logged instead, where its rows count against the
+   * step budget.
+   */
   private static final int MAX_ROWS = BlockedExecution.MAX_ROWS;
 
   /**
-   * On the apply thread.
+   * Checks the client's keys in their order. Runs on the apply thread.
    *
-   * @param hasSpace whether the disk has space for writes that no client waits for
+   * @param hasSpace whether the disk has space to log the client's arrival
    */
   static FirstCheck run(
       BlockedExecution execution, Waiter client, boolean hasSpace, long clockMillis) {

@@ -24,7 +24,10 @@ final class KeySignals implements WriteListener {
   private final Executor raftLoop;
   private final Consumer<WaitQueue> signal;
 
-  /** The consumer groups that were written in each key. None means all clients of the key. */
+  /**
+   * The written keys, each with its consumer groups that have changed. An empty set wakes all
+   * clients of the key.
+   */
   private Map<WaitedKey, Set<ByteBuffer>> written = new LinkedHashMap<>();
 
   private BitSet replacedDatabases = new BitSet();

@@ -19,13 +19,16 @@ final class KeyTable {
   private static final int TOMBSTONE = 1;
   private static final int MIN_SLOTS = 64;
 
-  /** A hash never moves within an array, so other threads can probe it without a lock. */
+  /**
+   * The hash in each slot, or {@link #FREE} or {@link #TOMBSTONE}. A hash never moves within an
+   * array, so other threads can probe it without a lock.
+   */
   private volatile AtomicIntegerArray hashes = new AtomicIntegerArray(MIN_SLOTS);
 
   private @Nullable Entry[] entries = new Entry[MIN_SLOTS];
   private int count;
 
-  /** Includes tombstones. Invariant: at most three quarters of the slots. */
+  /** The slots with a key or a tombstone. Invariant: at most three quarters of all. */
   private int usedCount;
 
   int size() {

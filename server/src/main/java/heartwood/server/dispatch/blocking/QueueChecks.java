@@ -78,15 +78,16 @@ public final class QueueChecks {
     this.afterReports = afterReports;
   }
 
-  /** The key of a queue may have something for its clients now. */
+  /** Checks a queue whose key may have gained elements. */
   void signal(WaitQueue queue) {
     queue.isExhausted = false;
     check(queue);
   }
 
   /**
-   * A client has become idle or has ended. Its queue may have elements that it was expected to
-   * take, or may have been signalled while none of its clients was idle.
+   * Checks a queue again after one of its clients has become idle or has ended. The key may have
+   * elements that the client was expected to take, or may have been signalled while no client was
+   * idle.
    */
   void review(Place place) {
     if (place.queue.first() == null) {
@@ -146,7 +147,10 @@ public final class QueueChecks {
     return queue.offer(found.count());
   }
 
-  /** Signals the queues for which a pending entry has become idle enough. Called once a tick. */
+  /**
+   * Signals the queues of XREADGROUP with CLAIM whose pending stream entry has been idle for long
+   * enough. Called once a tick.
+   */
   void tick() {
     while (timers.first() != Deadlines.NEVER && timers.first() <= clockMillis.getAsLong()) {
       signal(timers.removeFirst());

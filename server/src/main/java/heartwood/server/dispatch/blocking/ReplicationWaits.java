@@ -58,7 +58,7 @@ public final class ReplicationWaits {
   /** A wait, and the index up to which nodes must hold the log. */
   private record Waiting(
       ReplicationWait asked, long index, @Nullable Deadline<DispatchedClient> timeout) {
-    /** Numbers that mean the same are equal here, so that there are few queues. */
+    /** The wanted numbers, clamped so that waits with the same meaning share a queue. */
     Acknowledgements wanted() {
       return new Acknowledgements(
           Math.max(0, Math.min(2, asked.wanted().ownDisks())),
@@ -75,7 +75,7 @@ public final class ReplicationWaits {
     this.completion = completion;
   }
 
-  /** How many wait. Any thread. */
+  /** How many clients wait. Any thread. */
   public int count() {
     return count;
   }
@@ -117,8 +117,8 @@ public final class ReplicationWaits {
   }
 
   /**
-   * For how long after a moment {@link #check} needs no tick. A message from a peer causes a check,
-   * but the end of this node's own fsync does not.
+   * For how long after {@code sinceNanos} {@link #check} needs no tick. A message from a peer
+   * causes a check, but the end of this node's own fsync does not.
    */
   public long idleNanos(long sinceNanos) {
     return !waiting.isEmpty() && checkedDurableIndex < node.core().lastIndex()
@@ -131,7 +131,7 @@ public final class ReplicationWaits {
     return holding(each.index()).cover(each.wanted());
   }
 
-  /** A client has disconnected. It need not be here. */
+  /** Removes a client that has disconnected, if it waits here. */
   public void onLeft(DispatchedClient client) {
     remove(client);
   }
@@ -167,7 +167,7 @@ public final class ReplicationWaits {
     return new Acknowledgements(core.durableIndex() >= index ? 1 : 0, followers);
   }
 
-  /** This node has lost its leadership, so the others no longer report what they hold. */
+  /** Fails all waits, because the other nodes no longer report to this one what they hold. */
   public void onLeadershipLost() {
     List.copyOf(waiting.keySet())
         .forEach(client -> tryUnblock(client, ErrorReplies.NO_MASTER_ANY_MORE));

@@ -40,9 +40,12 @@ final class RetryPlanner {
    * The size limit for the retries in one entry. A single retry may exceed it. Clients that do not
    * fit are served by the next entry.
    */
-  static final int MAX_TRY_BYTES = 64 << 10;
+  static final int MAX_RETRY_BYTES = 64 << 10;
 
-  /** How often after one write a client's retries give its destination a turn. This ends cycles. */
+  /**
+   * How often after one write the retries of a BLMOVE or the like may wake the clients of its
+   * destination. This ends cycles of moves.
+   */
   private static final int MAX_MOVES = 2;
 
   /**
@@ -69,7 +72,7 @@ final class RetryPlanner {
 
   private List<Integer> keyIndexes = new ArrayList<>();
 
-  /** The keys that wait for their turn after the latest write. */
+  /** The keys that the latest write may add to, until their clients are chosen. */
   private final Map<WaitedKey, Gain> ready = new LinkedHashMap<>();
 
   /** The sum of the counts in {@link #ready}. */
@@ -78,7 +81,7 @@ final class RetryPlanner {
   private final Map<BlockedClient, Integer> moveCounts = new HashMap<>();
 
   private int writeCount;
-  private int tryBytes;
+  private int retryBytes;
   private int clientCount;
 
   /** The clients of this entry that may still be without an element. */
@@ -106,7 +109,7 @@ final class RetryPlanner {
     return true;
   }
 
-  /** The next write of the entry. */
+  /** Adds the next write of the entry, and notes the keys that it may add elements to. */
   void onWrite(CommandBatch batch, int operation) {
     endWrite();
     writeCount++;
@@ -141,6 +144,8 @@ final class RetryPlanner {
   }
 
   /**
+   * Notes the keys that a command may add elements to.
+   *
    * @param mayBeRepeat whether the command has a token of ONCE, so that it may add nothing
    */
   private void onCommand(CommandSpec spec, Arguments arguments, int database, boolean mayBeRepeat) {
@@ -188,7 +193,10 @@ final class RetryPlanner {
     }
   }
 
-  /** Returns false if no client of the queue could be added, whatever the command adds. */
+  /**
+   * Adds the oldest clients of a queue, enough to take the gained elements. Returns false if no
+   * client of the queue could be added, whatever the command adds.
+   */
   private boolean wake(WaitQueue queue, Gain gain) {
     if (gain.count() == 0
         || (gain.takers() != null && !gain.takers().equals(queue.rivals.type()))) {
@@ -230,7 +238,7 @@ final class RetryPlanner {
   }
 
   private boolean tryMakeRoom(BlockedClient client) {
-    isFull |= tryBytes > 0 && tryBytes + client.tryBytes() > MAX_TRY_BYTES;
+    isFull |= retryBytes > 0 && retryBytes + client.retryBytes() > MAX_RETRY_BYTES;
     return !isFull;
   }
 
@@ -242,7 +250,7 @@ final class RetryPlanner {
     }
     woken.add(client);
     keyIndexes.add(keyIndex);
-    tryBytes += client.tryBytes();
+    retryBytes += client.retryBytes();
     if (client.places.size() == 1 && moveCounts.merge(client, 1, Integer::sum) <= MAX_MOVES) {
       for (WaitedKey destination : added.keys(client.spec(), client.args(), client.database())) {
         onGain(destination, client.spec(), 1, false);

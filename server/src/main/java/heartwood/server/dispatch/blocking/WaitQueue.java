@@ -87,7 +87,7 @@ final class WaitQueue implements KeyTable.Entry {
 
   boolean isCheckPending;
 
-  /** When the last check's result ends by the log's clock, though nothing is written. */
+  /** The log time at which the key must be checked again even without a write, or null. */
   @Nullable Deadline<WaitQueue> timer;
 
   WaitQueue(Rivals rivals) {

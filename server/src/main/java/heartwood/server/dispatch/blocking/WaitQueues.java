@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * says any thread.
  */
 final class WaitQueues {
-  /** A key with one queue has just that queue in the table. Invariant: at least two queues. */
+  /**
+   * The table's entry for a key with several queues. Invariant: at least two, because a single
+   * queue is an entry itself.
+   */
   private record Several(TreeMap<Rivals, WaitQueue> queues) implements KeyTable.Entry {
     @Override
     public WaitedKey key() {
@@ -27,12 +30,12 @@ final class WaitQueues {
   }
 
   /**
-   * The heap of each further queue of a key. A client's node cannot know of it, and so cannot count
-   * it.
+   * The heap of each queue of a key after its first. It is counted here, because the client's own
+   * node cannot know of the other queues.
    */
   private static final int FURTHER_QUEUE_BYTES = 128;
 
-  /** A small wait is never refused. */
+  /** A command may add this many such queues even if memory is short. */
   private static final int SURE_FURTHER_QUEUES = 40;
 
   private final KeyTable byKey = new KeyTable();

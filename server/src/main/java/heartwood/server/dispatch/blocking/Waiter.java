@@ -39,10 +39,13 @@ abstract class Waiter {
   private Arguments args;
   private State state = State.NEW;
 
-  /** One for each key of the command, in their order. A reader gets them in slices. */
+  /**
+   * The client's place in the queue of each of its keys, in their order. A reader with many keys
+   * gets them in slices.
+   */
   final List<Place> places;
 
-  /** Whether the client has not yet been found without an element. */
+  /** True until nothing was found for the client once. Before that, it must not time out. */
   boolean isFirst = true;
 
   /** How the wait must end if the pending check, read or retry finds nothing. */

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 public final class Waiters {
   private static final long SAFETY_NET_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How many queues the safety net checks each time, however many there are. */
+  /** How many queues {@link #checkUnsignalled} checks each time, however many there are. */
   private static final int SAFETY_NET_QUEUES = 100;
 
   /** After it has added or removed this many places, the raft loop does other work first. */
@@ -51,10 +51,10 @@ public final class Waiters {
 
   private volatile int count;
 
-  /** The same clients, in the order in which the safety net will visit them. */
+  /** The same clients, in the order in which {@link #checkUnsignalled} will visit them. */
   private final Set<Waiter> unvisited = new LinkedHashSet<>();
 
-  /** How many places of the first of these clients the safety net has visited. */
+  /** How many queues of the first of these clients were already checked. */
   private int visitedPlaceCount;
 
   private long lastSafetyNetNanos;
@@ -113,7 +113,10 @@ public final class Waiters {
     }
   }
 
-  /** A task that the loop gives to itself would run before the loop reads its sockets. */
+  /**
+   * Runs a task on the raft loop after a detour through the apply thread. A task that the loop
+   * gives to itself would run before the loop reads its sockets.
+   */
   private void afterOtherWork(Runnable slice) {
     apply.execute(() -> raftLoop.execute(slice));
   }
@@ -173,7 +176,7 @@ public final class Waiters {
     checks.review(place);
   }
 
-  /** Lets a client wait for which nothing was found, unless its wait has to end. */
+  /** Makes a client idle after nothing was found for it, unless its wait has to end. */
   void rest(Waiter waiter) {
     waiter.isFirst = false;
     if (!tryEnd(waiter)) {
@@ -238,7 +241,10 @@ public final class Waiters {
     return timeouts.first();
   }
 
-  /** The safety net: if a bug has lost a wake-up, its client is late and does not wait for ever. */
+  /**
+   * Checks some queues that no write has signalled. If a bug has lost a wake-up, its client is then
+   * late, but does not wait for ever.
+   */
   private void checkUnsignalled() {
     int clientsLeft = unvisited.size();
     for (int i = 0; i < SAFETY_NET_QUEUES && clientsLeft > 0; i++) {

@@ -20,10 +20,10 @@ public final class BlockedState {
   /** The heap that the leader needs for a key of a blocked client, without its name. */
   private static final int KEY_BYTES = 92;
 
-  /** The same with CLAIM, where each key may have a timer. */
+  /** The same for XREADGROUP with CLAIM, where each key may have a timer. */
   private static final int CLAIMED_KEY_BYTES = 192;
 
-  /** How often a node holds a request's bytes: here, and in its batch or its frame. */
+  /** A node keeps a blocking request twice: here, and in its batch or its forwarded frame. */
   private static final int COPIES = 2;
 
   /** The sequence number of the current wait, or 0 if there is none. */
@@ -42,15 +42,18 @@ public final class BlockedState {
   private final KeptMemory.Part memory = new KeptMemory.Part();
 
   /**
-   * Whether the request is among this leader's waiters. It then counts until the leader answers or
-   * drops it, even if the client has left.
+   * Whether the request waits on this node as the leader. Its memory then counts until the leader
+   * answers or drops it, even if the client has left.
    */
   public boolean isOnThisLeader;
 
   private long beginNanos;
   private long timeoutMillis;
 
-  /** What CLIENT UNBLOCK has asked for. The leader may die before it ends the wait. */
+  /**
+   * How CLIENT UNBLOCK wants the wait to end, or null. It is kept here, because the leader may die
+   * before it ends the wait.
+   */
   public @Nullable Ending ending;
 
   /** When the next command began to wait for a future moment, by the monotonic clock. */

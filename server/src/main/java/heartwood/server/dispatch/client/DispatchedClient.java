@@ -34,7 +34,7 @@ public abstract class DispatchedClient implements Client {
   /** The flags of the script that the held command calls; null if they were not needed. */
   public @Nullable ScriptLookup scriptLookup;
 
-  /** Whether the last admitted command has begun an export or MONITOR. */
+  /** Whether the last admitted command streams all keys, as an export and MONITOR do. */
   public boolean receivesAllKeys;
 
   /** Whether the transaction of the latest EXEC changes the client's subscriptions. */
@@ -46,24 +46,28 @@ public abstract class DispatchedClient implements Client {
   public boolean isDropped;
 
   /**
-   * Whether the client gets a reply after it gave up. That resets the connection, unless the client
-   * has only closed its sending side. Raft loop only.
+   * Whether the leader has run a command of the client after it stopped waiting. The reply shows
+   * whether it is really gone: it resets the connection, unless the client has only closed its
+   * sending side. Raft loop only.
    */
   public boolean isProbed;
 
-  /** The client's place among the waiting ones after its last costly command. Raft loop only. */
+  /**
+   * The position in the leader's order of arrivals at which the client's last costly command ended.
+   * Its waiting commands go after earlier arrivals. Raft loop only.
+   */
   public long lastCostlyPlace = Long.MIN_VALUE;
 
   /** The client's last command on this leader, if that was a lone write. Raft loop only. */
   public @Nullable LoneWrite loneWrite;
 
-  /** Raft loop only. */
+  /** Decides whether the client's writes are worth a dry run. Raft loop only. */
   public final NoOpOdds noOpOdds = new NoOpOdds();
 
-  /** How many more writes this node forwards without promising that they are lone ones. */
+  /** How many more writes this follower forwards without marking them as {@link LoneWrite}s. */
   public int unpromisedWrites;
 
-  /** Belongs to the apply thread. */
+  /** Confined to the apply thread. */
   private long lastReadIndex;
 
   @Override
@@ -126,22 +130,23 @@ public abstract class DispatchedClient implements Client {
   }
 
   /**
-   * Whether the next write is a {@link LoneWrite}, if it may change nothing. A client that has
-   * turned its replies off does not wait for them, so its commands count as a pipeline.
+   * Whether the client waits for the reply to its next write and for no other, as a {@link
+   * LoneWrite} requires. A client that has turned its replies off does not wait, so its commands
+   * count as a pipeline.
    */
   public boolean isLone() {
     return !awaitsReplies() && !isSilent() && !query.isOpen();
   }
 
   /**
-   * Whether the client may have sent its current command before this node's process stood still. A
-   * command that came back is current while it is dispatched again.
+   * Whether the client may have sent its current command before this node's process was suspended,
+   * so that it may have timed out since. During a resend, the resent command is the current one.
    */
   public boolean isFromBeforeStandstill() {
     return false;
   }
 
-  /** The commands that the client can call. By default these are the data commands. */
+  /** The commands of the client's port. By default that is the given full table. */
   public CommandTable commands(CommandTable ofData) {
     return ofData;
   }
@@ -151,10 +156,10 @@ public abstract class DispatchedClient implements Client {
     return table.lookup(request);
   }
 
-  /** The client has sent this command, which may still be refused. */
+  /** Called when the client has sent a known command, before the checks that may refuse it. */
   public void onCalled(CommandSpec spec) {}
 
-  /** The client is about to run this command. */
+  /** Called when a command has passed the checks of its arguments and rights. */
   public void onCommand(CommandSpec spec) {}
 
   /** CLIENT PAUSE holds the current command. Called each time that it is dispatched. */
@@ -234,7 +239,7 @@ public abstract class DispatchedClient implements Client {
     return !isProxied() && !isAtPrimary();
   }
 
-  /** Whether the client came by a port that has a share of the slots. */
+  /** Whether the client's port presents this node as the primary of a share of the slots. */
   public final boolean isAtPrimary() {
     return !isProxied() && connection().portKind() == PortKind.PRIMARY;
   }
@@ -259,7 +264,7 @@ public abstract class DispatchedClient implements Client {
 
   /** Dispatches again: first the commands that came back, then the held ones. */
   public final void wake() {
-    guard(inFlight::goOn);
+    guard(inFlight::dispatchNext);
   }
 
   // ---- What the connection reports ----
@@ -361,8 +366,8 @@ public abstract class DispatchedClient implements Client {
   }
 
   /**
-   * Whether commands of the client are on their way. A command that must come alone is held until
-   * they are answered; the last reply resumes the client.
+   * Whether commands of the client are in flight. A command that must not overlap with others is
+   * held until they are answered; the last reply resumes the client.
    */
   public final boolean awaitsReplies() {
     return inFlight.lane() != Lane.NONE;

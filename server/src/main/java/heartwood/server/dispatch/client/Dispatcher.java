@@ -4,7 +4,7 @@ import heartwood.server.cluster.leadership.LeaderWait;
 
 /** What a client's unanswered commands need from the dispatcher. Called on the event loop. */
 public interface Dispatcher {
-  /** The account of the unanswered commands of this event loop. */
+  /** Counts the bytes of the unanswered commands of this event loop. */
   PendingBytes pendingBytes();
 
   LeaderWait leaderWait();
@@ -25,6 +25,6 @@ public interface Dispatcher {
   /** A client has disconnected while a command of it waits on this node. */
   void onWaiterLeft(DispatchedClient client);
 
-  /** Counts the clients whose commands came back and must be sent again. */
+  /** Adds 1 or -1 to the number of clients whose commands came back and must be sent again. */
   void onReturning(int moreClients);
 }

@@ -96,9 +96,12 @@ public final class HeldPushes {
         && !client.mayUnsubscribeInExec;
   }
 
-  /** Pushes of one kind. */
+  /** The held invalidations, or the held messages. */
   private final class Queue {
-    /** By the mark of the last command that must be answered first, then by arrival. */
+    /**
+     * The pushes in the order of arrival, by the {@link InFlightCommands#takenMark} of the last
+     * command that must be answered before them.
+     */
     private final TreeMap<Long, List<Held>> held = new TreeMap<>();
 
     private long bytes;

@@ -42,7 +42,10 @@ public final class InFlightCommands {
   /** The heap that the objects of a forwarded command take, on this node and on the leader. */
   private static final int FORWARDED_BYTES = 250;
 
-  /** So many commands of a client count without their objects. {@code maxclients} bounds those. */
+  /**
+   * A client's first forwarded commands do not count {@link #FORWARDED_BYTES}, because {@code
+   * maxclients} already bounds their total.
+   */
   private static final int FEW_COMMANDS = 16;
 
   private final DispatchedClient client;
@@ -57,7 +60,7 @@ public final class InFlightCommands {
 
   private int count;
 
-  /** How many commands were sent so far, answered or not. */
+  /** How many commands the client has had in flight so far. One that is sent again counts once. */
   private long takenCount;
 
   /** How often a command has entered a lane. One that is sent again counts again. */
@@ -66,7 +69,7 @@ public final class InFlightCommands {
   /** The {@link #enteredCount} of the last write to this node's log. */
   private long lastWrite;
 
-  /** The {@link #enteredCount} of the last PUBLISH behind such a write. */
+  /** The {@link #enteredCount} of the last PUBLISH that went through the log with such a write. */
   private long lastMessage;
 
   /** Null unless the client has tracking on, and commands in flight. */
@@ -79,11 +82,15 @@ public final class InFlightCommands {
   private @Nullable ScriptsInFlight scripts;
 
   /**
-   * The bytes of the commands in flight, and of some answered ones. The backlog counts them too.
+   * The bytes of the commands in flight, and of answered ones that are not released yet. The loop's
+   * {@link PendingBytes} include them.
    */
   private long bytes;
 
-  /** The part of {@link #bytes} to release when {@link #chargeMark} commands are answered. */
+  /**
+   * The part of {@link #bytes} to release once the first {@link #chargeMark} entered commands are
+   * answered.
+   */
   private long markedBytes;
 
   private long chargeMark;
@@ -132,9 +139,10 @@ public final class InFlightCommands {
   }
 
   /**
-   * Whether a command may be sent now. It waits while commands to an earlier leader are in flight.
+   * Whether a command may be sent to the leader of this term, which it records. It must wait while
+   * commands to an earlier leader are in flight.
    */
-  public boolean mayGoUnder(long currentTerm, Dispatcher by) {
+  public boolean maySendInTerm(long currentTerm, Dispatcher by) {
     dispatcher = by;
     if (lane == Lane.NONE) {
       term = currentTerm;
@@ -188,29 +196,32 @@ public final class InFlightCommands {
   }
 
   /**
-   * Enters with a blocking command, which {@link BlockedState} counts. Its one byte in the backlog
-   * shows that the loop is not idle.
+   * Adds a blocking command to a lane. {@link BlockedState} counts its memory, so it is charged
+   * only one byte here, which keeps the loop from counting as idle.
    */
   public void enterBlocked(Lane newLane) {
     enter(newLane, 1);
   }
 
-  /** The command that has just entered the lane is a write, or needs an entry like one. */
+  /** Records that the command just sent is a write, or needs a log entry like one. */
   public void markWrite() {
     lastWrite = enteredCount;
   }
 
-  /** The command that has just entered the lane counts for the {@link #backpressure}. */
+  /** Records that the command just sent may have a large reply, for the {@link #backpressure}. */
   public void markData() {
     backpressure().onSent(enteredCount);
   }
 
-  /** The command that has just entered the lane publishes a message. */
+  /** Records that the command that has just entered the log's lane is a pub/sub command. */
   public void markMessage() {
     lastMessage = enteredCount;
   }
 
-  /** Counts the message that has just entered the lane in the node's window, until its answer. */
+  /**
+   * Counts the PUBLISH that has just entered the lane against the node's limit for messages in
+   * flight, until it is answered.
+   */
   public void countMessage(MessagePace pace, long messageBytes) {
     if (messages == null) {
       messages = new MessagesInFlight(pace);
@@ -218,20 +229,20 @@ public final class InFlightCommands {
     messages.onSent(enteredCount, messageBytes);
   }
 
-  /** Whether all commands in flight are counted messages, or there are none. */
+  /** Whether {@link #countMessage} has counted each command in flight. True if there is none. */
   public boolean hasOnlyMessages() {
     return count == (messages == null ? 0 : messages.count());
   }
 
   /**
-   * Whether the lane goes through the log, but its writes are answered. It then takes only writes.
+   * Whether only reads are left in the log's lane. Further reads must then wait until it is empty.
    * Otherwise a steady stream of reads would keep the client there, and cause entries for ever.
    */
   public boolean isLeavingLog() {
     return lane == Lane.LOG && enteredCount - lastWrite >= count;
   }
 
-  /** Whether a marked message is unanswered. */
+  /** Whether a command of {@link #markMessage} is unanswered. */
   public boolean hasMessage() {
     return enteredCount - lastMessage < count;
   }
@@ -288,7 +299,7 @@ public final class InFlightCommands {
     return hasWritten;
   }
 
-  /** The client has disconnected. Nothing polls a command that waits, so it must be ended. */
+  /** Ends the command of a disconnected client if it waits on this node. Nothing polls it. */
   public void endWait() {
     if (lane == Lane.WAIT) {
       requireNonNull(dispatcher).onWaiterLeft(client);
@@ -310,7 +321,7 @@ public final class InFlightCommands {
     }
   }
 
-  /** A mark after all commands that were sent so far, for {@link #isAnsweredUpTo}. */
+  /** The sequence number of the latest command that was sent, for {@link #isAnsweredUpTo}. */
   long takenMark() {
     return takenCount;
   }
@@ -350,7 +361,7 @@ public final class InFlightCommands {
       client.blocked().end();
     }
     if (backpressure != null) {
-      backpressure.onNothingOnItsWay();
+      backpressure.onNoneInFlight();
     }
     if (scripts != null) {
       scripts.clear();
@@ -423,9 +434,9 @@ public final class InFlightCommands {
   }
 
   /** See {@link DispatchedClient#wake}. */
-  void goOn() {
+  void dispatchNext() {
     if (returned != null && !returned.isEmpty()) {
-      returned.goOn();
+      returned.dispatchNext();
     } else {
       client.resume();
     }

@@ -14,13 +14,16 @@ public final class LoneWrite {
   public final DispatchedClient client;
   public final int operation;
 
-  /** Null unless the leader's look has found that it changes nothing. Set by the apply thread. */
+  /**
+   * The reply, if the leader's dry run has found that the write changes nothing; otherwise null.
+   * Set by the apply thread.
+   */
   public @Nullable NoOp noOp;
 
-  /** Whether it waits for a confirmation, apart from the rest of its batch. Raft loop only. */
+  /** Whether it has left its batch, and waits for a majority to confirm the leader. Raft loop. */
   public boolean isWaiting;
 
-  /** Null once it is claimed, so that an idle client keeps no batch alive. */
+  /** The write's batch; null once claimed, so that an idle client keeps no batch alive. */
   private final AtomicReference<@Nullable CommandBatch> batch;
 
   public LoneWrite(CommandBatch batch, int operation) {

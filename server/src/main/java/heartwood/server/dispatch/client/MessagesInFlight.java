@@ -4,8 +4,8 @@ import heartwood.engine.pubsub.MessagePace;
 import java.util.ArrayDeque;
 
 /**
- * A client's unanswered messages, which count in the node's window. Confined to the client's event
- * loop. A command is identified by how many had entered a lane with it.
+ * A client's unanswered messages, which count against the node's limit. Confined to the client's
+ * event loop. A command is identified by its {@link InFlightCommands#enteredCount}.
  */
 final class MessagesInFlight {
   private record Sent(long number, long weight) {}

@@ -6,13 +6,16 @@ package heartwood.server.dispatch.client;
  * request is then held again.
  */
 public enum Outcome {
-  /** It was sent on, or answered. */
+  /** It was sent on or answered, so the connection may offer its next request. */
   TAKEN,
   /** Earlier commands of the client must be answered first. Each of their replies wakes it. */
   AWAITS_REPLIES,
   /** No leader is known. A change of leadership wakes it, or the end of the wait for a leader. */
   AWAITS_LEADER,
-  /** This node must apply more entries, or work must end. Each entry wakes it, and each tick. */
+  /**
+   * This node must apply more entries, or finish work on another thread. Each applied entry wakes
+   * it, and each tick.
+   */
   AWAITS_PROGRESS,
   /** A pause or an overload must end. Each tick wakes it, and a change of leadership. */
   AWAITS_TICK,

@@ -17,8 +17,9 @@ public final class PendingBytes {
   private long bytes;
 
   /**
-   * Up to here, commands that are not large pass a full backlog. A large one may fill it, and then
-   * wait for minutes in a trial. Invariant: at most an eighth of the limit above {@link #bytes}.
+   * While the limit is reached, commands of up to {@link #LARGE_BYTES} still pass until the total
+   * is this large. One large command may reach the limit and then wait for minutes for a trial run,
+   * which must not stop the others. Invariant: at most an eighth of the limit above {@link #bytes}.
    */
   private long marginEndBytes;
 

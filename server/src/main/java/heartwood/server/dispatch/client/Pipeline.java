@@ -27,7 +27,10 @@ public final class Pipeline {
 
   private static final long NO_WRITE = Long.MAX_VALUE;
 
-  /** The input of a busy shared connection may never drain, so refusals must have an end. */
+  /**
+   * After refusing writes for this long, the node closes the connection. The input of a busy shared
+   * connection may never drain.
+   */
   private static final long MAX_REFUSING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final InFlightCommands inFlight;
@@ -36,6 +39,8 @@ public final class Pipeline {
   private long firstWrite = NO_WRITE;
 
   private long lastWrite;
+
+  /** The position of the last script. An error up to there may be the script's own. */
   private long lastScript;
 
   /** Null unless writes are refused. Invariant: the pipeline then has no write that may run. */
@@ -44,7 +49,10 @@ public final class Pipeline {
   private static final class Refusal {
     final String error;
 
-    /** The error has gone out when the commands up to this mark are answered. */
+    /**
+     * The client has received the error once the commands up to this {@link
+     * InFlightCommands#takenMark} are answered.
+     */
     final long takenMark;
 
     /** When a write was first refused although a leader was known; null until then. */
@@ -79,7 +87,10 @@ public final class Pipeline {
     return refusal == null ? null : refusal.error;
   }
 
-  /** To be called for each refused write that could have run. */
+  /**
+   * Whether writes have been refused for {@link #MAX_REFUSING_NANOS}. The first call starts that
+   * time, so call it only for a write that could have run.
+   */
   public boolean hasRefusedForTooLong(long nowNanos) {
     if (refusal == null) {
       return false;
@@ -108,7 +119,7 @@ public final class Pipeline {
     }
   }
 
-  /** A message has come back that may have been published. */
+  /** Records that a PUBLISH has come back which may have run. It counts as such a write. */
   void onMessageLost() {
     firstWrite = 0;
   }
@@ -126,7 +137,7 @@ public final class Pipeline {
     if (error == null) {
       return null;
     } else if (firstWrite != NO_WRITE) {
-      return RetriedErrors.withoutPromise(error);
+      return RetriedErrors.asUncertain(error);
     }
     refuseWrites(error);
     return null;
@@ -136,7 +147,9 @@ public final class Pipeline {
    * Checks the replies to the next commands in flight. Returns their replacements, or null if all
    * stay.
    *
-   * @param ends where each reply ends; those from {@code from} to before {@code to} are meant
+   * @param ends the offset at which each reply ends
+   * @param from the first reply to check
+   * @param to the reply after the last one to check
    */
   public @Nullable Replies check(byte[] bytes, int[] ends, int from, int to) {
     int first = from;
@@ -154,7 +167,7 @@ public final class Pipeline {
     long offset = nextPosition() - from;
     boolean areAllWritesRefused = firstWrite >= offset + first && lastWrite < offset + end;
     if (firstWrite != NO_WRITE && !areAllWritesRefused) {
-      return withoutPromises(bytes, ends, from, to);
+      return withUncertainErrors(bytes, ends, from, to);
     }
     firstWrite = NO_WRITE;
     refuseWrites(error);
@@ -169,7 +182,7 @@ public final class Pipeline {
         : null;
   }
 
-  private Replies withoutPromises(byte[] bytes, int[] ends, int from, int to) {
+  private Replies withUncertainErrors(byte[] bytes, int[] ends, int from, int to) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     int[] newEnds = new int[to - from];
     for (int i = from; i < to; i++) {
@@ -178,7 +191,7 @@ public final class Pipeline {
       if (error == null) {
         out.write(bytes, start, ends[i] - start);
       } else {
-        out.writeBytes(RetriedErrors.withoutPromise(error));
+        out.writeBytes(RetriedErrors.asUncertain(error));
       }
       newEnds[i - from] = out.size();
     }

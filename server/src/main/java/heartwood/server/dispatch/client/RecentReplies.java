@@ -24,6 +24,8 @@ public final class RecentReplies {
   }
 
   /**
+   * Shrinks the window after large replies, and lets it grow by one for each small reply.
+   *
    * @param fitting how many replies of this size one client may have pending
    */
   void onAnswered(int count, long fitting) {

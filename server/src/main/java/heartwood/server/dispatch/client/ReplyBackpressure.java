@@ -36,7 +36,7 @@ public final class ReplyBackpressure {
   }
 
   /** Nothing is unanswered: everything was answered, or came back without being executed. */
-  void onNothingOnItsWay() {
+  void onNoneInFlight() {
     inFlight.clear();
   }
 
@@ -44,7 +44,7 @@ public final class ReplyBackpressure {
    * Learns from the sizes of replies. Only replies with data count: a hundred OKs say nothing about
    * the size of values.
    *
-   * @param position that of the last command that was answered, with data or without
+   * @param position the position of the last command that was answered, with data or without
    * @param bytes the total size of the new replies
    */
   void onAnswered(long position, int bytes) {

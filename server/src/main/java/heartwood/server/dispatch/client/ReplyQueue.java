@@ -25,7 +25,7 @@ public final class ReplyQueue {
   /** Neighbouring local replies are joined up to this size, so that they cost one write. */
   private static final int MAX_JOINED_BYTES = 4096;
 
-  /** What a reply counts that is not made yet. */
+  /** The assumed size of a reply that is made only when it is due. */
   private static final int LATE_BYTES = 128;
 
   /** Local replies with no other command between them. */
@@ -61,7 +61,7 @@ public final class ReplyQueue {
   /** Invariant: each run follows at least one unanswered command. */
   private ArrayDeque<Run> runs = new ArrayDeque<>(0);
 
-  /** How many of the client's commands were in flight, and are answered. */
+  /** How many replies to commands in flight the client has received so far. */
   private long answeredCount;
 
   private int localCount;
@@ -80,7 +80,10 @@ public final class ReplyQueue {
     addChecked(other == null ? reply : other, other == null ? length : other.length, backlog);
   }
 
-  /** Only the node that a client is connected to knows its pipelines. */
+  /**
+   * The reply that {@link Pipeline} sends instead, or null. Only the node that a client is
+   * connected to knows its pipelines.
+   */
   private byte @Nullable [] replacementOf(byte[] reply, int length) {
     return client.isForwarded() ? null : client.pipeline().checkLocal(reply, length);
   }

@@ -42,8 +42,8 @@ final class RetriedErrors {
         || text.equals(ErrorReplies.TOO_STALE);
   }
 
-  /** The reply that gives the same cause, and that no library retries. */
-  static byte[] withoutPromise(String text) {
+  /** An UNCERTAIN error with the same explanation, which no library retries. */
+  static byte[] asUncertain(String text) {
     String cause = text.substring(text.indexOf(' ') + 1);
     return ("-" + ErrorReplies.PIPELINE_MAY_HAVE_RUN + cause + "\r\n").getBytes(ISO_8859_1);
   }

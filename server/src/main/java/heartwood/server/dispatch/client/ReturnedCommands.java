@@ -37,7 +37,7 @@ final class ReturnedCommands {
   /** The term of the leader from which commands came back last. */
   private long lastTerm;
 
-  /** When they were sent again. */
+  /** When the commands were last sent again. */
   private long lastSentNanos;
 
   ReturnedCommands(DispatchedClient client, Dispatcher dispatcher) {
@@ -72,7 +72,7 @@ final class ReturnedCommands {
     } else if (waiting.isEmpty()) {
       client.inFlight().endReturn(); // All were sent again, and the first is answered.
     } else if (client.inFlight().count() == 0) {
-      goOnSoon();
+      dispatchSoon();
     }
   }
 
@@ -98,21 +98,21 @@ final class ReturnedCommands {
     lastTerm = client.inFlight().term();
     if (++rounds == 1) {
       sinceNanos = dispatcher.leaderWait().nowNanos();
-      goOnSoon();
+      dispatchSoon();
     } else {
       dispatcher.holdForTick(client); // This node may not know the new leader yet.
     }
   }
 
-  private void goOnSoon() {
-    client.loop().execute(() -> client.guard(this::goOn));
+  private void dispatchSoon() {
+    client.loop().execute(() -> client.guard(this::dispatchNext));
   }
 
   /**
    * Dispatches the waiting commands as far as possible. The client's later commands follow when all
    * are sent.
    */
-  void goOn() {
+  void dispatchNext() {
     if (waiting.isEmpty() || !arrived.isEmpty()) {
       return;
     }

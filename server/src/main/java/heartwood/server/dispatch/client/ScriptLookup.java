@@ -24,7 +24,7 @@ public record ScriptLookup(List<Call> calls, CompletableFuture<List<ScriptFlags>
       return new Call(spec, ByteBuffer.wrap(Arguments.bytesOf(request, 1)));
     }
 
-    /** With an order, colliding subjects slow no hash table. */
+    /** An order keeps a hash table fast even if a client chooses colliding subjects. */
     @Override
     public int compareTo(Call other) {
       return spec == other.spec ? subject.compareTo(other.subject) : spec.id() - other.spec.id();

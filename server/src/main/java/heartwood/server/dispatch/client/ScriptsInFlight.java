@@ -14,7 +14,10 @@ public final class ScriptsInFlight {
 
   private final BitSet filter = new BitSet(BITS);
 
-  /** Many clients only ever send texts. Those are not hashed here. */
+  /**
+   * Whether the client has ever called a script by its SHA-1. Until then its texts are not hashed,
+   * because many clients only send texts.
+   */
   private boolean hasNamedScript;
 
   public void addTextOf(Request eval) {

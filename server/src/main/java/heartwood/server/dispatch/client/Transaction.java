@@ -50,7 +50,7 @@ public final class Transaction {
   private int slot = NO_SLOT;
   private boolean hasSeveralSlots;
 
-  /** The whole transaction, once EXEC has made it; it may have to wait before it is sent. */
+  /** The transaction as one internal command. It is kept in case EXEC is held. */
   private @Nullable Arguments request;
 
   /** The replies to the keyspace commands, kept until the other commands have run. */
@@ -113,9 +113,9 @@ public final class Transaction {
   }
 
   /**
-   * Watches the last arguments of a request. Returns false if the node has no memory for them.
+   * Watches the keys at the end of a request. Returns false if the node has no memory for them.
    *
-   * @param result an array with the mark of each key
+   * @param result an array with the current version (mark) of each key
    */
   public boolean tryWatch(int database, Request request, EncodedReply result, KeptMemory share) {
     long mostBytes =
@@ -134,7 +134,7 @@ public final class Transaction {
     return true;
   }
 
-  /** The running TIMELINE WATCH has all its keys. */
+  /** Records that the current TIMELINE WATCH has succeeded. */
   public void onWatchedSince() {
     hasWatchedSince = true;
   }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  *
  * @param past the command as a read of the past; null if it reads the present
- * @param isLostMessage the exception: a PUBLISH that may have run. It is not sent again, and only
- *     keeps the place of its reply among the returned commands
+ * @param isLostMessage whether it is a PUBLISH that may have run after all. It is not sent again,
+ *     and only keeps the place of its reply among the returned commands
  */
 public record UnexecutedCommand(
     CommandSpec spec,

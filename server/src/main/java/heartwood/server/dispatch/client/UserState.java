@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the dispatcher remembers of a client for access control. Confined to the client's loop. */
 public final class UserState {
-  /** The internal command of the held ACL command; null if there is none. */
+  /** The internal command that is logged for the held ACL command; null if there is none. */
   public @Nullable Arguments change;
 
   /** The leader's reply to that command, kept while the other nodes confirm it. */

@@ -50,14 +50,14 @@ public final class BatchCompletion {
     replies.flush(); // This also sends replies that waited for this batch.
   }
 
-  /** The reads were not run: this node's state may be older than their clients accept. */
+  /** Refuses reads after READONLY, because this node's state may be too old for them. */
   void tooStale(CommandBatch batch) {
     batch.endInTurn(
         () -> reads.refuse(batch, (same, i) -> tryRefuse(same, i, ErrorReplies.TOO_STALE)));
     replies.flush();
   }
 
-  /** The reads were not run. */
+  /** Answers reads with a redirect or "not executed". */
   void readsNotExecuted(CommandBatch batch) {
     batch.endInTurn(() -> reads.refuse(batch, (same, i) -> answerOne(same, i, false)));
     replies.flush();
@@ -89,7 +89,7 @@ public final class BatchCompletion {
     }
   }
 
-  /** Returns operations of one client. A batch may have clients of several event loops. */
+  /** Returns operations of one client to its event loop, unless a peer has forwarded them. */
   private static void handToLoop(CommandBatch batch, int from, int to) {
     DispatchedClient client = (DispatchedClient) batch.client(from);
     if (!client.isForwarded()) {
@@ -104,7 +104,7 @@ public final class BatchCompletion {
     }
   }
 
-  /** No operation of the entry was executed or ever will be. */
+  /** Answers an entry that will never be executed, with redirects or "not executed". */
   void notExecuted(List<CommandBatch> batches) {
     ofClients(batches, false).forEach(batch -> answerAll(batch, false));
     replies.flush();
@@ -174,7 +174,7 @@ public final class BatchCompletion {
     replies.flush(); // Each flush wakes the event loops.
   }
 
-  /** This node no longer leads, so it has not begun the request. */
+  /** Answers "not executed", because this node lost its leadership before it began the request. */
   void notExecuted(RaftLoopRequest ask) {
     observer.returned(ask.spec(), ask.client(), ErrorReplies.NOT_EXECUTED);
     end(ask.client(), ask.isSilent(), NoResult.NOT_EXECUTED);
@@ -201,8 +201,8 @@ public final class BatchCompletion {
    * Answers an operation with a redirect, or else the given error. Returns false if there is
    * neither.
    */
-  private boolean tryRefuse(CommandBatch batch, int i, @Nullable String nowhere) {
-    String error = whereElse(batch, i, nowhere);
+  private boolean tryRefuse(CommandBatch batch, int i, @Nullable String otherwise) {
+    String error = redirectOr(batch, i, otherwise);
     if (error != null) {
       observer.rejected(countedSpec(batch, i), batch.client(i), error);
       fail(batch, i, error);
@@ -247,20 +247,20 @@ public final class BatchCompletion {
   }
 
   /**
-   * A redirect to the leader for clients that follow redirects. It would not help a read of the
-   * past, which is the same on all nodes, and it cannot name a database.
+   * The MOVED error for an operation, or else {@code otherwise}. A redirect would not help a read
+   * of the past, which is the same on all nodes, and it cannot name a database.
    */
-  private @Nullable String whereElse(CommandBatch batch, int i, @Nullable String nowhere) {
+  private @Nullable String redirectOr(CommandBatch batch, int i, @Nullable String otherwise) {
     Leadership present = leadership.present();
     Member leader = present.isSelf() ? null : present.leader();
     boolean mayRedirect = ((DispatchedClient) batch.client(i)).mayBeRedirected();
     if (leader == null || !mayRedirect || batch.isPastRead(i) || batch.database(i) != 0) {
-      return nowhere;
+      return otherwise;
     }
     Arguments args = batch.arguments(i);
     KeyPositions keys = new KeyPositions();
     if (!batch.spec(i).findKeys(args, keys) || keys.count() == 0) {
-      return nowhere;
+      return otherwise;
     }
     int key = keys.position(0);
     return ErrorReplies.moved(

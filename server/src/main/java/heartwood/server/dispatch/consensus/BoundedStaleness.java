@@ -51,7 +51,10 @@ public final class BoundedStaleness {
     this.maxMillis = maxMillis;
   }
 
-  /** Whether a read may be answered at once. Asks the leader again before the answer is needed. */
+  /**
+   * Whether the state is recent enough to answer a read at once. At half the maximum age, it asks
+   * the leader for a new read index.
+   */
   public boolean allows() {
     long maxNanos = maxNanos();
     if (maxNanos == 0) {
@@ -77,7 +80,7 @@ public final class BoundedStaleness {
     askLeader(() -> isAsking.set(false), () -> isAsking.set(false));
   }
 
-  /** Runs the reads once the leader has said how old the state is. Raft loop. */
+  /** Runs the reads after a new read index, or refuses them if none arrives. Raft loop. */
   public void read(CommandBatch batch) {
     askLeader(
         () -> completion.read(batch, Reads.Mode.STALE),

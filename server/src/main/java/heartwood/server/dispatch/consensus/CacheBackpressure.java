@@ -20,10 +20,16 @@ import java.util.function.LongSupplier;
 public final class CacheBackpressure {
   private static final int SLACK_SHARE = 10;
 
-  /** Above the limit that space sets, a tenth more would cause refusals. */
+  /**
+   * The cache may exceed its limit by at most this fraction of the space that it has, because a
+   * tenth more would make writes fail.
+   */
   private static final int TIGHT_SLACK_SHARE = 32;
 
-  /** The promise is 250 ms. The rest is for the writes that have queued up meanwhile. */
+  /**
+   * A write must be delayed by at most 250 ms in all. The rest is for applying the writes that have
+   * queued up meanwhile.
+   */
   private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private record Headroom(CacheSettings settings, long bytes) {
@@ -44,7 +50,9 @@ public final class CacheBackpressure {
   }
 
   /**
-   * @param canEvict whether waiting would help
+   * Computes by how many bytes the cache may still grow.
+   *
+   * @param canEvict whether eviction can free space, so that a delay would help
    */
   @SuppressWarnings("ReferenceEquality") // Each change creates new settings.
   void follow(CacheStatus cache, boolean canEvict) {
@@ -70,8 +78,10 @@ public final class CacheBackpressure {
   }
 
   /**
+   * Whether the next entry must wait for eviction.
+   *
    * @param count how many of the batches the next entry would have
-   * @param proposed the earlier entries, whose bytes the cache's size may still lack
+   * @param proposed the earlier entries, whose bytes the cache's size may not include yet
    */
   boolean shouldDelay(Iterable<CommandBatch> batches, int count, Iterable<EntryProposal> proposed) {
     Headroom present = headroom;
@@ -83,7 +93,10 @@ public final class CacheBackpressure {
     return isDelaying;
   }
 
-  /** The steps of a sliced write are never delayed, because their delays would add up. */
+  /**
+   * Whether a batch must not wait any longer. The steps of a sliced write never wait, because their
+   * delays would add up.
+   */
   private boolean hasOverdue(Iterable<CommandBatch> batches) {
     long nowNanos = nanoClock.getAsLong();
     for (CommandBatch batch : batches) {
@@ -94,7 +107,7 @@ public final class CacheBackpressure {
     return false;
   }
 
-  /** Whether the last answer was to wait. */
+  /** The last result of {@link #shouldDelay}. */
   boolean isDelaying() {
     return isDelaying;
   }

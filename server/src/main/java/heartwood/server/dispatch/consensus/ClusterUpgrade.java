@@ -43,7 +43,10 @@ public final class ClusterUpgrade {
   private final DataTraits firstTraits;
   private final Map<SharedSetting, String> firstValues = new EnumMap<>(SharedSetting.class);
 
-  /** The next decision waits until this index is applied. It is the largest while one is open. */
+  /**
+   * The next decision waits until this index is applied. It is {@code Long.MAX_VALUE} while a
+   * proposal has no outcome.
+   */
   private long awaitedIndex;
 
   public ClusterUpgrade(
@@ -64,7 +67,7 @@ public final class ClusterUpgrade {
     this.firstValues.putAll(firstValues);
   }
 
-  /** Founds the state, raises the version or changes the budget, if that is due. */
+  /** Creates a new cluster's state, raises the version or changes the budget, if that is due. */
   public void tick() {
     // Read the position first: the apply thread sets it after it has changed the state.
     boolean isLogApplied = state.appliedIndex() == node.core().lastIndex();
@@ -111,7 +114,10 @@ public final class ClusterUpgrade {
     return members.doesMajorityRaise() ? FLOOR : 0;
   }
 
-  /** This node cannot serve the data, so a node of the previous release should lead. */
+  /**
+   * Transfers leadership to a node of the previous release, because this node cannot serve data of
+   * so old a version.
+   */
   private void giveWay() {
     NodeId successor = members.serverOfOldData();
     if (successor != null && !node.core().isTransferring()) {
@@ -119,7 +125,10 @@ public final class ClusterUpgrade {
     }
   }
 
-  /** A repeat after an unknown outcome does no harm, because no command lies between the two. */
+  /**
+   * Proposes a version and a budget. Proposing them again after an unknown outcome does no harm,
+   * because no command lies between the two entries.
+   */
   private void propose(ConfigEntry entry, int version) {
     awaitedIndex = Long.MAX_VALUE;
     node.propose(

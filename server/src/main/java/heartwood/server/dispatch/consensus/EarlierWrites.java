@@ -15,18 +15,18 @@ import java.util.WeakHashMap;
 final class EarlierWrites {
   /** How a no-op keeps its place after the earlier writes. */
   enum Order {
-    /** None of them has its keys. */
+    /** No earlier write has its keys, so it needs no entry. */
     FREE,
-    /** It is logged after them. It may well change something there. */
+    /** It is logged after the earlier writes, which may give it something to change. */
     LOGGED,
     /**
-     * Its look is repeated after the proposed entries. These have its keys only in other no-ops. If
-     * it were logged too, clients that repeat a no-op would keep each other in the log for ever.
+     * Its dry run is repeated after the proposed entries, which have its keys only in other no-ops.
+     * If it were logged too, clients that repeat a no-op would keep each other in the log for ever.
      */
     AFTER_ENTRIES
   }
 
-  /** The keys of a batch. A no-op among them is one that was logged all the same. */
+  /** The keys that a batch writes, apart for real changes and for no-ops that had to be logged. */
   record Keys(WrittenKeys ofChanges, WrittenKeys ofNoOps) {
     Keys() {
       this(new WrittenKeys(), new WrittenKeys());
@@ -37,7 +37,7 @@ final class EarlierWrites {
     }
   }
 
-  /** Filled only when a no-op asks, so other writes pay nothing. */
+  /** The keys of earlier batches, computed only when a no-op needs them. */
   private final Map<CommandBatch, Keys> known = new WeakHashMap<>();
 
   private final WrittenKeys own = new WrittenKeys();
@@ -45,6 +45,9 @@ final class EarlierWrites {
   private final KeyPositions positions = new KeyPositions();
 
   /**
+   * Decides how a no-op keeps its place.
+   *
+   * @param noOp its position in the batch
    * @param ofBatch the keys of the earlier writes in its own batch
    * @param admitted the batches that wait for an entry
    * @param proposed the batches of the unapplied entries

@@ -22,17 +22,23 @@ import org.jspecify.annotations.Nullable;
  * counted and within its limit. Confined to the apply thread.
  */
 public final class Evictor {
-  /** If all evictable keys are too few, the next search waits this long, or ten times its own. */
+  /**
+   * After a search has found too few evictable keys, the next one waits this long, or ten times as
+   * long as that search took.
+   */
   private static final long MIN_REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final int REST_FACTOR = 10;
 
-  /** The most batches in one turn, and the pages that a turn may read for each of them. */
+  /**
+   * The most batches of victims that one task of the apply thread proposes. It may read {@link
+   * #PAGES_A_BATCH} pages for each.
+   */
   private static final int MAX_BATCHES = 8;
 
   private static final int PAGES_A_BATCH = 6;
 
-  /** An excess below this part of the limit is the usual one between two batches. */
+  /** Eviction counts as lagging only if the cache exceeds its limit by more than this fraction. */
   private static final int LAG_SHARE = 32;
 
   private final ReplicatedKeyspace state;
@@ -49,10 +55,13 @@ public final class Evictor {
 
   private int batchesInFlight;
 
-  /** The batches for a turn; 0 while eviction keeps up, so that a turn reads only one page. */
+  /**
+   * How many batches of victims the next task may propose; 0 while eviction keeps up, so that a
+   * task reads only one page.
+   */
   private int effort;
 
-  /** The excess when the last batches had been applied. */
+  /** By how much the cache exceeded its limit when the last batches had been applied. */
   private long lastExcessBytes;
 
   private @Nullable VictimSearch search;
@@ -106,7 +115,10 @@ public final class Evictor {
     }
   }
 
-  /** A new leader first applies its predecessor's evictions, or it would evict too much. */
+  /**
+   * Whether this node should search for victims now. A new leader first applies its predecessor's
+   * evictions, or it would evict too much.
+   */
   private boolean shouldEvict() {
     Leadership present = leadership.present();
     return cache.excessBytes() > 0
@@ -168,7 +180,10 @@ public final class Evictor {
     }
   }
 
-  /** After a refusal, such as that of a full log, the next attempt waits for an entry. */
+  /**
+   * Adjusts the {@link #effort} once all batches have ended. If they were refused, as by a full
+   * log, the next attempt waits for another entry.
+   */
   private void onBatchEnded(long indexBefore) {
     if (--batchesInFlight > 0) {
       return;

@@ -48,7 +48,7 @@ public final class LogTimeAdvancer {
     this.leaderWait = leaderWait;
   }
 
-  /** Reads on this node wait for an entry with this stamp or a later one. */
+  /** Requests an entry with at least this timestamp, because reads on this node wait for it. */
   public void want(long atLeastMillis) {
     isAsking = true;
     wantedMillis = atLeastMillis;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * to the {@link WritePath}'s queue. Confined to the raft loop, except where noted.
  *
  * <pre>
- *   lone write ─► look at the applied state ── would write ───────────► log, in its place
+ *   lone write ─► dry run on applied state ─── would write ───────────► log, in its place
  *                   │ no-op             ▲                                ▲
  *                   ├── a logged no-op ─┘ after that entry               │
  *                   │   has its key                                      │
@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  *                   ▼
  *                 a majority confirms the leader ── fails ────────────► not executed
  *                   ▼
- *                 the reply of the look
+ *                 the reply of the dry run
  * </pre>
  *
  * <p>A write is never logged after one that arrived later. Its client may have timed out, and an
- * old RPOP would then take a new job. So no write overtakes a look, and the result of a look is
- * final. It is a linearizable read (thesis §6.4): the state has all that was committed at the
+ * old RPOP would then take a new job. So no write overtakes a dry run, and the result of a dry run
+ * is final. It is a linearizable read (thesis §6.4): the state has all that was committed at the
  * arrival, and the confirmation follows the arrival. A lease does not replace the confirmation,
  * because no write may depend on clocks.
  *
@@ -49,26 +49,29 @@ import org.jspecify.annotations.Nullable;
  * other clients' writes overtake it.
  */
 final class LoneWrites {
-  /** The raft loop looks at so many writes itself, if the apply thread is idle. */
+  /** The most writes whose dry run the raft loop does itself while the apply thread is idle. */
   private static final int MAX_QUICK_WRITES = 64;
 
   private static final int MAX_QUICK_BYTES = 64 << 10;
 
-  /** Each argument can be a lookup on the disk, and the raft loop sends no heartbeat meanwhile. */
+  /**
+   * The same limit for the arguments of a write. Each can be a lookup on the disk, and the raft
+   * loop sends no heartbeat meanwhile.
+   */
   private static final int MAX_QUICK_ARGUMENTS = 8;
 
-  /** A look is repeated if entries have outdated it. After so many, its writes are logged. */
-  private static final int MAX_LOOKS = 4;
+  /** New entries can outdate a dry run. After this many runs, its writes are logged instead. */
+  private static final int MAX_RUNS = 4;
 
-  /** The lone writes of a batch, in their order. */
-  private final class Look {
+  /** The dry run of the lone writes of one batch. */
+  private final class DryRun {
     final CommandBatch batch;
     final List<LoneWrite> lone;
 
     /** The commit index at their arrival. */
     final long commitIndex = node.core().commitIndex();
 
-    /** The state that was looked at; null if there was no look. */
+    /** How far the state was applied during the last run; null if no run has taken place. */
     AppliedView.@Nullable Point seen;
 
     int count = 1;
@@ -79,7 +82,7 @@ final class LoneWrites {
     /** Whether its writes have gone to the queue, whatever the result. */
     boolean isLogged;
 
-    Look(CommandBatch batch, List<LoneWrite> lone) {
+    DryRun(CommandBatch batch, List<LoneWrite> lone) {
       this.batch = batch;
       this.lone = lone;
     }
@@ -88,13 +91,17 @@ final class LoneWrites {
       return lone.size() == batch.count() && lone.stream().allMatch(write -> write.noOp != null);
     }
 
-    /** An entry that was applied after the look is no longer among the proposed ones. */
+    /**
+     * Whether a result still holds. The state must have had all entries that were committed when
+     * the writes arrived. And no entry may have been applied since, because the search for earlier
+     * writes would miss it.
+     */
     boolean isCurrent(NoOp result) {
       return result.appliedIndex() >= commitIndex && applied.present().equals(seen);
     }
 
     /** Apply thread. */
-    void run() {
+    void execute() {
       dryRuns.look(
           batch,
           () -> {
@@ -114,8 +121,8 @@ final class LoneWrites {
   private final AppliedView applied;
   private final EarlierWrites earlier = new EarlierWrites();
 
-  /** The looks that wait for the apply thread. Invariant: their batches have only lone writes. */
-  private final ArrayDeque<Look> looks = new ArrayDeque<>();
+  /** The dry runs that wait for the apply thread. Invariant: they have only lone writes. */
+  private final ArrayDeque<DryRun> pending = new ArrayDeque<>();
 
   LoneWrites(
       WritePath writes,
@@ -145,32 +152,38 @@ final class LoneWrites {
     if (lone.isEmpty()) {
       return false;
     }
-    Look look = new Look(batch, lone);
-    if (looks.isEmpty() && isQuick(batch, lone) && node.tryRunOnState(look::run)) {
-      looks.addLast(look);
+    DryRun run = new DryRun(batch, lone);
+    if (pending.isEmpty() && isQuick(batch, lone) && node.tryRunOnState(run::execute)) {
+      pending.addLast(run);
       routeFinished();
     } else if (needsEntry) {
-      enqueueWhole(look);
+      enqueueWhole(run);
     } else {
-      looks.addLast(look);
-      begin(look, apply);
+      pending.addLast(run);
+      begin(run, apply);
     }
     return true;
   }
 
-  /** Whether any write waits for a look. */
-  boolean isLooking() {
-    return !looks.isEmpty();
+  /** Whether any write waits for a dry run. */
+  boolean hasPendingRuns() {
+    return !pending.isEmpty();
   }
 
-  /** Ends all looks. Other commands never wait for the apply thread, and never overtake a look. */
+  /**
+   * Queues the writes of all pending dry runs for the log. Other commands may then follow, without
+   * waiting for the apply thread and without overtaking those writes.
+   */
   void logAll() {
-    while (!looks.isEmpty()) {
-      enqueueWhole(looks.removeFirst());
+    while (!pending.isEmpty()) {
+      enqueueWhole(pending.removeFirst());
     }
   }
 
-  /** Also queues the reply to each no-op that its client has followed with another command. */
+  /**
+   * The writes of a batch that get a dry run. If a client has sent another command after a no-op
+   * that waits for its confirmation, this also queues the reply to that no-op.
+   */
   private List<LoneWrite> findLoneWrites(CommandBatch batch) {
     List<LoneWrite> lone = new ArrayList<>();
     boolean isBusy = batch.count() > 1 || writes.hasUnappliedCommands();
@@ -186,7 +199,7 @@ final class LoneWrites {
           enqueueReply(before, unanswered);
         }
       }
-      if (batch.isLone(i) && (!isBusy || client.noOpOdds.isWorthALook())) {
+      if (batch.isLone(i) && (!isBusy || client.noOpOdds.isWorthADryRun())) {
         client.loneWrite = new LoneWrite(batch, i);
         lone.add(client.loneWrite);
       }
@@ -208,46 +221,48 @@ final class LoneWrites {
   }
 
   /**
-   * @param when runs the look on the apply thread
+   * Starts a dry run on the apply thread.
+   *
+   * @param when runs it there: at once, or after the open entries
    */
-  private void begin(Look look, Executor when) {
-    look.isRunning = true;
+  private void begin(DryRun run, Executor when) {
+    run.isRunning = true;
     when.execute(
         () -> {
-          look.run();
-          raftLoop.execute(() -> writes.update(() -> onLooked(look)));
+          run.execute();
+          raftLoop.execute(() -> writes.update(() -> onDryRunEnded(run)));
         });
   }
 
-  private void onLooked(Look look) {
-    if (look.isLogged) {
+  private void onDryRunEnded(DryRun run) {
+    if (run.isLogged) {
       return;
     }
-    look.isRunning = false;
-    // A real write does not wait for the repeated looks before it.
-    while (looks.getFirst() != look && !look.hasOnlyNoOps()) {
-      enqueueWhole(looks.removeFirst());
+    run.isRunning = false;
+    // A real write does not wait for the repeated dry runs before it.
+    while (pending.getFirst() != run && !run.hasOnlyNoOps()) {
+      enqueueWhole(pending.removeFirst());
     }
     routeFinished();
   }
 
-  /** Routes the looks in their order, up to the first that has no valid result. */
+  /** Acts on the dry runs in their order, up to the first that has no valid result. */
   private void routeFinished() {
-    while (!looks.isEmpty() && !looks.getFirst().isRunning) {
-      if (shouldRepeat(looks.getFirst())) {
-        looks.forEach(this::maybeRepeat);
+    while (!pending.isEmpty() && !pending.getFirst().isRunning) {
+      if (shouldRepeat(pending.getFirst())) {
+        pending.forEach(this::maybeRepeat);
       } else {
-        route(looks.removeFirst());
+        route(pending.removeFirst());
       }
     }
   }
 
-  /** Whether a batch may need no entry once the proposed ones are applied. */
-  private boolean shouldRepeat(Look look) {
-    if (look.count >= MAX_LOOKS || !look.hasOnlyNoOps() || writes.isOver(look.batch.term())) {
+  /** Whether to repeat a dry run, since its batch may need no entry after the proposed ones. */
+  private boolean shouldRepeat(DryRun run) {
+    if (run.count >= MAX_RUNS || !run.hasOnlyNoOps() || writes.isOver(run.batch.term())) {
       return false;
     }
-    boolean mustWait = !look.isCurrent(requireNonNull(look.lone.get(0).noOp));
+    boolean mustWait = !run.isCurrent(requireNonNull(run.lone.get(0).noOp));
     if (!writes.hasUnappliedCommands()) {
       return mustWait;
     }
@@ -256,8 +271,8 @@ final class LoneWrites {
       return false;
     }
     Keys none = new Keys();
-    for (int i = 0; i < look.batch.count(); i++) {
-      Order order = earlier.orderOf(look.batch, i, none, writes.admittedBatches(), proposed);
+    for (int i = 0; i < run.batch.count(); i++) {
+      Order order = earlier.orderOf(run.batch, i, none, writes.admittedBatches(), proposed);
       if (order == Order.LOGGED) {
         return false;
       }
@@ -266,44 +281,44 @@ final class LoneWrites {
     return mustWait;
   }
 
-  private void maybeRepeat(Look look) {
-    if (!look.isRunning) {
-      look.count++;
-      begin(look, writes::afterOpenEntries);
+  private void maybeRepeat(DryRun run) {
+    if (!run.isRunning) {
+      run.count++;
+      begin(run, writes::afterOpenEntries);
     }
   }
 
-  private void enqueueWhole(Look look) {
-    look.isLogged = true;
-    look.lone.forEach(LoneWrite::claim);
-    writes.enqueue(look.batch);
+  private void enqueueWhole(DryRun run) {
+    run.isLogged = true;
+    run.lone.forEach(LoneWrite::claim);
+    writes.enqueue(run.batch);
   }
 
   /** Sends the no-ops of a batch to their confirmation, and the rest to the queue. */
-  private void route(Look look) {
-    CommandBatch batch = look.batch;
+  private void route(DryRun run) {
+    CommandBatch batch = run.batch;
     boolean hasNoOp = false;
-    for (LoneWrite write : look.lone) {
+    for (LoneWrite write : run.lone) {
       hasNoOp |= write.noOp != null;
-      write.client.noOpOdds.onLooked(write.noOp != null);
+      write.client.noOpOdds.onDryRunEnded(write.noOp != null);
     }
     List<CommandBatch> proposed = hasNoOp ? writes.unappliedBatches() : null;
     if (proposed == null || writes.isOver(batch.term())) {
-      enqueueWhole(look);
+      enqueueWhole(run);
       return;
     }
     Keys keys = new Keys();
     Map<@Nullable NodeId, Confirmation> confirmations = new LinkedHashMap<>();
     int next = 0;
     for (int i = 0; i < batch.count(); i++) {
-      boolean isLone = next < look.lone.size() && look.lone.get(next).operation == i;
-      LoneWrite write = isLone ? look.lone.get(next++) : null;
+      boolean isLone = next < run.lone.size() && run.lone.get(next).operation == i;
+      LoneWrite write = isLone ? run.lone.get(next++) : null;
       if (write == null || write.noOp == null) {
         earlier.add(keys.ofChanges(), batch, i);
         continue;
       }
       Order order = earlier.orderOf(batch, i, keys, writes.admittedBatches(), proposed);
-      if (order != Order.FREE || !look.isCurrent(write.noOp)) {
+      if (order != Order.FREE || !run.isCurrent(write.noOp)) {
         earlier.add(keys.ofNoOps(), batch, i);
       } else {
         write.isWaiting = true;
@@ -312,15 +327,15 @@ final class LoneWrites {
             .add(write);
       }
     }
-    enqueueRest(look, keys);
+    enqueueRest(run, keys);
     confirmations.forEach((peer, confirmation) -> confirmation.begin(peer));
   }
 
   /** Passes on the operations that do not wait for a confirmation. */
-  private void enqueueRest(Look look, Keys keys) {
-    boolean[] isLeftOut = new boolean[look.batch.count()];
+  private void enqueueRest(DryRun run, Keys keys) {
+    boolean[] isLeftOut = new boolean[run.batch.count()];
     int restCount = isLeftOut.length;
-    for (LoneWrite write : look.lone) {
+    for (LoneWrite write : run.lone) {
       if (write.isWaiting) {
         isLeftOut[write.operation] = true;
         restCount--;
@@ -330,13 +345,16 @@ final class LoneWrites {
     }
     if (restCount > 0) {
       CommandBatch rest =
-          restCount == isLeftOut.length ? look.batch : look.batch.copyOf(i -> !isLeftOut[i]);
+          restCount == isLeftOut.length ? run.batch : run.batch.copyOf(i -> !isLeftOut[i]);
       earlier.remember(rest, keys);
       writes.enqueue(rest);
     }
   }
 
-  /** An entry confirms the leader too. If there is none, the write comes back as not executed. */
+  /**
+   * Queues the known reply of a no-op, so that the next entry confirms the leader for it. If that
+   * entry fails, the write comes back as not executed.
+   */
   private void enqueueReply(LoneWrite write, CommandBatch batch) {
     writes.enqueue(batch.answered(write.operation, requireNonNull(write.noOp).reply()));
   }
@@ -355,7 +373,10 @@ final class LoneWrites {
     }
 
     /**
-     * @param peer has forwarded the writes, with tickets of this term. So it confirms the leader
+     * Asks Raft to confirm that this node still leads.
+     *
+     * @param peer the node that has forwarded the writes in this term, which counts as its
+     *     confirmation; or null
      */
     void begin(@Nullable NodeId peer) {
       if (peer == null) {

@@ -52,7 +52,7 @@ public final class MemberLimits {
     this.monotonicNanos = monotonicNanos;
   }
 
-  /** This node's report. A maximum that its data has passed holds nothing back. */
+  /** The limits that this node reports. Its maximum version is never below that of its data. */
   public NodeLimits own() {
     return new NodeLimits(
         Math.max(maxVersion.getAsInt(), applied.clusterVersion()),
@@ -113,7 +113,10 @@ public final class MemberLimits {
     return peers().stream().anyMatch(peer -> freshOf(peer) == null);
   }
 
-  /** Whether a majority runs this release, and has heard of no maximum below the floor. */
+  /**
+   * Whether a majority is ready to upgrade old data: each of its nodes runs this release, and knows
+   * no member whose maximum is below the oldest supported version.
+   */
   boolean doesMajorityRaise() {
     return Quorum.agrees(
         node.core().configuration(),

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * limits. Confined to the raft loop, except for {@link #refusalAtHandshake}.
  */
 public final class PeerAdmission {
-  /** Links reconnect, and a leader repeats its messages, at least once a second. */
+  /**
+   * How long a refusal is reported. A lasting one is renewed in time, because links reconnect, and
+   * a leader repeats its messages, at least once a second.
+   */
   private static final long SHOWN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** Why a peer is refused, and what its operator can do. Both are whole sentences. */
@@ -71,8 +74,9 @@ public final class PeerAdmission {
   }
 
   /**
-   * Only an entry that sets the budget raises the version. A peer that has stored it may get the
-   * later entries, even if it has restarted with an outdated maximum.
+   * The cluster version to which the entries of a message raise the state; 0 if they do not. Only
+   * an entry that sets the budget does. A peer that has stored it may get the later entries, even
+   * if it has restarted with an outdated maximum.
    */
   private static int raisedVersion(Message.AppendEntries append) {
     int version = 0;
@@ -84,7 +88,10 @@ public final class PeerAdmission {
     return version;
   }
 
-  /** Every connected peer can take the floor. A peer reports its limits before it answers. */
+  /**
+   * Whether a peer accepts a cluster version. Every connected peer accepts the oldest supported
+   * one. For a later one, this waits for the peer's report, which comes before its first answer.
+   */
   private boolean accepts(NodeId peer, int version) {
     if (version <= FLOOR) {
       return true;
@@ -126,7 +133,7 @@ public final class PeerAdmission {
     return recent;
   }
 
-  /** Why a member keeps the data from being raised to the floor; null if none does. */
+  /** Why a member prevents the upgrade to the oldest supported version; null if none does. */
   public @Nullable Refusal obstacleToRaise() {
     return members.belowFloor().stream()
         .map(

@@ -82,8 +82,8 @@ public final class ReadPath {
   }
 
   /**
-   * Whether the newest applied timestamp is often too old for TTL, because a commit takes long. Any
-   * thread.
+   * Whether a commit takes so long that the last applied timestamp is often too old for commands
+   * such as TTL. Any thread.
    */
   public boolean isLogTimeLate() {
     return node.distanceNanos() >= LATE_LOG_TIME_NANOS;

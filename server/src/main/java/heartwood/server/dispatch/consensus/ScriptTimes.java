@@ -21,10 +21,10 @@ final class ScriptTimes {
   private final LongSupplier logMillis;
   private final LongSupplier wallMicros;
 
-  /** The first microsecond that no script of the proposed entries can take. */
+  /** The first microsecond after those that are reserved for the scripts of proposed entries. */
   private long freeMicros;
 
-  /** How far log time is ahead of the wall clock for other reasons. Usually 0. */
+  /** How far log time is ahead of the wall clock apart from these reservations. Usually 0. */
   private long baseOffsetMicros;
 
   ScriptTimes(LongSupplier logMillis, LongSupplier wallMicros) {
@@ -50,7 +50,10 @@ final class ScriptTimes {
     return Math.max(now, startOfMilli(first));
   }
 
-  /** An offset that the lead cannot explain comes from another leader, or from a wrong clock. */
+  /**
+   * The latest time at which an entry's scripts may begin. An offset of log time that reservations
+   * cannot explain comes from another leader or a wrong clock, and becomes the new base.
+   */
   private long latestMicros(long wall, long log) {
     long leadMicros = log - wall - baseOffsetMicros;
     if (leadMicros < 0 || leadMicros > 2 * MAX_LEAD_MICROS) {

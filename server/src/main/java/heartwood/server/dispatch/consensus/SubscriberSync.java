@@ -36,10 +36,17 @@ public final class SubscriberSync {
   private static final int LOG_TICKS = 5;
   private static final int HEARTBEAT_TICKS = 25;
 
-  /** A silent node may only be slow, and its subscribers would still get messages from the log. */
+  /**
+   * After this many ticks without a message, a node's subscribers no longer count. The limit is
+   * high, because the node may only be slow, and its subscribers would still get messages from the
+   * log.
+   */
   private static final int SILENT_TICKS = 1000;
 
-  /** The leader drops further reports, which makes a gap. */
+  /**
+   * With more unlogged reports than this, the leader drops new ones. It later asks their nodes for
+   * whole reports.
+   */
   private static final int MAX_PENDING_BYTES = 2 << 20;
 
   private final NodeId self;
@@ -203,7 +210,10 @@ public final class SubscriberSync {
     }
   }
 
-  /** Later changes would build on reports that the log may lack. */
+  /**
+   * Drops the unlogged reports, and makes all nodes send whole ones. Their later changes would
+   * build on reports that the log may lack.
+   */
   private void forgetReports() {
     lastNumbers.clear();
     pending = new ByteArrayOutputStream();

@@ -23,7 +23,7 @@ public final class SweepThrottle {
 
   private long awaitedBytes;
 
-  /** The number of sweeps at the last look, and when a look last found a new one. */
+  /** The number of sweeps at the last {@link #mayWait}, and when that method last saw it change. */
   private long sweepCount;
 
   private long sweptNanos;

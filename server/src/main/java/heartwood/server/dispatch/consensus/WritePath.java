@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 public final class WritePath {
   /** The retries of blocked commands, which entries carry beside their own commands. */
   public interface Retries {
-    /** The most bytes that {@link #triesFor} may add to an entry. */
-    int maxTryBytes();
+    /** The most bytes that {@link #retriesFor} may add to an entry. */
+    int maxRetryBytes();
 
     /** Whether there are elements for blocked clients, so that an entry is needed to serve them. */
     boolean isEntryDue();
@@ -59,7 +59,7 @@ public final class WritePath {
      * Chooses the blocked commands that an entry with these batches must retry, and their
      * positions. Marks their clients as being in that entry.
      */
-    List<Tries> triesFor(List<CommandBatch> batches);
+    List<Tries> retriesFor(List<CommandBatch> batches);
   }
 
   /** No more batches are added to an entry of this size. */
@@ -81,7 +81,7 @@ public final class WritePath {
   /** The term of the queue's batches; 0 while this node does not lead. */
   private long queueTerm;
 
-  /** Proposed entries whose clients may still need a report, in order. */
+  /** The proposed entries, in order, until they have succeeded or their failure is reported. */
   private final ArrayDeque<EntryProposal> proposed = new ArrayDeque<>();
 
   /** The node's own entries, such as those that advance time, while it {@link #awaitsFloor}. */
@@ -103,7 +103,7 @@ public final class WritePath {
   /** Commands sent to the leader of this term, or of an earlier one, are not executed any more. */
   private long endedTerm;
 
-  /** Whether the next entry with writes, or for log time, also sweeps. */
+  /** Whether the next entry with writes, or for log time, also removes expired keys. */
   private boolean isSweepWaiting;
 
   private boolean isProposing;
@@ -169,6 +169,7 @@ public final class WritePath {
     }
   }
 
+  /** Whether commands are admitted or proposed, and not yet applied. */
   boolean hasUnappliedCommands() {
     return !queue.admitted().isEmpty() || !queue.unapplied().isEmpty();
   }
@@ -178,8 +179,8 @@ public final class WritePath {
   }
 
   /**
-   * The batches of the unapplied entries, with those of their blocked clients. Null if earlier
-   * writes may be neither among them nor admitted.
+   * The batches of the unapplied entries, with those of their blocked clients. Null if these and
+   * the admitted batches may not be all earlier writes, for example while some wait for their turn.
    */
   @Nullable List<CommandBatch> unappliedBatches() {
     if (queue.hasTurns() || !queue.mayPropose() || blocked.get().isEntryDue() || isEvicting()) {
@@ -193,7 +194,10 @@ public final class WritePath {
     return batches;
   }
 
-  /** A committed eviction is below the commit index, which each look must include. */
+  /**
+   * Whether an eviction is proposed and not committed. A committed one needs no check, because each
+   * dry run must include the commit index.
+   */
   private boolean isEvicting() {
     return lastEviction != null && lastEviction.outcome() == Outcome.OPEN;
   }
@@ -244,7 +248,7 @@ public final class WritePath {
     propose(List.of(), EntryFormat.SWEEP, stamps.clockMillis());
   }
 
-  /** Sets whether a sweep waits for another entry. */
+  /** Sets whether a due sweep shares the next entry, instead of getting one of its own. */
   public void setSweepWaiting(boolean isWaiting) {
     isSweepWaiting = isWaiting;
   }
@@ -326,14 +330,14 @@ public final class WritePath {
         || blocked.get().isEntryDue();
   }
 
-  /** Called on the apply thread. */
+  /** Wakes the raft loop if it waits for this entry, or must handle its cut. Apply thread. */
   private void maybeWake(EntryProposal applied) {
     if (isAwaitingApply || applied.cut() != null) {
       raftLoop.execute(this::maybePropose);
     }
   }
 
-  /** Follows a change of the term, and the entries that were applied. */
+  /** Tells the queue of a new term and of the entries that have ended, and reports failures. */
   private void updateQueue() {
     long term = node.isLeader() ? node.core().currentTerm() : 0;
     if (term != queueTerm) {
@@ -344,9 +348,13 @@ public final class WritePath {
     reportEnded();
   }
 
+  /**
+   * Proposes the next entry with commands, if one is due and may go. Returns whether it took any
+   * batch from the queue.
+   */
   private boolean tryProposeCommands() {
-    if (loneWrites.isLooking() && blocked.get().isEntryDue()) {
-      loneWrites.logAll(); // A blocking command such as BLMOVE must not overtake a look either.
+    if (loneWrites.hasPendingRuns() && blocked.get().isEntryDue()) {
+      loneWrites.logAll(); // A blocking command such as BLMOVE must not overtake a dry run either.
     }
     boolean hasBatches = !queue.admitted().isEmpty();
     // Retries wait for the next round. Their own entries could keep it from ever beginning.
@@ -374,12 +382,15 @@ public final class WritePath {
     return term > 0 && !(node.isLeader() && node.core().currentTerm() == term);
   }
 
-  /** Ends operations of clients that have left, and have none in an entry. */
+  /** Gives up operations of clients that have left. None of their operations may be in an entry. */
   void drop(List<CommandBatch> batches) {
     apply.execute(() -> completion.giveBack(batches));
   }
 
-  /** The failure is reported after the proposed entries, since some of them may still succeed. */
+  /**
+   * Returns a batch to its clients as not executed. That is reported after the proposed entries,
+   * since some of them may still succeed.
+   */
   private void giveBack(CommandBatch batch) {
     EntryProposal never =
         new EntryProposal(List.of(batch), 0, 0, stamps.clockMillis(), 0, this::onOutcome);
@@ -410,8 +421,9 @@ public final class WritePath {
   }
 
   /**
-   * A slice comes first in its entry. After large commands it could fail for lack of budget, and
-   * all earlier slices of its job would be wasted.
+   * Whether a batch must be the first of its entry, because it does not fit or is a slice. After
+   * large commands, a slice could fail for lack of budget, and all earlier slices of its job would
+   * be wasted.
    */
   private static boolean mustBeginEntry(CommandBatch batch, long entryBytes) {
     return entryBytes + batch.bytes() > MAX_ENTRY_BYTES
@@ -420,7 +432,7 @@ public final class WritePath {
 
   /** Whether the log has room for this many bytes plus the retries of blocked clients. */
   private boolean nextEntryHasRoomFor(long payloadBytes) {
-    return node.core().hasRoomFor(payloadBytes + blocked.get().maxTryBytes());
+    return node.core().hasRoomFor(payloadBytes + blocked.get().maxRetryBytes());
   }
 
   private void proposeCommands(List<CommandBatch> batches) {
@@ -429,7 +441,7 @@ public final class WritePath {
     if (isSweepWaiting && batches.stream().anyMatch(batch -> batch.writeCount() > 0)) {
       flags |= EntryFormat.SWEEP; // Without a write, these flags would mean a backfill.
     }
-    propose(stamps.entryOf(batches, blocked.get().triesFor(batches), flags, this::onOutcome));
+    propose(stamps.entryOf(batches, blocked.get().retriesFor(batches), flags, this::onOutcome));
   }
 
   private EntryProposal propose(List<CommandBatch> batches, int flags, long stampMillis) {
@@ -456,7 +468,10 @@ public final class WritePath {
     return proposal;
   }
 
-  /** Whether this node leads, and {@link ClusterUpgrade} has yet to found or raise the state. */
+  /**
+   * Whether this node leads, and {@link ClusterUpgrade} has yet to create the state, or to upgrade
+   * it to the oldest supported version.
+   */
   private boolean awaitsFloor() {
     return !state.applied().isAtFloor() && node.isLeader();
   }
@@ -495,7 +510,10 @@ public final class WritePath {
     reportEnded();
   }
 
-  /** Whether all nodes skip a committed entry, because its term has a cut that was not resumed. */
+  /**
+   * Whether all nodes skip a committed entry, because an earlier entry of its term has exceeded its
+   * step budget or a cap, and no entry has resumed after that cut.
+   */
   private boolean followsCut(EntryProposal entry) {
     return entry.hasClients()
         && (entry.term() == endedTerm
@@ -529,9 +547,10 @@ public final class WritePath {
   }
 
   /**
-   * When another leader's entry has replaced an entry, it has also replaced all later entries of
-   * the same term, whether or not this node has seen that (Raft §5.3, log matching). Likewise, the
-   * entries after a cut are skipped, whether or not they are committed.
+   * Tells the clients of a failed entry that it was not executed, or that its outcome is unknown.
+   * If another leader has replaced an earlier entry of the same term, it has replaced this one too,
+   * whether or not this node has seen that (Raft §5.3, log matching). Likewise, the entries after a
+   * cut are skipped, whether or not they are committed.
    */
   private void reportFailure(EntryProposal failed) {
     List<CommandBatch> batches = failed.batches();
@@ -540,7 +559,7 @@ public final class WritePath {
       reportUnknown(failed);
       return;
     }
-    endTries(failed, false);
+    endRetries(failed, false);
     if (!batches.isEmpty() && isOver(term)) {
       endedTerm = Math.max(endedTerm, term);
       apply.execute(() -> completion.giveBack(batches));
@@ -551,10 +570,10 @@ public final class WritePath {
 
   private void reportUnknown(EntryProposal failed) {
     apply.execute(() -> completion.unknown(failed.batches()));
-    endTries(failed, true);
+    endRetries(failed, true);
   }
 
-  private void endTries(EntryProposal failed, boolean isUnknown) {
+  private void endRetries(EntryProposal failed, boolean isUnknown) {
     failed.blocked().forEach(each -> each.failed(isUnknown));
     failed.followUps().forEach(apply::execute);
   }

@@ -42,7 +42,7 @@ final class WrittenKeys {
     }
   }
 
-  /** Long keys differ mostly at their ends. */
+  /** Hashes only the length and the end of a long key, since such keys differ mostly there. */
   private static int hashOf(Arguments args, int key) {
     byte[] bytes = args.array();
     int end = args.offset(key) + args.length(key);

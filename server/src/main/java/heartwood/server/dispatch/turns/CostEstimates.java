@@ -34,6 +34,7 @@ final class CostEstimates {
     this.budget = budget;
   }
 
+  /** The estimated steps of an operation. */
   long of(CommandBatch batch, int operation) {
     if (!batch.isWrite(operation) || batch.spec(operation).isQuick()) {
       return budget.quickSteps();

@@ -34,7 +34,10 @@ final class EndlessCalls {
     failures.remove(callHash);
   }
 
-  /** A call may succeed once the operator has raised the limit that its error names. */
+  /**
+   * Whether a call has recently failed under the current limits. It may succeed once the operator
+   * has raised one.
+   */
   boolean contains(long callHash) {
     Failure last = failures.get(callHash);
     return last != null

@@ -32,8 +32,9 @@ final class LongCall {
   }
 
   /**
-   * Returns null for other operations, and for those that are safe to repeat: a dry run, a
-   * transaction with WATCH, and a call with ONCE, whose retry gets the first reply.
+   * The call that an operation makes, if it is a script or begins a sliced write. Null for others,
+   * and for those that are safe to repeat: a dry run, a transaction with WATCH, and a call with
+   * ONCE, whose retry gets the first reply.
    */
   static @Nullable LongCall of(CommandBatch batch, int operation) {
     SlicedWrite sliced = batch.sliced();
@@ -62,7 +63,7 @@ final class LongCall {
         : null;
   }
 
-  /** Covers the user, the database and the arguments. */
+  /** A hash of the user, the database and the arguments, which a retry shares. */
   long hash() {
     if (write != null) {
       hash = write.callHash();

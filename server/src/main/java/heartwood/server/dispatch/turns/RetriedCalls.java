@@ -77,7 +77,10 @@ final class RetriedCalls {
     }
   }
 
-  /** A batch goes into an entry. A script that has at most the first cap cannot be long there. */
+  /**
+   * Records the long calls of a batch that goes into an entry. A script whose cap is at most {@link
+   * ScriptCaps#FIRST_CAP} cannot run for long there.
+   */
   void onLogged(CommandBatch batch, boolean hasCaps) {
     for (int i = 0; batch.maxScriptCount() > 0 && i < batch.count(); i++) {
       LongCall call = null;
@@ -114,7 +117,10 @@ final class RetriedCalls {
     }
   }
 
-  /** The ten seconds begin when this loop learns of a call's end, so it must learn that soon. */
+  /**
+   * Whether a call is running. It is remembered for ten seconds from when this loop sees it end, so
+   * the loop must keep checking.
+   */
   boolean needsTicks() {
     return !logged.isEmpty() || !sliced.isEmpty();
   }
@@ -144,7 +150,7 @@ final class RetriedCalls {
 
   // ---- Finding retries ----
 
-  /** Whether a new batch must wait for a round. */
+  /** Whether a new batch has a retry, so that it must wait in the {@link Turns}. */
   boolean hasRetry(CommandBatch batch) {
     if (batch.maxScriptCount() == 0 && batch.sliced() == null) {
       return false;
@@ -158,7 +164,7 @@ final class RetriedCalls {
     return false;
   }
 
-  /** The same for the first operation of a batch, while no entry with clients is unapplied. */
+  /** Whether the first operation of a batch is a retry. No entry with clients may be unapplied. */
   boolean beginsWithRetry(CommandBatch batch) {
     findDeparted(true);
     return originalOf(batch, 0) != null;
@@ -170,8 +176,10 @@ final class RetriedCalls {
   }
 
   /**
+   * Collects the calls whose clients have left in {@link #departed}.
+   *
    * @param isAllApplied whether no entry with clients is unapplied. A call that the turns will drop
-   *     can then take effect no more
+   *     can then no longer take effect, and is left out
    */
   private void findDeparted(boolean isAllApplied) {
     tick();

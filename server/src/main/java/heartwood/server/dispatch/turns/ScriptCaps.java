@@ -22,13 +22,22 @@ import org.jspecify.annotations.Nullable;
  * <p>A transaction with WATCH gets no trial, because other clients would change its keys meanwhile.
  */
 final class ScriptCaps {
-  /** About 17 million steps by default. Calls of commands take up to half a second for them. */
+  /**
+   * The cap of a script that has never exceeded one: about 17 million steps by default. A script
+   * that calls commands takes up to half a second for them.
+   */
   static final int FIRST_CAP = StepBudget.BUDGET_CAP;
 
-  /** About a million steps by default. */
+  /**
+   * The cap of a script that has exceeded its cap and not passed a trial since: about a million
+   * steps by default.
+   */
   private static final int SUSPECT_CAP = 1;
 
-  /** Eight times the first cap. A routine script that turns endless blocks for so long, once. */
+  /**
+   * The highest cap that passed trials can give a script: eight times the first. If such a script
+   * later loops for ever, it blocks other clients for that long, once.
+   */
   private static final int MAX_EARNED_CAP = FIRST_CAP + 3;
 
   /** How long an earned cap lasts without a call that needs it. */
@@ -45,10 +54,10 @@ final class ScriptCaps {
     /** Whether its last trial has failed, or was killed. */
     boolean hasFailed;
 
-    /** The number of its last trial, or 0. */
+    /** The sequence number of its last trial, or 0. */
     long lastTurn;
 
-    /** The low cap, or the one that it has earned since its last discard. */
+    /** {@link #SUSPECT_CAP}, or the cap that it has earned since a run was last discarded. */
     private int cap = SUSPECT_CAP;
 
     private long lastLongNanos;
@@ -65,7 +74,10 @@ final class ScriptCaps {
   /** The least recently used first. */
   private final Map<Kind, Suspect> suspects = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Spares other scripts the hash of their text. Invariant: it has the hint of each suspect. */
+  /**
+   * A filter of the suspects' {@link WriteScripts#hint}s, so that the texts of most other scripts
+   * need not be hashed. Invariant: it has the hint of each suspect.
+   */
   private final BitSet hints = new BitSet();
 
   ScriptCaps(StepBudget budget, LongSupplier monotonicNanos) {
@@ -104,7 +116,7 @@ final class ScriptCaps {
     return script.cap;
   }
 
-  /** From now on, calls of these scripts get the low cap. */
+  /** Gives these scripts the {@link #SUSPECT_CAP}, because a run of them was discarded. */
   Suspect suspect(WriteScripts scripts) {
     Suspect suspect = suspects.computeIfAbsent(scripts.kind(), kind -> new Suspect());
     suspect.cap = SUSPECT_CAP;
@@ -115,7 +127,10 @@ final class ScriptCaps {
     return suspect;
   }
 
-  /** A script has reached its end after so many steps, and earns a cap for twice as many. */
+  /**
+   * Records that a script has finished after this many steps, and raises its cap to allow twice as
+   * many, up to {@link #MAX_EARNED_CAP}.
+   */
   void clear(Suspect script, long steps) {
     // A cap that is still too low would only make each discarded run longer.
     int earned =

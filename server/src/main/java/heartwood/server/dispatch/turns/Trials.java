@@ -65,10 +65,13 @@ final class Trials {
     final Suspect script;
     final long callHash;
 
-    /** Null if a retry of it is safe. */
+    /** Identifies the write's retries; null if running it twice is safe. */
     @Nullable LongCall call;
 
-    /** The number of the last trial before it came. New scripts must not overtake it for ever. */
+    /**
+     * The sequence number of the last trial before it arrived. It keeps newer scripts from
+     * overtaking it for ever.
+     */
     final long arrivalTurn;
 
     /** Whether its trial was cancelled for a script that has not failed. That happens only once. */
@@ -95,18 +98,18 @@ final class Trials {
   private final TrialHost host;
   private final EndlessCalls endless;
 
-  /** In the order of their discards, with the running one. */
+  /** The writes that wait for a trial or are in one, in the order of their discarded runs. */
   private final Set<Candidate> candidates = new LinkedHashSet<>();
 
   /** The clients whose trials have ended, while CLIENT PAUSE keeps them parked. */
   private final List<DispatchedClient> paused = new ArrayList<>();
 
-  /** The number of each user's last trial. */
+  /** The sequence number of each user's last trial. */
   private final Map<Integer, Long> userTurns = new HashMap<>();
 
   private long lastTurn;
 
-  /** It stays until its thread has ended, even if its write is no candidate any more. */
+  /** The current trial. It stays until its thread has ended, even if its write was dropped. */
   private @Nullable Running running;
 
   /** The tried write that is still to be applied. The next trial must see its effects. */
@@ -120,7 +123,7 @@ final class Trials {
     this.endless = new EndlessCalls(host);
   }
 
-  /** A client's first waiting operation has passed its cap. */
+  /** Queues a trial for a client's first waiting operation, which has exceeded its cap. */
   void add(DispatchedClient client) {
     WaitingClient queue = turns.park(client);
     WriteScripts scripts = new WriteScripts(queue.first().batch(), queue.first().operation());
@@ -273,7 +276,10 @@ final class Trials {
     running = new Running(next, host.begin(write.batch(), write.operation(), this::onEnded));
   }
 
-  /** Scripts that have failed come last. Users take turns, and so do each user's scripts. */
+  /**
+   * The candidate for the next trial. Scripts that have failed come last. Users take turns, and so
+   * do each user's scripts.
+   */
   private Candidate next() {
     return Collections.min(
         candidates,

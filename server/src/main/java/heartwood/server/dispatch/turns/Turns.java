@@ -39,7 +39,7 @@ final class Turns {
     final PriorityQueue<WaitingClient> clients =
         new PriorityQueue<>(Comparator.comparingLong(WaitingClient::place));
 
-    /** Users go in this order. It is 0 until the user exceeds its share. */
+    /** Users with a lower number go first. It is 0 until the user exceeds its share. */
     long place;
 
     /** The steps of its costly commands that have ended after their clients had left. */
@@ -55,10 +55,13 @@ final class Turns {
   /** The clients that take part in no round, because their first operations need {@link Trials}. */
   private final Map<Client, WaitingClient> parked = new LinkedHashMap<>();
 
-  /** Numbers the arrivals, and the places of users and clients. */
+  /**
+   * A counter that numbers the arrivals of operations. A user or client that moves to the back
+   * takes the next number too.
+   */
   private long lastPlace;
 
-  /** Below the number of each waiting operation. It falls when operations return. */
+  /** Lower than any waiting operation's number. It falls when operations return to the front. */
   private long firstArrival;
 
   /**
@@ -141,7 +144,7 @@ final class Turns {
     return users.computeIfAbsent(number, same -> new User());
   }
 
-  /** A costly command of a client has run. */
+  /** Moves a client and its user behind all others, because a costly command of it has run. */
   void onCostly(DispatchedClient client, long steps) {
     WaitingClient known = waiting.get(client);
     User user = user(known != null ? known.userNumber : client.userNumber());
@@ -183,9 +186,10 @@ final class Turns {
   }
 
   /**
-   * Takes what the clients that have left keep, in the order of arrival.
+   * Adds the operations of clients that have left to the round, in the order of arrival, except
+   * those that are costly or will be dropped.
    *
-   * @return the arrival of the first such operation that must wait for another round
+   * @return the arrival number of the first such operation that must wait for another round
    */
   private long takeAbandoned(OperationQueue round) {
     PriorityQueue<WaitingClient> departed =
@@ -218,7 +222,10 @@ final class Turns {
     }
   }
 
-  /** Returns the estimated steps. Leaves the user the clients whose next operations do not fit. */
+  /**
+   * Adds a user's operations to the round, up to its share, and returns their estimated steps. The
+   * clients whose next operations did not fit stay in {@code user.clients}.
+   */
   private long takeShare(
       User user,
       long shareSteps,
@@ -251,7 +258,7 @@ final class Turns {
     waiting.remove(next.client);
   }
 
-  /** None of the client's waiting or later operations will run. */
+  /** Makes sure that none of the client's waiting or later operations will run. */
   static void markDropped(DispatchedClient client) {
     if (!client.isDropped && !client.isFenced()) {
       logger.info("waiting commands dropped, their client has left client={}", client.address());
@@ -309,7 +316,7 @@ final class Turns {
     users.clear();
   }
 
-  /** Forgets what the users have done. No operation may be waiting. */
+  /** Forgets the order of the users and their abandoned steps. No operation may be waiting. */
   void forgetUsers() {
     if (!users.isEmpty()) {
       users.clear();

@@ -10,7 +10,7 @@ import java.util.Collection;
 final class WaitingClient {
   final DispatchedClient client;
 
-  /** A client stays with one user while it waits, even if it logs in as another. */
+  /** The user that the client had when it began to wait. A later login does not change it. */
   final int userNumber;
 
   private final OperationQueue operations = new OperationQueue();
@@ -39,12 +39,15 @@ final class WaitingClient {
     return operations.bytes();
   }
 
-  /** When the first operation arrived. */
+  /** The arrival number of the first operation. */
   long arrival() {
     return arrivals.getFirst();
   }
 
-  /** A user's clients go in this order. A costly command puts its client behind the others. */
+  /**
+   * Among a user's clients, the one with the lowest number goes first. A costly command puts its
+   * client behind the others.
+   */
   long place() {
     return Math.max(arrival(), client.lastCostlyPlace);
   }

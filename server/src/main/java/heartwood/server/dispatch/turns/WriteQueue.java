@@ -39,7 +39,10 @@ import java.util.function.Consumer;
  * </ol>
  */
 public final class WriteQueue {
-  /** Bounds the work if the estimates are too low, but no entry passes its budget. */
+  /**
+   * No entry is proposed while this many are committed and unapplied. That bounds the work if the
+   * estimates are too low, but no entry exceeds its budget.
+   */
   private static final int MAX_COMMITTED_ENTRIES = 8;
 
   private final StepBudget budget;
@@ -55,10 +58,13 @@ public final class WriteQueue {
   /** The proposed entries with clients that are neither applied nor failed, in order. */
   private final List<EntryProposal> unapplied = new ArrayList<>();
 
-  /** The applied entries from the one that has cut the log on. */
+  /**
+   * The entry that has exceeded its step budget or a script's cap, and the later ones, whose
+   * operations all nodes have skipped.
+   */
   private final List<EntryProposal> cut = new ArrayList<>();
 
-  /** The estimates of the admitted batches and of the unapplied entries. */
+  /** The estimated steps of the admitted batches and of the unapplied entries. */
   private long pendingSteps;
 
   private boolean mustResume;
@@ -147,7 +153,10 @@ public final class WriteQueue {
     return !turns.isEmpty();
   }
 
-  /** Whether the next entry with clients must end a cut. */
+  /**
+   * Whether the next entry with clients must carry the flag that makes nodes execute commands again
+   * after a cut.
+   */
   public boolean mustResume() {
     return mustResume;
   }
@@ -233,7 +242,10 @@ public final class WriteQueue {
     mustResume = true;
   }
 
-  /** The leader may have learned only now that an earlier call's client has left. */
+  /**
+   * Queues a trial for a write that has exceeded its cap, unless it is a retry. The leader may have
+   * learned only now that an earlier call's client has left.
+   */
   private void onOverCap(CommandBatch batch) {
     if (!retried.beginsWithRetry(batch)) {
       trials.add((DispatchedClient) batch.client(0));

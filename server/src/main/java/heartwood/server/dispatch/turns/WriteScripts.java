@@ -17,7 +17,7 @@ import java.util.Set;
 final class WriteScripts {
   private static final int HINT_BYTES = 32;
 
-  /** A user's scripts, whatever their order, their arguments and the number of their calls. */
+  /** A user and a set of scripts, whatever their order, arguments and number of calls. */
   record Kind(int user, int hint, long scripts) {}
 
   private final CommandBatch batch;
@@ -44,7 +44,10 @@ final class WriteScripts {
     return hasWatched;
   }
 
-  /** 16 bits that are equal for equal kinds. Their cost does not grow with a script's text. */
+  /**
+   * A 16-bit hash that is equal for equal kinds. It reads only the length and the beginning of each
+   * script, so it is cheap.
+   */
   int hint() {
     return hint;
   }
@@ -61,7 +64,8 @@ final class WriteScripts {
   }
 
   /**
-   * Covers the user, databases and arguments. It leaves out what a retry changes, such as a token.
+   * A hash of the user, the databases and the arguments. It leaves out what a retry changes, such
+   * as a token.
    */
   long callHash() {
     long[] hash = {batch.user(operation)};
@@ -86,7 +90,7 @@ final class WriteScripts {
     }
   }
 
-  /** Visits the commands that carry no others. */
+  /** Visits the write, or the commands inside it if it is a transaction or another wrapper. */
   private void forEachCommand(CarriedCommands.Visitor visitor) {
     visit(batch.spec(operation), batch.arguments(operation), batch.database(operation), visitor);
   }
