@@ -2,6 +2,7 @@ package heartwood.server;
 
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.engine.types.DataTypes;
 import heartwood.raft.message.Member;
@@ -122,10 +123,10 @@ public record NodeControl(ServerNode node) {
     AtomicReference<StoreSnapshot> taken = new AtomicReference<>();
     NodeCore.await(core.threads.apply(), () -> taken.set(state.store().snapshot()));
     try (StoreSnapshot snapshot = Objects.requireNonNull(taken.get())) {
-      Keyspace keyspace = new Keyspace(DataTypes.ALL);
-      keyspace.load(snapshot);
-      keyspace.begin(snapshot, new CommandContext(0, 0, snapshot.revision()));
-      reader.accept(keyspace);
+      KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL);
+      lifecycle.load(snapshot, null, () -> 0);
+      lifecycle.begin(snapshot, new CommandContext(0, 0, snapshot.revision()));
+      reader.accept(lifecycle.keyspace());
     }
   }
 

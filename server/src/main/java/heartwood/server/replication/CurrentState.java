@@ -3,6 +3,7 @@ package heartwood.server.replication;
 import heartwood.engine.command.CommandExecutor;
 import heartwood.engine.command.acl.Users;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.RecentScripts;
 import heartwood.engine.keyspace.RevisionGaps;
 import heartwood.engine.keyspace.Rights;
@@ -34,7 +35,7 @@ public final class CurrentState implements ReadableState {
   private final RecentScripts recentScripts;
   private final LongAdder internalErrors;
   private final VectorCopy vectors = new VectorCopy();
-  private Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
+  private Keyspace keyspace;
   private CommandExecutor executor;
   private boolean isInitialized;
   private long revision;
@@ -46,17 +47,21 @@ public final class CurrentState implements ReadableState {
     this.users = users;
     this.store = store;
     this.internalErrors = internalErrors;
-    this.executor = new CommandExecutor(keyspace, internalErrors);
+    this.executor =
+        new CommandExecutor(new KeyspaceLifecycle(DataTypes.ALL, Indexer::new), internalErrors);
+    this.keyspace = executor.lifecycle().keyspace();
   }
 
   /** Loads another store, and returns its applied index and stamp. */
   public Applied load(VersionedStore newStore) {
     store = newStore;
-    keyspace = new Keyspace(DataTypes.ALL, loaded -> new Indexer(loaded, vectors));
-    keyspace.scripts().attachTo(recentScripts);
+    KeyspaceLifecycle lifecycle =
+        new KeyspaceLifecycle(DataTypes.ALL, loaded -> new Indexer(loaded, vectors));
+    keyspace = lifecycle.keyspace();
+    keyspace.participants().scripts().attachTo(recentScripts);
     keyspace.budget().limitRows(MAX_SHORT_ROWS);
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
-    executor = new CommandExecutor(keyspace, internalErrors);
+    executor = new CommandExecutor(lifecycle, internalErrors);
     loadKeyspace();
     users.load(newStore.read());
     Applied stored = newStore.applied();
@@ -67,7 +72,7 @@ public final class CurrentState implements ReadableState {
 
   /** Loads the keyspace again, after the databases were created. */
   public void loadKeyspace() {
-    isInitialized = keyspace.load(store);
+    isInitialized = lifecycle().load(store);
   }
 
   /** Any thread. */
@@ -132,7 +137,7 @@ public final class CurrentState implements ReadableState {
 
   /** Whether commands are skipped until the leader resumes: see {@code EntrySteps}. */
   public boolean isCut() {
-    return keyspace.steps().isCut();
+    return keyspace.participants().steps().isCut();
   }
 
   public long appliedIndex() {

@@ -3,6 +3,7 @@ package heartwood.server.replication;
 import heartwood.engine.command.CommandExecutor;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import java.util.concurrent.atomic.LongAdder;
@@ -13,6 +14,10 @@ public interface ReadableState {
 
   /** The executor of {@link #keyspace}. */
   CommandExecutor executor();
+
+  default KeyspaceLifecycle lifecycle() {
+    return executor().lifecycle();
+  }
 
   ReadTxn rows();
 
@@ -29,7 +34,7 @@ public interface ReadableState {
 
   /** Prepares the keyspace for a read outside of any command, and returns it. */
   default Keyspace reading() {
-    keyspace().begin(rows(), new CommandContext(stampMillis(), 0, revision()));
+    lifecycle().begin(rows(), new CommandContext(stampMillis(), 0, revision()));
     return keyspace();
   }
 }

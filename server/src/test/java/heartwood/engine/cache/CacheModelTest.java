@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.usage.UsageScan;
 import heartwood.engine.types.DataTypes;
 import heartwood.server.dispatch.DispatchRig;
@@ -212,9 +213,9 @@ class CacheModelTest {
 
   /** {@code heartwood usage} reads every row. */
   private void requireSize() {
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(rig.state.store());
-    keyspace.begin(rig.state.store().read(), new CommandContext(0, 0, rig.state.revision()));
+    Keyspace keyspace =
+        KeyspaceLifecycle.read(
+            DataTypes.ALL, rig.state.store(), new CommandContext(0, 0, rig.state.revision()));
     UsageScan.Usage sum = new UsageScan.Usage(new byte[0]);
     for (int i = 0; i < DATABASES; i++) {
       int database = i;

@@ -31,11 +31,11 @@ class LostNotificationsTest {
     keyspace.events().want(EnumSet.allOf(NotificationClass.class));
     byte[] key = new byte[1 << 20];
 
-    keyspace.begin(server.store.write(++server.revision), server.context());
+    server.lifecycle.begin(server.store.write(++server.revision), server.context());
     for (long bytes = 0; bytes < Runtime.getRuntime().maxMemory(); bytes += key.length) {
       keyspace.events().ofKey(NotificationClass.STRING, "set", key);
     }
-    keyspace.commit();
+    server.lifecycle.commit();
 
     assertThat(disconnected).containsExactlyInAnyOrder("__keyevent@0__:set", "__keyspace@*", "?*");
   }

@@ -5,7 +5,7 @@ import heartwood.engine.command.Login;
 import heartwood.engine.command.PortKind;
 import heartwood.engine.command.pubsub.PubSubCommands;
 import heartwood.engine.command.settings.SharedSetting;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.engine.types.DataCommands;
@@ -363,7 +363,7 @@ public final class DispatchRig implements NodeListener {
     VersionedStore opened =
         VersionedStore.openStepped(
             Proxies.answering(Tables.class, tables, "read", counting),
-            Keyspace.rowKinds(),
+            KeyspaceLifecycle.rowKinds(),
             OVERLAY_BYTES,
             () -> Long.MAX_VALUE);
     opened.takeRules(version);

@@ -3,7 +3,7 @@ package heartwood.server.dispatch;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
 import heartwood.server.disk.recovery.ReplayCommands;
@@ -99,7 +99,7 @@ public final class Twins {
     private void open() {
       store =
           VersionedStore.openStepped(
-              tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
+              tables, KeyspaceLifecycle.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
       // The caches of scripts and libraries belong to the table.
       replay = new Replay(store, ReplayCommands.table(), leader.observer);
       replay.captureReplies(

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import heartwood.engine.cache.Cache;
-import heartwood.engine.keyspace.GarbageSize;
 import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.RowSize;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.storage.Cursor;
 import java.util.Random;
@@ -81,7 +81,7 @@ class CacheCountTest {
     try (Cursor rows =
         replica.store.read().scan(KeyLayout.objectPosition(0), KeyLayout.objectPosition(99))) {
       while (rows.next()) {
-        storedBytes += GarbageSize.storedBytes(rows.key().remaining(), rows.value().remaining());
+        storedBytes += RowSize.storedBytes(rows.key().remaining(), rows.value().remaining());
       }
     }
     assertThat(countAgain()).isCloseTo(storedBytes, withinPercentage(10));

@@ -4,7 +4,7 @@ import static heartwood.testsupport.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.DataServer;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.memory.MemoryTables;
@@ -30,7 +30,7 @@ class ReplayTimeTest implements Preloader {
 
   @AutoClose
   private final VersionedStore store =
-      VersionedStore.open(onDisk(), Keyspace.rowKinds(), 64 << 20, () -> 0, this);
+      VersionedStore.open(onDisk(), KeyspaceLifecycle.rowKinds(), 64 << 20, () -> 0, this);
 
   private final Replica replica = new Replica(memory, store, DataServer.newTable());
 

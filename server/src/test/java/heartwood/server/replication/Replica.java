@@ -7,7 +7,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.DataServer;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.statistics.KeyspaceCounters;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.message.EntryKind;
@@ -74,7 +74,7 @@ final class Replica {
     this(
         tables,
         VersionedStore.openStepped(
-            decorated, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE),
+            decorated, KeyspaceLifecycle.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE),
         table);
   }
 

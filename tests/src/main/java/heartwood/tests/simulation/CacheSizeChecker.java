@@ -5,6 +5,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.engine.cache.CacheStatus;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.usage.UsageScan;
 import heartwood.engine.types.DataTypes;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
@@ -33,9 +34,9 @@ final class CacheSizeChecker {
   }
 
   private static UsageScan.Usage scan(ReplicatedKeyspace state, CacheStatus status) {
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(state.store());
-    keyspace.begin(state.store().read(), new CommandContext(0, 0, state.revision()));
+    Keyspace keyspace =
+        KeyspaceLifecycle.read(
+            DataTypes.ALL, state.store(), new CommandContext(0, 0, state.revision()));
     UsageScan.Usage sum = new UsageScan.Usage(new byte[0]);
     for (int i = 0; i < keyspace.databases().count(); i++) {
       int database = i;

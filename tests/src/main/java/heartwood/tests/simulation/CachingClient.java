@@ -7,6 +7,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandExecutor;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.types.DataTypes;
 import heartwood.resp.RespVersion;
 import heartwood.server.net.connection.ReplyLines;
@@ -134,11 +135,12 @@ final class CachingClient extends SimClient implements SimPeer {
     if (!state.applied().isBorn()) {
       return 0; // The leader answers the reads, and this node has no data yet.
     }
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(state.store());
+    KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL);
+    Keyspace keyspace = lifecycle.keyspace();
+    lifecycle.load(state.store());
     Arguments get = Arguments.of("GET", KEY);
     BoundedCapture capture = new BoundedCapture();
-    new CommandExecutor(keyspace)
+    new CommandExecutor(lifecycle)
         .read(
             requireNonNull(process.engine().table().lookup(get)).keyspaceCommand(),
             get,

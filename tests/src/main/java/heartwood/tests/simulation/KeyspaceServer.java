@@ -2,7 +2,7 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.job.Jobs;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.engine.version.NodeLimits;
@@ -112,7 +112,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   private VersionedStore openStore() {
     VersionedStore store =
         VersionedStore.openStepped(
-            tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> node.disk().lastIndex());
+            tables, KeyspaceLifecycle.rowKinds(), OVERLAY_BYTES, () -> node.disk().lastIndex());
     if (Jobs.lowestPinned(store.read(), store.applied().stamp()) != Long.MAX_VALUE) {
       simulation.coverage().hit("rewind: job in an opened state");
     }

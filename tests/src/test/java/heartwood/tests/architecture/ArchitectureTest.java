@@ -335,8 +335,8 @@ class ArchitectureTest {
                         .getTarget()
                         .getFullName()
                         .matches(
-                            "heartwood\\.engine\\.keyspace\\.(Keyspace\\.(writes|latest|past|at|history|floor|guard)\\("
-                                + "|(MetadataRow|GarbageQueue|ExpiryIndex|Namespace\\w+|MomentGuard)\\.).*")))
+                            "heartwood\\.engine\\.keyspace\\.(Keyspace\\.(at|history)\\(|RunningCommand\\.writes\\("
+                                + "|(MetadataRow|GarbageQueue|ExpiryIndex|Namespace\\w+|MomentGuard|KeyspaceHistory)\\.).*")))
         .check(classes);
   }
 

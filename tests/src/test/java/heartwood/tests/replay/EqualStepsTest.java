@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.CommandAction.OnKeyspace;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.message.LogEntry;
 import heartwood.resp.Reply;
@@ -109,7 +109,7 @@ class EqualStepsTest {
     Path folder = Files.createDirectories(directory.resolve(name));
     return VersionedStore.openStepped(
         LmdbTables.open(folder, LmdbOptions.forState()),
-        Keyspace.rowKinds(),
+        KeyspaceLifecycle.rowKinds(),
         1L << 30,
         () -> Long.MAX_VALUE);
   }

@@ -3,7 +3,7 @@ package heartwood.tests.replay;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.engine.command.script.ScriptThread;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.raft.message.LogEntry;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
@@ -47,7 +47,10 @@ public final class Replayer {
     List<String> differences = new ArrayList<>();
     try (VersionedStore store =
         VersionedStore.openStepped(
-            new MemoryTables(), Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE)) {
+            new MemoryTables(),
+            KeyspaceLifecycle.rowKinds(),
+            OVERLAY_BYTES,
+            () -> Long.MAX_VALUE)) {
       Replay replay = replayOn(store);
       ByteBuf replies = Unpooled.buffer();
       replay.captureReplies(

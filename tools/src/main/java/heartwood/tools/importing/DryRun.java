@@ -10,6 +10,7 @@ import heartwood.engine.command.SilentSink;
 import heartwood.engine.command.spec.KeyPositions;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.search.index.Indexer;
 import heartwood.engine.types.DataCommands;
 import heartwood.engine.types.DataTypes;
@@ -55,15 +56,19 @@ final class DryRun {
   DryRun() {
     store =
         VersionedStore.openStepped(
-            new MemoryTables(), Keyspace.rowKinds(), VersionedStore.DEFAULT_OVERLAY_BYTES, () -> 0);
+            new MemoryTables(),
+            KeyspaceLifecycle.rowKinds(),
+            VersionedStore.DEFAULT_OVERLAY_BYTES,
+            () -> 0);
     store.takeRules(VersionedStore.LAST_RULES);
     try (WriteTxn txn = store.write(++revision)) {
-      Keyspace.initialize(txn, new byte[16], Keyspace.DEFAULT_DATABASES);
+      KeyspaceLifecycle.initialize(txn, new byte[16], Keyspace.DEFAULT_DATABASES);
       txn.commit();
     }
-    Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
-    keyspace.load(store);
-    executor = new CommandExecutor(keyspace);
+    KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL, Indexer::new);
+    Keyspace keyspace = lifecycle.keyspace();
+    lifecycle.load(store);
+    executor = new CommandExecutor(lifecycle);
     run(Words.of("IMPORT", "BEGIN", ""), true);
   }
 
@@ -115,12 +120,13 @@ final class DryRun {
     CommandSpec spec = requireNonNull(TABLE.lookup(args));
     ErrorSink reply = new ErrorSink();
     revision++;
-    executor.begin(
-        store.write(revision), new CommandContext(System.currentTimeMillis(), 0, revision));
+    executor
+        .lifecycle()
+        .begin(store.write(revision), new CommandContext(System.currentTimeMillis(), 0, revision));
     if (executor.run(spec.keyspaceCommand(), args, 0, reply) && isKept) {
-      executor.commit();
+      executor.lifecycle().commit();
     } else {
-      executor.discard();
+      executor.lifecycle().discard();
     }
     return reply.error;
   }

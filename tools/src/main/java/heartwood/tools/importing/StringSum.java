@@ -49,7 +49,7 @@ final class StringSum {
       keyspace.databases().select(database);
       try (Cursor rows = KeyScan.rows(keyspace, 0)) {
         while (rows.next()) {
-          if (keyspace.typeOf(rows.value()) == StringType.STRING) {
+          if (keyspace.types().ofRow(rows.value()) == StringType.STRING) {
             subtract(keyspace, database, rows);
           }
         }
@@ -60,7 +60,9 @@ final class StringSum {
   private void subtract(Keyspace keyspace, int database, Cursor row) {
     byte[] key = MetadataRow.keyOf(row.key(), row.value());
     KeyEntry entry =
-        keyspace.decode(key, KeyLayout.bytes(row.key()), new Row(row.born(), row.value()), 0);
+        keyspace
+            .types()
+            .decode(key, KeyLayout.bytes(row.key()), new Row(row.born(), row.value()), 0);
     if (entry.size() <= MAX_BYTES && lasts(entry.expiry())) {
       ValueDigest value = new ValueDigest(key, entry.expiry(), 0);
       value.stringPart(StringType.STRING.bytesOf(keyspace, entry));

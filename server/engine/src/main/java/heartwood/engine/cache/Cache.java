@@ -66,13 +66,13 @@ public final class Cache implements CacheListener {
   /** Called after each entry, and after {@link #attachTo}, once the keyspace is initialized. */
   @SuppressWarnings("ReferenceEquality") // Each change creates new settings.
   public void endEntry(long revision) {
-    CacheSettings settings = keyspace().history().cache();
+    CacheSettings settings = keyspace().history().rules().cache();
     boolean hasChanged = settings != status.settings();
     if (hasChanged) {
       follow(settings);
     }
     if (size != null) {
-      size.endEntry(keyspace().latest());
+      size.endEntry(keyspace().history().latest());
     }
     if (size != null || hasChanged) {
       publish(settings);
@@ -87,7 +87,7 @@ public final class Cache implements CacheListener {
           settings.namesKeys()
               ? new CacheSize(keyspace(), settings, heapBytes, this::onMeasured)
               : null;
-      keyspace().cache().listener(size == null ? null : this);
+      keyspace().participants().cache().listener(size == null ? null : this);
     }
   }
 
@@ -187,7 +187,7 @@ public final class Cache implements CacheListener {
    * ignored, because the count begins again at its end.
    */
   private boolean isFollowing() {
-    return size().suits(keyspace().history().cache());
+    return size().suits(keyspace().history().rules().cache());
   }
 
   private void onMeasured(byte[] metadataKey, long bytes) {

@@ -2,11 +2,11 @@ package heartwood.engine.cache;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.engine.keyspace.GarbageSize;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.MetadataRow;
+import heartwood.engine.keyspace.RowSize;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
@@ -293,10 +293,10 @@ final class CacheSize {
     }
     Row stored = txn.get(elementKey);
     long grownBytes =
-        (value == null ? 0 : GarbageSize.storedBytes(elementKey.length, value.length))
+        (value == null ? 0 : RowSize.storedBytes(elementKey.length, value.length))
             - (stored == null
                 ? 0
-                : GarbageSize.storedBytes(elementKey.length, stored.value().remaining()));
+                : RowSize.storedBytes(elementKey.length, stored.value().remaining()));
     double grownRows =
         (value == null ? 0 : 1)
             - (stored == null ? 0 : 1)

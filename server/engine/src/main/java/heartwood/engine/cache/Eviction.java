@@ -1,5 +1,6 @@
 package heartwood.engine.cache;
 
+import heartwood.engine.keyspace.ExpirySweep;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
@@ -50,21 +51,23 @@ public final class Eviction {
 
   public void run(ByteBuffer victims) {
     long indexRows = 0;
-    while (victims.hasRemaining() && indexRows < MAX_INDEX_ROWS && !keyspace.importMode().isOn()) {
+    while (victims.hasRemaining()
+        && indexRows < MAX_INDEX_ROWS
+        && !keyspace.participants().importMode().isOn()) {
       byte[] metadataKey = new byte[victims.getShort()];
       victims.get(metadataKey);
       maybeEvict(metadataKey);
-      indexRows += keyspace.indexes().update();
+      indexRows += keyspace.participants().indexes().update();
     }
   }
 
   private void maybeEvict(byte[] metadataKey) {
-    CacheSettings settings = keyspace.history().cache();
+    CacheSettings settings = keyspace.history().rules().cache();
     int database = keyspace.databases().numberOf(KeyLayout.namespaceOf(metadataKey));
     KeyEntry entry =
         database < 0
             ? null
-            : keyspace.findSwept(keyspace.databases().counts(database), metadataKey);
+            : ExpirySweep.findSwept(keyspace, keyspace.databases().counts(database), metadataKey);
     if (entry == null || !settings.covers(database, entry.key)) {
       return;
     }
@@ -72,7 +75,7 @@ public final class Eviction {
     if (settings.mayEvict(hasExpired || entry.expiry() != KeyEntry.NO_EXPIRY)) {
       rowBytes += metadataKey.length + entry.payloadLength();
       if (!hasExpired) {
-        keyspace.cache().onEvict(entry);
+        keyspace.participants().cache().onEvict(entry);
       }
       elementRowsLeft -= keyspace.writer().removeWithRows(entry, elementRowsLeft);
       if (!hasExpired) {

@@ -6,6 +6,7 @@ import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.KnownRows;
 import heartwood.engine.keyspace.MetadataRow;
+import heartwood.engine.keyspace.RowSize;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -52,7 +53,7 @@ final class RowMeter {
 
   /** The stored size of a metadata row, together with its rows in the expiry indexes. */
   static long metadataBytes(int keyLength, ByteBuffer row) {
-    return GarbageSize.storedBytes(keyLength, row.remaining())
+    return RowSize.storedBytes(keyLength, row.remaining())
         + GarbageSize.expiryBytes(keyLength, row);
   }
 
@@ -82,7 +83,7 @@ final class RowMeter {
 
   private KeyEntry decode(byte[] metadataKey, ByteBuffer row) {
     byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(metadataKey), row);
-    return keyspace.decode(key, metadataKey, new Row(0, row), 0);
+    return keyspace.types().decode(key, metadataKey, new Row(0, row), 0);
   }
 
   private ValueSize resume(ValueSize size, KeyEntry entry, long maxWorkRows, ReadTxn txn) {
@@ -106,7 +107,7 @@ final class RowMeter {
           return size.plus(bytes, weightRows).pausedAt(KeyLayout.bytes(rows.key()));
         }
         ByteBuffer value = rows.value();
-        bytes += GarbageSize.storedBytes(rows.key().remaining(), value.remaining());
+        bytes += RowSize.storedBytes(rows.key().remaining(), value.remaining());
         weightRows += workOf(value);
         workRows += rows.born() < revision ? workOf(value) : 0;
       }

@@ -1,10 +1,10 @@
 package heartwood.engine.cache;
 
-import heartwood.engine.keyspace.GarbageSize;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.MetadataRow;
+import heartwood.engine.keyspace.RowSize;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
@@ -146,7 +146,7 @@ public final class VictimSearch {
         (int) Math.min(MAX_VICTIMS, MIN_VICTIMS + (double) excessBytes * total.keys / total.bytes);
     boolean mustFreePages =
         total.bytes > SpaceLimit.farAbove(space.bytes())
-            && total.bytes < total.keys * GarbageSize.PAGE_BYTES;
+            && total.bytes < total.keys * RowSize.PAGE_BYTES;
     double candidatesPerVictim = mustFreePages ? CANDIDATES_TO_FREE_PAGES : CANDIDATES_PER_VICTIM;
     List<Tally> tallies = new ArrayList<>(size.tallies());
     tallies.sort(Comparator.comparingLong(each -> -each.amount().evictableKeys));

@@ -55,22 +55,22 @@ public final class CommandCall {
       Place place,
       Keyspace keyspace,
       ReplySink reply) {
-    keyspace.beginInner(spec.id());
+    keyspace.writer().beginInner(spec.id());
     keyspace.writer().recorder().beginInner(place == Place.LUA);
     if (spec.has(CommandTrait.AMENDS_UNITS)) {
-      keyspace.markAmending(spec.id());
+      keyspace.writer().markAmending(spec.id());
     }
-    keyspace.calls().onCall(spec.id(), args, database);
+    keyspace.present().participants().calls().onCall(spec.id(), args, database);
     long mark = reply.mark();
     try {
       if (!run(spec.keyspaceCommand(), args, database, place, keyspace, reply)) {
         throw new InnerFailure(spec.name());
       }
     } catch (RollbackException e) {
-      keyspace.calls().onReturn(e.reply());
+      keyspace.present().participants().calls().onReturn(e.reply());
       throw e;
     }
-    keyspace.calls().onReturn(reply.errorAt(mark));
+    keyspace.present().participants().calls().onReturn(reply.errorAt(mark));
   }
 
   /** Runs the client's own command for code that wraps it, and goes on after an error reply. */
@@ -102,14 +102,14 @@ public final class CommandCall {
       return true;
     }
     long mark = reply.mark();
-    long writesBefore = keyspace.writer().writeCount();
+    long writesBefore = keyspace.writer().rows().writeCount();
     long collectedBefore = keyspace.meter().collectedBytes();
     String refusal;
     try {
       keyspace.databases().select(database);
       command.run(args, keyspace, reply);
       keyspace.writer().flush();
-      keyspace.indexes().update();
+      keyspace.participants().indexes().update();
       return true;
     } catch (CommandException e) {
       if (reply instanceof SilentSink silent) {
@@ -143,7 +143,7 @@ public final class CommandCall {
     } finally {
       keyspace.meter().dropCollectedSince(collectedBefore);
     }
-    boolean isUnchanged = keyspace.writer().writeCount() == writesBefore;
+    boolean isUnchanged = keyspace.writer().rows().writeCount() == writesBefore;
     boolean isSound = isUnchanged && !refusal.equals(Errors.INTERNAL);
     if (!isUnchanged && !refusal.equals(Errors.INTERNAL)) {
       logger.error(

@@ -2,6 +2,7 @@ package heartwood.engine.command;
 
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.RevisionMeter;
 import heartwood.engine.keyspace.Rights.Place;
 import heartwood.engine.keyspace.limit.LargeChangeException;
@@ -25,19 +26,21 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>A transaction or a script is one command, which calls others: see {@link CommandCall#inner}.
  */
 public final class CommandExecutor {
+  private final KeyspaceLifecycle lifecycle;
   private final Keyspace keyspace;
   private final LongAdder internalErrors;
   private boolean isRolledBack;
 
-  public CommandExecutor(Keyspace keyspace) {
-    this(keyspace, new LongAdder());
+  public CommandExecutor(KeyspaceLifecycle lifecycle) {
+    this(lifecycle, new LongAdder());
   }
 
   /**
    * @param internalErrors the counter that all executors of a node share
    */
-  public CommandExecutor(Keyspace keyspace, LongAdder internalErrors) {
-    this.keyspace = keyspace;
+  public CommandExecutor(KeyspaceLifecycle lifecycle, LongAdder internalErrors) {
+    this.lifecycle = lifecycle;
+    this.keyspace = lifecycle.keyspace();
     this.internalErrors = internalErrors;
   }
 
@@ -64,18 +67,18 @@ public final class CommandExecutor {
       WriteTxn txn,
       CommandContext context,
       ReplySink reply) {
-    begin(txn, context);
+    lifecycle.begin(txn, context);
     boolean isSound;
     try {
       isSound = run(command, args, database, reply);
     } catch (StoppedWriteException e) {
-      discard();
+      lifecycle.discard();
       throw e;
     }
     if (isSound) {
-      commit();
+      lifecycle.commit();
     } else {
-      discard();
+      lifecycle.discard();
     }
     return isSound;
   }
@@ -92,27 +95,18 @@ public final class CommandExecutor {
       ReadTxn txn,
       CommandContext context,
       ReplySink reply) {
-    keyspace.beginCounted(txn, context);
+    lifecycle.beginCounted(txn, context);
     run(command, args, database, reply);
   }
 
-  /** Begins a revision. */
-  public void begin(WriteTxn txn, CommandContext context) {
-    keyspace.begin(txn, context);
-  }
-
-  public void commit() {
-    keyspace.commit();
-  }
-
-  public void discard() {
-    keyspace.discard();
+  public KeyspaceLifecycle lifecycle() {
+    return lifecycle;
   }
 
   /** Runs a command and replies. Returns false if its revision must be discarded. */
   public boolean run(KeyspaceCommand command, Arguments args, int database, ReplySink reply) {
     isRolledBack = false;
-    keyspace.beginMetering();
+    lifecycle.beginMetering();
     RevisionMeter meter = keyspace.meter();
     ReplySink sink = keyspace.isWriting() && meter.isOn() ? new MeteredSink(reply, meter) : reply;
     boolean isSound;

@@ -3,6 +3,7 @@ package heartwood.engine.command;
 import heartwood.engine.command.spec.AsciiWords;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.Rights.Place;
 import heartwood.engine.keyspace.limit.LongReadException;
 import heartwood.engine.keyspace.limit.StoppedWriteException;
@@ -80,11 +81,12 @@ public final class NoOpWrites {
       CommandSpec spec,
       Arguments args,
       int database,
-      Keyspace keyspace,
+      KeyspaceLifecycle lifecycle,
       ReadTxn rows,
       CommandContext context,
       ReplySink reply) {
-    if (keyspace.importMode().isOn() || !context.rights().allows(args)) {
+    Keyspace keyspace = lifecycle.keyspace();
+    if (keyspace.participants().importMode().isOn() || !context.rights().allows(args)) {
       return false;
     }
     boolean[] hasSucceeded = {false};
@@ -93,16 +95,16 @@ public final class NoOpWrites {
           spec.keyspaceCommand().run(same, ofCommand, sink);
           hasSucceeded[0] = true;
         };
-    keyspace.beginDryRun(rows, context);
+    lifecycle.beginDryRun(rows, context);
     keyspace.meter().watchLargeRead(NoOpWrites::stop);
     try {
-      keyspace.beginMetering();
+      lifecycle.beginMetering();
       CommandCall.run(command, args, database, Place.TOPLEVEL, keyspace, reply);
     } catch (StoppedWriteException | LongReadException | DiscardException e) {
       return false;
     } finally {
       keyspace.meter().watchLargeRead(null);
-      keyspace.endDryRun();
+      lifecycle.endDryRun();
     }
     // Only the log decides what has expired. A key that is due by the clock needs an entry.
     return hasSucceeded[0] && keyspace.clock().soonestExpiryMet() > context.clockMillis();

@@ -34,7 +34,7 @@ public final class Timeline {
    */
   public Timeline(Keyspace present) {
     this.present = present;
-    this.past = present.past();
+    this.past = present.history().past();
   }
 
   /**
@@ -59,7 +59,7 @@ public final class Timeline {
     }
     return moment instanceof Moment.Time time
         ? new Point(revision, time.millis())
-        : new Point(revision, present.stampOf(revision));
+        : new Point(revision, present.history().stampOf(revision));
   }
 
   /** The stamp of the last entry, or of the entry that is being applied. */
@@ -76,7 +76,7 @@ public final class Timeline {
    */
   public long resolve(Moment moment, long nowMillis) {
     if (moment instanceof Moment.Now) {
-      return present.lastRevision();
+      return present.history().lastRevision();
     }
     if (moment instanceof Moment.Revision asked) {
       requireOwn(asked);
@@ -113,7 +113,7 @@ public final class Timeline {
    * restore or recovery has skipped.
    */
   private void requireOwn(Moment.Revision asked) {
-    long incarnation = present.incarnation();
+    long incarnation = present.history().incarnation();
     if (asked.isForeign(incarnation)) {
       throw new CommandException(
           "ASOF @"
@@ -123,14 +123,14 @@ public final class Timeline {
               + " is a revision of another cluster: this one is "
               + Moment.incarnationText(incarnation));
     }
-    RevisionGaps.Gap gap = present.gaps().around(asked.revision());
+    RevisionGaps.Gap gap = present.history().gaps().around(asked.revision());
     if (gap != null) {
       throw new CommandException("ASOF " + gap.explain(asked.revision()));
     }
   }
 
   private long requireKept(long revision) {
-    long lastRevision = present.lastRevision();
+    long lastRevision = present.history().lastRevision();
     if (revision > lastRevision) {
       throw new CommandException(
           "FUTURE @" + revision + " does not exist yet: this node is at @" + lastRevision);
@@ -164,8 +164,8 @@ public final class Timeline {
   /** The setting that has moved the horizon, for an error. It is the same on every node. */
   public static String limitingSetting(Keyspace present) {
     HistorySettings settings = HistorySettings.read(present.reads());
-    long horizon = present.past().horizon();
-    long keptMillis = present.context().stampMillis() - present.past().stampOf(horizon);
+    long horizon = present.history().past().horizon();
+    long keptMillis = present.context().stampMillis() - present.history().past().stampOf(horizon);
     if (!present.has(Feature.MEASURED_HISTORY) || keptMillis >= settings.retentionMillis()) {
       return "history-retention";
     }

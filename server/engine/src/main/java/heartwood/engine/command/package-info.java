@@ -15,8 +15,8 @@
  *
  * <p>To add a command, describe it in its group's file under a new id, write it in the class of its
  * family, and register it there. Begin with {@code CommandTable}, then read {@code
- * command.data.HashCommands} beside {@code hash.commands}. A command with several options reads
- * them with an {@link heartwood.engine.command.OptionCursor}.
+ * types.hash.HashCommands} beside {@code hash.commands}. A command with several options reads them
+ * with an {@link heartwood.engine.command.OptionCursor}.
  *
  * <p>A node has three {@link heartwood.engine.command.PortKind personalities}, one for each port: a
  * member of a Redis Cluster of one shard, a plain master that knows no cluster, and a Sentinel.

@@ -25,7 +25,7 @@ public record ChangeId(long revision, long number) {
 
   /** Whether the history still has all changes after this position. */
   public boolean isKeptIn(Keyspace present) {
-    return revision > present.past().horizon();
+    return revision > present.history().past().horizon();
   }
 
   @Override

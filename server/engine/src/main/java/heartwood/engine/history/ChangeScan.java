@@ -75,11 +75,11 @@ public final class ChangeScan implements AutoCloseable {
    */
   public ChangeScan(Keyspace present, ChangeId after, long toRevision) {
     this.present = present;
-    this.past = present.past();
+    this.past = present.history().past();
     this.after = after;
     authors = new RevisionAuthors(present);
     revision = after.revision();
-    namespaces = present.namespacesAt(revision);
+    namespaces = present.history().namespacesAt(revision);
     changes = past.changes(revision - 1, toRevision);
     number = changes.skip(after.number());
   }
@@ -100,7 +100,7 @@ public final class ChangeScan implements AutoCloseable {
     isReset = rawKey.get(rawKey.position()) == KeyLayout.META;
     if (isReset) {
       database = rawKey.getInt(rawKey.position() + 2);
-      namespaces = number == 1 ? present.namespacesAt(revision) : namespaces;
+      namespaces = number == 1 ? present.history().namespacesAt(revision) : namespaces;
     } else {
       database = namespaces.databaseOf(rawKey.getInt(rawKey.position() + 1));
     }
@@ -114,7 +114,7 @@ public final class ChangeScan implements AutoCloseable {
   /** The time of the change. A busy node gives many revisions the same one. */
   public long stampMillis() {
     if (revision > stampedRevision) {
-      long found = present.stampOf(revision);
+      long found = present.history().stampOf(revision);
       // Search for the last revision with this time only once the time has repeated.
       stampedRevision =
           found == stampMillis ? Math.max(revision, past.revisionAt(found)) : revision;
@@ -151,7 +151,9 @@ public final class ChangeScan implements AutoCloseable {
   private boolean isPurged() {
     if (isPurged == null) {
       Floor floor =
-          present.history().hasFloors() ? present.floor(KeyLayout.bytes(changes.key())) : null;
+          present.history().rules().hasFloors()
+              ? present.history().floor(KeyLayout.bytes(changes.key()))
+              : null;
       isPurged = floor != null && floor.purgedRevision() > revision;
     }
     return isPurged;
@@ -234,8 +236,8 @@ public final class ChangeScan implements AutoCloseable {
   }
 
   private boolean isHidden(long at, byte[] rawKey, byte[] name) {
-    return !MomentGuard.isOpen(present)
-        && new MomentGuard(present, at).hides(past.at(at), rawKey, name);
+    return !MomentGuard.isOpen(present.history())
+        && new MomentGuard(present.history(), at).hides(past.at(at), rawKey, name);
   }
 
   /**

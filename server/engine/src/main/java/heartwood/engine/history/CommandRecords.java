@@ -26,7 +26,7 @@ public final class CommandRecords {
     if (!present.has(Feature.UNDO_PARTS)) {
       return null;
     }
-    Row metadata = present.past().at(revision).get(rawKey);
+    Row metadata = present.history().past().at(revision).get(rawKey);
     if (metadata != null && metadata.born() == revision) {
       ByteBuffer inline = MetadataRow.commandsOf(metadata.value());
       if (inline == null || inline.hasRemaining()) {
@@ -35,6 +35,7 @@ public final class CommandRecords {
     }
     Row separate =
         present
+            .history()
             .latest()
             .get(KeyLayout.deadKey(revision, KeyLayout.DEAD_COMMANDS, Hash64.hash(0, rawKey)));
     return separate == null ? null : CommandRecord.decode(separate.value().slice());

@@ -52,7 +52,7 @@ final class ExpiryOrderedRows implements AutoCloseable {
    * the index, or both.
    */
   private boolean isHidden() {
-    MomentGuard guard = keyspace.guard();
+    MomentGuard guard = keyspace.history().guard();
     if (guard == null || !keyspace.has(Feature.SKIPPED_HIDDEN_VERSIONS)) {
       return false;
     }

@@ -66,7 +66,7 @@ public final class FieldHistory {
       boolean hasValues,
       Predicate<HistoryEvent> visitor) {
     this.keyspace = keyspace;
-    this.past = keyspace.past();
+    this.past = keyspace.history().past();
     this.keyHistory = KeyHistory.forPart(keyspace, key);
     this.field = field;
     this.hasValues = hasValues;
@@ -155,7 +155,7 @@ public final class FieldHistory {
     if (isInBoth && hashBefore != null && hasStayed(hashBefore, hash, revision)) {
       return;
     }
-    long stampMillis = keyspace.stampOf(revision);
+    long stampMillis = keyspace.history().stampOf(revision);
     if (atBegin != null && atBegin.isThereAt(stampMillis)) {
       visit(atBegin.in(revision));
     } else if (wasField != null && !hasFieldExpired(wasField, stampMillis)) {

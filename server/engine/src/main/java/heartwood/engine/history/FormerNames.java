@@ -67,7 +67,7 @@ final class FormerNames {
 
   FormerNames(Keyspace keyspace, RaisedFloors floors, IntPredicate isRename) {
     this.keyspace = keyspace;
-    this.past = keyspace.past();
+    this.past = keyspace.history().past();
     this.floors = floors;
     this.isRename = isRename;
     this.followsEveryValue = keyspace.has(Feature.PURGE_FOLLOWS_EVERY_VALUE);
@@ -118,7 +118,8 @@ final class FormerNames {
         rowCount++;
         ByteBuffer row = versions.value();
         if (!followsEveryValue
-            && !(keyspace.typeOf(row) instanceof MemberType type && type.purgesFormerNames())) {
+            && !(keyspace.types().ofRow(row) instanceof MemberType type
+                && type.purgesFormerNames())) {
           continue;
         }
         long objectId = MetadataRow.objectIdOf(row);

@@ -48,7 +48,7 @@ public record HistoryEvent(
   /** The event of a revision that wrote this metadata row. */
   static HistoryEvent ofRow(
       Keyspace keyspace, long revision, byte[] key, byte[] rawKey, ByteBuffer row) {
-    KeyEntry entry = keyspace.decode(key, rawKey, new Row(revision, row), 0);
+    KeyEntry entry = keyspace.types().decode(key, rawKey, new Row(revision, row), 0);
     byte[] value = entry.type() instanceof ScalarType scalar ? scalar.inlineBytesOf(entry) : null;
     return new HistoryEvent(
         revision,

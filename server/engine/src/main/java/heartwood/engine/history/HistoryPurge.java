@@ -8,6 +8,7 @@ import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.MetadataRow;
 import heartwood.engine.keyspace.Namespaces;
 import heartwood.engine.keyspace.RaisedFloors;
+import heartwood.engine.keyspace.ValueOperations;
 import heartwood.engine.keyspace.event.DestructiveWrites;
 import heartwood.engine.keyspace.name.Slots;
 import heartwood.engine.version.Feature;
@@ -41,8 +42,9 @@ public final class HistoryPurge {
 
   public HistoryPurge(Keyspace keyspace) {
     this.keyspace = keyspace;
-    this.past = keyspace.past();
-    this.floors = new RaisedFloors(keyspace, FloorReason.PURGED);
+    this.past = keyspace.history().past();
+    this.floors =
+        new RaisedFloors(keyspace.history(), keyspace.writer().rows(), FloorReason.PURGED);
   }
 
   /**
@@ -57,7 +59,8 @@ public final class HistoryPurge {
     long horizon = past.horizon();
     FormerNames formerNames = new FormerNames(keyspace, floors, isRename);
     List<Namespaces.Span> spans =
-        Namespaces.spans(past, keyspace.databases().selected(), horizon, keyspace.lastRevision());
+        Namespaces.spans(
+            past, keyspace.databases().selected(), horizon, keyspace.history().lastRevision());
     byte[] anyRawKey = keyspace.layout().metadataKey(0, key); // Hashes a long name only once.
     for (int i = 0; i < spans.size(); i++) {
       Namespaces.Span span = spans.get(i);
@@ -91,7 +94,7 @@ public final class HistoryPurge {
     floors.write();
     flushed.forEach(this::forget);
     int database = keyspace.databases().selected();
-    keyspace.destructiveWrites().add(DestructiveWrites.Kind.PURGE, database, 1);
+    keyspace.participants().destructiveWrites().add(DestructiveWrites.Kind.PURGE, database, 1);
     return true;
   }
 
@@ -114,7 +117,7 @@ public final class HistoryPurge {
    */
   private void removeExpired(byte[] key, long revision) {
     KeyEntry present = keyspace.find(key);
-    if (present.isStored() && !present.exists() && revision > keyspace.lastRevision()) {
+    if (present.isStored() && !present.exists() && revision > keyspace.history().lastRevision()) {
       keyspace.writer().remove(present);
     }
   }
@@ -125,7 +128,7 @@ public final class HistoryPurge {
    * it.
    */
   private void clearRemains(byte[] key, long revision) {
-    if (keyspace.has(Feature.PURGED_REMAINS) && revision > keyspace.lastRevision()) {
+    if (keyspace.has(Feature.PURGED_REMAINS) && revision > keyspace.history().lastRevision()) {
       KeyEntry present = keyspace.find(key);
       if (present.exists() && present.hasElementRows()) {
         present.detach();
@@ -133,7 +136,7 @@ public final class HistoryPurge {
             && keyspace.clock().isDue(present.firstElementExpiry())) {
           new FieldExpiries(keyspace, present).sweepAll();
         }
-        present.requireType().clearRemains(keyspace, present);
+        ValueOperations.of(present).clearRemains(keyspace, present);
       }
     }
   }
@@ -146,10 +149,10 @@ public final class HistoryPurge {
     Row row = keyspace.reads().get(rawKey);
     if (row != null) {
       long objectId = MetadataRow.objectIdOf(row.value());
-      WriteTxn txn = keyspace.writes();
+      WriteTxn txn = keyspace.command().writes();
       txn.forget(rawKey);
       if (objectId != KeyEntry.NO_OBJECT) {
-        keyspace.writer().dropObject(objectId);
+        keyspace.writer().rows().dropObject(objectId);
       }
     }
   }

@@ -136,8 +136,8 @@ public final class KeyDiff {
     this.present = present;
     this.first = first;
     this.second = second;
-    this.past = present.past();
-    this.gaps = present.gaps();
+    this.past = present.history().past();
+    this.gaps = present.history().gaps();
     this.firstRevision = firstRevision;
     this.secondRevision = secondRevision;
     this.isOneNamespace = namespaceOf(first) == namespaceOf(second);
@@ -155,7 +155,8 @@ public final class KeyDiff {
     byte[] mapping = KeyLayout.metaKey(KeyLayout.META_DATABASE, present.databases().selected());
     ByteBuffer mappingKey = ByteBuffer.wrap(mapping);
     int changeCount = 0;
-    try (Past.Changes changes = present.past().changes(afterRevision, present.lastRevision())) {
+    try (Past.Changes changes =
+        present.history().past().changes(afterRevision, present.history().lastRevision())) {
       while (changes.next()) {
         if (++changeCount > MAX_CHANGES) {
           return UNKNOWN;
@@ -295,7 +296,8 @@ public final class KeyDiff {
    * versions, and then each such change would look like the key's last.
    */
   private boolean isBelowFloor(byte[] rawKey, long revision) {
-    Floor floor = present.has(Feature.SKIPPED_HIDDEN_VERSIONS) ? present.floor(rawKey) : null;
+    Floor floor =
+        present.has(Feature.SKIPPED_HIDDEN_VERSIONS) ? present.history().floor(rawKey) : null;
     return floor != null && revision < floor.revision();
   }
 
@@ -389,7 +391,7 @@ public final class KeyDiff {
    * it out.
    */
   private boolean isHidden(byte[] rawKey) {
-    if (first.guard() == null && second.guard() == null) {
+    if (first.history().guard() == null && second.history().guard() == null) {
       return false;
     }
     byte[] firstRawKey = KeyLayout.metadataKeyIn(namespaceOf(first), rawKey);
@@ -400,7 +402,7 @@ public final class KeyDiff {
   }
 
   private static boolean isHidden(Keyspace moment, byte[] rawKey, byte @Nullable [] key) {
-    MomentGuard guard = moment.guard();
+    MomentGuard guard = moment.history().guard();
     return guard != null && guard.hides(moment.reads(), rawKey, key);
   }
 
@@ -571,7 +573,7 @@ public final class KeyDiff {
 
   static @Nullable KeyEntry visible(Keyspace keyspace, byte[] rawKey, Row row) {
     byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
-    KeyEntry entry = keyspace.decode(key, rawKey, row, keyspace.context().stampMillis());
+    KeyEntry entry = keyspace.types().decode(key, rawKey, row, keyspace.context().stampMillis());
     if (!entry.exists()) {
       return null;
     }

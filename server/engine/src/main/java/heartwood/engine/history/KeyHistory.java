@@ -52,7 +52,7 @@ public final class KeyHistory {
   /** The history of a key of the selected database. */
   public KeyHistory(Keyspace keyspace, byte[] key) {
     this.keyspace = keyspace;
-    this.past = keyspace.past();
+    this.past = keyspace.history().past();
     this.key = key;
   }
 
@@ -122,10 +122,10 @@ public final class KeyHistory {
   }
 
   private @Nullable Floor highestFloor() {
-    Floor highest = keyspace.history().hasFloors() ? floorOfRows() : null;
+    Floor highest = keyspace.history().rules().hasFloors() ? floorOfRows() : null;
     long above = Math.max(past.horizon(), highest == null ? 0 : highest.revision());
     int database = keyspace.databases().selected();
-    Floor excluded = keyspace.history().exclusions().floorAfter(above, database, key, keyspace);
+    Floor excluded = keyspace.history().floorOfExclusion(above, database, key);
     return excluded == null ? highest : excluded;
   }
 
@@ -133,8 +133,11 @@ public final class KeyHistory {
   private @Nullable Floor floorOfRows() {
     for (Namespaces.Span span :
         Namespaces.spans(
-            past, keyspace.databases().selected(), past.horizon(), keyspace.lastRevision())) {
-      Floor found = keyspace.floor(rawKey(span));
+            past,
+            keyspace.databases().selected(),
+            past.horizon(),
+            keyspace.history().lastRevision())) {
+      Floor found = keyspace.history().floor(rawKey(span));
       if (found != null && found.revision() > span.first()) {
         return until(found, span.last() + 1);
       }
@@ -145,7 +148,9 @@ public final class KeyHistory {
   /** Throws if the value's element rows were purged under another name that also held the value. */
   private void requireObjectAskable(long objectId, long from, long died) {
     Floor found =
-        objectId == KeyEntry.NO_OBJECT ? null : keyspace.floor(KeyLayout.objectPosition(objectId));
+        objectId == KeyEntry.NO_OBJECT
+            ? null
+            : keyspace.history().floor(KeyLayout.objectPosition(objectId));
     if (found != null && found.revision() > from) {
       throw new BelowFloorException(until(found, died));
     }
@@ -154,7 +159,7 @@ public final class KeyHistory {
   /** Returns the floor, capped at the given revision. */
   private Floor until(Floor found, long revision) {
     long first = Math.min(found.revision(), revision);
-    return new Floor(found.reason(), first, keyspace.stampOf(first));
+    return new Floor(found.reason(), first, keyspace.history().stampOf(first));
   }
 
   /**
@@ -207,7 +212,7 @@ public final class KeyHistory {
    */
   private @Nullable HistoryEvent atBorder(Namespaces.Span older, Namespaces.Span younger) {
     long revision = younger.first();
-    long stampMillis = keyspace.stampOf(revision);
+    long stampMillis = keyspace.history().stampOf(revision);
     HistoryEvent after = base;
     if (after != null && isVisible(younger, revision, stampMillis)) {
       return after.in(revision);
@@ -221,7 +226,7 @@ public final class KeyHistory {
     if (row == null) {
       return false;
     }
-    return keyspace.decode(key, rawKey, row, stampMillis).exists();
+    return keyspace.types().decode(key, rawKey, row, stampMillis).exists();
   }
 
   /**
@@ -266,7 +271,7 @@ public final class KeyHistory {
    * The id of the command that made a revision's first change; 0 if the revision changed nothing.
    */
   public static int firstOperationOf(Keyspace keyspace, long revision) {
-    try (Past.Changes changes = keyspace.past().changes(revision - 1, revision)) {
+    try (Past.Changes changes = keyspace.history().past().changes(revision - 1, revision)) {
       return changes.next() ? AmendingMark.removeFrom(changes.operation()) : 0;
     }
   }
@@ -299,8 +304,13 @@ public final class KeyHistory {
     if (!KeyLayout.isHashed(other.length, KeyLayout.DIRECTORY_HEAD)) {
       return KeyLayout.tail(ByteBuffer.wrap(other), KeyLayout.DIRECTORY_HEAD);
     }
-    Floor found = keyspace.floor(other);
-    boolean isHidden = keyspace.history().exclusions().hideSome(revision, keyspace.lastRevision());
+    Floor found = keyspace.history().floor(other);
+    boolean isHidden =
+        keyspace
+            .history()
+            .rules()
+            .exclusions()
+            .hideSome(revision, keyspace.history().lastRevision());
     if (isHidden || (found != null && found.revision() >= revision)) {
       return null; // Its name may have been purged.
     }

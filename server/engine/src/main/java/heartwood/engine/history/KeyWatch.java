@@ -88,7 +88,7 @@ public final class KeyWatch {
   public long mark() {
     return entry.exists() || !keyspace.has(Feature.COMPLETE_WATCH)
         ? state()
-        : ABSENT - keyspace.lastRevision();
+        : ABSENT - keyspace.history().lastRevision();
   }
 
   /** Whether the key is known to be unchanged since a mark was taken. */
@@ -97,23 +97,23 @@ public final class KeyWatch {
       return state() == mark;
     }
     long since = ABSENT - mark;
-    return new RecentCreations(keyspace).rulesOutSince(database, entry, since)
+    return new RecentCreations(keyspace.command()).rulesOutSince(database, entry, since)
         || isUnwrittenSince(since);
   }
 
   /** Whether history shows that no write or swap after a revision has given the key a value. */
   public boolean isUnwrittenSince(long revision) {
-    long last = keyspace.lastRevision();
+    long last = keyspace.history().lastRevision();
     if (revision >= last) {
       return true;
     }
-    if (new RecentCreations(keyspace).hasSince(database, entry, revision)
-        || keyspace.past().horizon() > revision
-        || keyspace.history().exclusions().floorAfter(revision, database, entry.key, keyspace)
-            != null) {
+    if (new RecentCreations(keyspace.command()).hasSince(database, entry, revision)
+        || keyspace.history().past().horizon() > revision
+        || keyspace.history().floorOfExclusion(revision, database, entry.key) != null) {
       return false;
     }
-    List<Namespaces.Span> spans = Namespaces.spans(keyspace.past(), database, revision, last);
+    List<Namespaces.Span> spans =
+        Namespaces.spans(keyspace.history().past(), database, revision, last);
     keyspace.budget().willVisit((long) ROWS_PER_NAMESPACE * spans.size());
     byte[] anyRawKey = keyspace.layout().metadataKey(0, entry.key); // Hashes a long name only once.
     return spans.stream().allMatch(span -> isUnwrittenIn(span, anyRawKey, revision));
@@ -121,20 +121,21 @@ public final class KeyWatch {
 
   private boolean isUnwrittenIn(Namespaces.Span span, byte[] anyRawKey, long since) {
     byte[] rawKey = KeyLayout.metadataKeyIn(span.namespace(), anyRawKey);
-    Floor floor = keyspace.floor(rawKey);
+    Floor floor = keyspace.history().floor(rawKey);
     if (floor != null && floor.revision() > since) {
       return false;
     }
     // The revision of a flush or swap may have written the key before it flushed.
-    long to = Math.min(span.last() + 1, keyspace.lastRevision());
-    long firstMillis = keyspace.stampOf(span.first());
-    try (Past.Versions newest = keyspace.past().versions(rawKey, span.first(), to)) {
+    long to = Math.min(span.last() + 1, keyspace.history().lastRevision());
+    long firstMillis = keyspace.history().stampOf(span.first());
+    try (Past.Versions newest = keyspace.history().past().versions(rawKey, span.first(), to)) {
       if (!newest.next()) {
         return true;
       }
       Row row = new Row(newest.born(), newest.value());
       boolean isSwappedIn =
-          span.first() > since && keyspace.decode(entry.key, rawKey, row, firstMillis).exists();
+          span.first() > since
+              && keyspace.types().decode(entry.key, rawKey, row, firstMillis).exists();
       return newest.born() <= span.first() && !isSwappedIn;
     }
   }

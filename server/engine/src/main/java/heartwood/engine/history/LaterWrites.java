@@ -27,7 +27,7 @@ public final class LaterWrites {
     boolean isWhole =
         history.walk(
             revision + 1,
-            keyspace.lastRevision(),
+            keyspace.history().lastRevision(),
             event -> {
               if (isSweep(keyspace, event)) {
                 return true;
@@ -41,7 +41,7 @@ public final class LaterWrites {
     HistoryEvent last = events.get(0);
     return events.size() > 1
         || last.type() != null
-        || keyspace.at(revision, keyspace.stampOf(last.revision())).find(key).exists();
+        || keyspace.at(revision, keyspace.history().stampOf(last.revision())).find(key).exists();
   }
 
   /**

@@ -87,7 +87,7 @@ public final class MissingKeys {
   }
 
   boolean mayExist() {
-    return moments.get(0).guard() != null || moments.get(1).guard() != null;
+    return moments.get(0).history().guard() != null || moments.get(1).history().guard() != null;
   }
 
   /**
@@ -119,7 +119,7 @@ public final class MissingKeys {
   private void addFreed(int namespace, long from) {
     FreedKeys freed =
         present.has(Feature.EARLY_FLUSH_SWEEPS)
-            ? FreedKeys.read(present.latest(), namespace)
+            ? FreedKeys.read(present.history().latest(), namespace)
             : null;
     if (freed == null) {
       return;
@@ -158,7 +158,7 @@ public final class MissingKeys {
   private long scan(byte[] from, byte[] to, int head, long count) {
     long last = -1;
     long bytes = 0;
-    try (Cursor rows = present.latest().scan(from, to)) {
+    try (Cursor rows = present.history().latest().scan(from, to)) {
       for (long visited = 0; rows.next(); visited++) {
         ByteBuffer rawKey = rows.key().slice().position(head);
         long position = KeyScan.cursorValue(rawKey);
@@ -189,7 +189,7 @@ public final class MissingKeys {
   private @Nullable Key find(byte[] rawKey) {
     byte[] name = nameOf(rawKey);
     for (Keyspace moment : moments) {
-      MomentGuard guard = moment.guard();
+      MomentGuard guard = moment.history().guard();
       FloorReason reason =
           guard == null ? null : guard.reasonToHide(moment.reads(), in(moment, rawKey), name);
       if (reason != null) {
@@ -209,9 +209,9 @@ public final class MissingKeys {
     }
     for (Keyspace moment : moments) {
       byte[] own = in(moment, rawKey);
-      Row latest = present.latest().get(own);
+      Row latest = present.history().latest().get(own);
       Row row = latest != null ? latest : moment.reads().get(own);
-      MomentGuard guard = latest != null ? null : moment.guard();
+      MomentGuard guard = latest != null ? null : moment.history().guard();
       if (row != null && (guard == null || !guard.hides(ByteBuffer.wrap(own), row.value()))) {
         return MetadataRow.keyOf(ByteBuffer.wrap(own), row.value());
       }

@@ -34,7 +34,7 @@ final class MomentRows implements AutoCloseable {
    * the rows of the other keys.
    */
   void advance() {
-    MomentGuard guard = keyspace.guard();
+    MomentGuard guard = keyspace.history().guard();
     do {
       isOnRow = cursor.next();
     } while (isOnRow && guard != null && guard.hides(cursor.key(), cursor.value()));

@@ -67,7 +67,7 @@ public final class PathHistory {
 
   private boolean take(HistoryEvent older) {
     if (newer != null) {
-      boolean wasThere = older.isThereAt(keyspace.stampOf(newer.revision()));
+      boolean wasThere = older.isThereAt(keyspace.history().stampOf(newer.revision()));
       boolean isSame = Arrays.equals(newer.value(), wasThere ? older.value() : null);
       // A key's end is an event even if it had expired, because its expiry may have been set after
       // the path's last event.

@@ -135,7 +135,7 @@ public final class Pins {
     if (pin.isHold()) {
       row.putLong(pin.job());
     }
-    keyspace.writer().putRow(rawKey(pin.name()), row.array());
+    keyspace.writer().rows().putRow(rawKey(pin.name()), row.array());
     return true;
   }
 
@@ -143,7 +143,7 @@ public final class Pins {
   public boolean remove(String name) {
     boolean isThere = find(name) != null;
     if (isThere) {
-      keyspace.writer().deleteRow(rawKey(name));
+      keyspace.writer().rows().deleteRow(rawKey(name));
     }
     return isThere;
   }
@@ -151,7 +151,7 @@ public final class Pins {
   public void removeExpired() {
     for (Pin pin : all(keyspace.reads(), Long.MIN_VALUE)) {
       if (pin.expiry() <= keyspace.context().stampMillis()) {
-        keyspace.writer().deleteRow(rawKey(pin.name()));
+        keyspace.writer().rows().deleteRow(rawKey(pin.name()));
       }
     }
   }

@@ -23,8 +23,8 @@ public final class PurgedSlots {
     if (keyspace.has(Feature.PURGED_COPIES)) {
       byte[] revision =
           ByteBuffer.allocate(Long.BYTES).putLong(keyspace.context().revision()).array();
-      keyspace.writer().putRow(KeyLayout.purgedSlotKey(slot), revision);
-      keyspace.writer().putRow(KeyLayout.purgedSlotKey(ANY), revision);
+      keyspace.writer().rows().putRow(KeyLayout.purgedSlotKey(slot), revision);
+      keyspace.writer().rows().putRow(KeyLayout.purgedSlotKey(ANY), revision);
     }
   }
 

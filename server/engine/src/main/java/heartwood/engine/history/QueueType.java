@@ -1,8 +1,8 @@
 package heartwood.engine.history;
 
 import heartwood.engine.keyspace.KeyEntry;
-import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.ValueOperations;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;
@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * A type whose values are sequences, as lists are. REQUEUE can put a deleted value's elements back
  * beside newer ones: see {@code QueueMerge}.
  */
-public interface QueueType extends KeyType {
+public interface QueueType extends ValueOperations {
   /**
    * Visits the elements from an index on, while the visitor returns true. Each is valid during its
    * call.

@@ -28,20 +28,20 @@ public final class RevisionAuthors {
 
   /** Null if the revision has no author, changed no key, or is not above the horizon. */
   public @Nullable Author of(long revision) {
-    if (revision <= present.past().horizon()) {
+    if (revision <= present.history().past().horizon()) {
       return null;
     }
-    try (Past.Changes changes = present.past().changes(revision - 1, revision)) {
+    try (Past.Changes changes = present.history().past().changes(revision - 1, revision)) {
       return changes.next() ? of(changes) : null;
     }
   }
 
   /** Unknown if the revision has no sender, changed no key, or is not above the horizon. */
   public Sender senderOf(long revision) {
-    if (revision <= present.past().horizon()) {
+    if (revision <= present.history().past().horizon()) {
       return Sender.UNKNOWN;
     }
-    try (Past.Changes changes = present.past().changes(revision - 1, revision)) {
+    try (Past.Changes changes = present.history().past().changes(revision - 1, revision)) {
       return changes.next() ? changes.sender() : Sender.UNKNOWN;
     }
   }
@@ -53,7 +53,8 @@ public final class RevisionAuthors {
       last =
           wanted == Past.NO_AUTHOR
               ? null
-              : known.computeIfAbsent(wanted, number -> AuthorTable.read(present.latest(), number));
+              : known.computeIfAbsent(
+                  wanted, number -> AuthorTable.read(present.history().latest(), number));
       lastNumber = wanted;
     }
     return last;

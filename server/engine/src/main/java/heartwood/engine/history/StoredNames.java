@@ -28,14 +28,14 @@ public final class StoredNames {
 
   public StoredNames(Keyspace keyspace) {
     this.keyspace = keyspace;
-    this.past = keyspace.past();
+    this.past = keyspace.history().past();
   }
 
   /** Visits about {@code count} names, and returns the next cursor. */
   public byte[] page(byte[] cursor, int count, Consumer<byte[]> visitor) {
     int database = keyspace.databases().selected();
     int[] namespaces =
-        Namespaces.spans(past, database, past.horizon(), keyspace.lastRevision()).stream()
+        Namespaces.spans(past, database, past.horizon(), keyspace.history().lastRevision()).stream()
             .mapToInt(Namespaces.Span::namespace)
             .sorted()
             .toArray();
@@ -52,13 +52,14 @@ public final class StoredNames {
 
   private byte[] page(int namespace, byte[] from, byte[] end, int count, Consumer<byte[]> visitor) {
     NavigableSet<byte[]> rawKeys = new TreeSet<>(Arrays::compareUnsigned);
-    rawKeys.addAll(past.keys(from, end, past.horizon(), keyspace.lastRevision(), count + 1));
+    rawKeys.addAll(
+        past.keys(from, end, past.horizon(), keyspace.history().lastRevision(), count + 1));
     try (Cursor rows = keyspace.reads().scan(from, end)) {
       for (int i = 0; i <= count && rows.next(); i++) {
         rawKeys.add(KeyLayout.bytes(rows.key()));
       }
     }
-    FreedKeys freed = FreedKeys.read(keyspace.latest(), namespace);
+    FreedKeys freed = FreedKeys.read(keyspace.history().latest(), namespace);
     List<byte[]> freedKeys = freed == null ? List.of() : freed.knownKeys();
     freedKeys.stream()
         .filter(each -> Arrays.compareUnsigned(each, from) >= 0)
@@ -87,7 +88,8 @@ public final class StoredNames {
       visitor.accept(MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value()));
       return;
     }
-    try (Past.Versions versions = past.versions(rawKey, past.horizon(), keyspace.lastRevision())) {
+    try (Past.Versions versions =
+        past.versions(rawKey, past.horizon(), keyspace.history().lastRevision())) {
       if (versions.next()) {
         visitor.accept(MetadataRow.keyOf(ByteBuffer.wrap(rawKey), versions.value()));
       } else if (!KeyLayout.isHashed(rawKey.length, KeyLayout.DIRECTORY_HEAD)) {

@@ -1,5 +1,6 @@
 package heartwood.engine.keyspace;
 
+import heartwood.engine.keyspace.revision.RevisionParticipant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * of a command. Without a listener it does nothing, as in trials, exports and views of the past.
  * Confined to the thread of its keyspace.
  */
-public final class CacheAccess {
+public final class CacheAccess implements RevisionParticipant {
   /** What the lookup of a cache key counts as. */
   public enum Lookup {
     /** A hit or a miss, and a use of the key. */
@@ -17,14 +18,14 @@ public final class CacheAccess {
     IGNORED
   }
 
-  private final Keyspace keyspace;
+  private final RunningCommand command;
   private @Nullable CacheListener listener;
   private Lookup lookups = Lookup.USE;
   private int foundCount;
   private int missedCount;
 
-  CacheAccess(Keyspace keyspace) {
-    this.keyspace = keyspace;
+  CacheAccess(RunningCommand command) {
+    this.command = command;
   }
 
   /** Sets or removes the listener, between two revisions. */
@@ -32,7 +33,9 @@ public final class CacheAccess {
     listener = newListener;
   }
 
-  void followSnapshotOf(CacheAccess other) {
+  @Override
+  public void onReaderSnapshot(RevisionParticipant ofWriter) {
+    CacheAccess other = (CacheAccess) ofWriter;
     listener = other.listener;
   }
 
@@ -76,21 +79,21 @@ public final class CacheAccess {
   void onSave(KeyEntry entry, byte @Nullable [] row) {
     CacheListener cache = listenerOf(entry);
     if (cache != null) {
-      cache.onSave(entry.rawKey, entry.isStored, row, keyspace.writes());
+      cache.onSave(entry.rawKey, entry.isStored, row, command.writes());
     }
   }
 
   void onElement(KeyEntry entry, byte[] elementKey, byte @Nullable [] value) {
     CacheListener cache = listenerOf(entry);
     if (cache != null && isInStoredObject(entry, elementKey)) {
-      cache.onElement(entry.rawKey, elementKey, value, keyspace.writes());
+      cache.onElement(entry.rawKey, elementKey, value, command.writes());
     }
   }
 
   void onUnlink(KeyEntry entry, byte[] from, byte[] to) {
     CacheListener cache = listenerOf(entry);
     if (cache != null && isInStoredObject(entry, from)) {
-      cache.onUnlink(entry.rawKey, from, to, keyspace.writes());
+      cache.onUnlink(entry.rawKey, from, to, command.writes());
     }
   }
 
@@ -103,24 +106,26 @@ public final class CacheAccess {
   public void onPop(KeyEntry list) {
     CacheListener cache = listenerOf(list);
     if (cache != null) {
-      cache.hazards().onPop(list, keyspace);
+      cache.hazards().onPop(list, command);
     }
   }
 
   /** A key that exists is about to be evicted. */
   public void onEvict(KeyEntry entry) {
     if (listener != null) {
-      listener.hazards().onEvict(entry, keyspace);
+      listener.hazards().onEvict(entry, command);
     }
   }
 
-  void keep() {
+  @Override
+  public void afterCommit() {
     if (listener != null) {
       listener.keep();
     }
   }
 
-  void discard() {
+  @Override
+  public void onDiscard() {
     if (listener != null) {
       listener.discard();
     }
@@ -128,10 +133,7 @@ public final class CacheAccess {
 
   private @Nullable CacheListener listenerOf(KeyEntry entry) {
     return listener != null
-            && keyspace
-                .history()
-                .cache()
-                .covers(keyspace.databases().numberOf(entry.counts), entry.key)
+            && command.rules().cache().covers(command.databaseOf(entry.counts), entry.key)
         ? listener
         : null;
   }

@@ -28,26 +28,26 @@ public final class CacheHazards {
   private volatile @Nullable Sign popped;
   private volatile @Nullable Sign evictedSet;
 
-  void onPop(KeyEntry list, Keyspace keyspace) {
-    popped = renew(popped, list, keyspace);
+  void onPop(KeyEntry list, RunningCommand command) {
+    popped = renew(popped, list, command);
   }
 
-  void onEvict(KeyEntry entry, Keyspace keyspace) {
+  void onEvict(KeyEntry entry, RunningCommand command) {
     KeyType type = entry.type();
     if (type != null
         && SET_TYPES.contains(type.redisName())
         && entry.expiry() == KeyEntry.NO_EXPIRY) {
-      evictedSet = renew(evictedSet, entry, keyspace);
+      evictedSet = renew(evictedSet, entry, command);
     }
   }
 
-  private static Sign renew(@Nullable Sign last, KeyEntry entry, Keyspace keyspace) {
-    CacheSettings settings = keyspace.history().cache();
-    long nowMillis = keyspace.context().clockMillis();
+  private static Sign renew(@Nullable Sign last, KeyEntry entry, RunningCommand command) {
+    CacheSettings settings = command.rules().cache();
+    long nowMillis = command.context().clockMillis();
     return last != null && holds(last, settings, nowMillis, RENEWAL_MILLIS)
         ? last
         : new Sign(
-            keyspace.databases().numberOf(entry.counts),
+            command.databaseOf(entry.counts),
             BusiestKeys.printable(entry.key),
             nowMillis,
             settings);

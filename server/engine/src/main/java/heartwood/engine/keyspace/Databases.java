@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Databases {
   private final Keyspace keyspace;
-  private int selected;
-  private NamespaceCounts selectedCounts = new NamespaceCounts(0);
+  private final RunningCommand command;
 
   Databases(Keyspace keyspace) {
     this.keyspace = keyspace;
+    this.command = keyspace.command();
   }
 
   /** How many databases there are; their numbers begin at 0. */
@@ -26,77 +26,79 @@ public final class Databases {
 
   /** The number of the selected database. */
   public int selected() {
-    return selected;
+    return command.database();
   }
 
   public void select(int database) {
     keyspace.writer().flush();
-    selected = database;
-    selectedCounts = counts(database);
+    command.select(database);
   }
 
   /** Deletes all keys and indexes of a database, in time that does not depend on their size. */
   public void flush(int database) {
-    keyspace.importMode().requireWritable();
+    keyspace.participants().importMode().requireWritable();
     keyspace.writer().flush();
-    keyspace.changes().addAll(database);
+    keyspace.participants().changes().addAll(database);
     NamespaceCounts dead = counts(database);
-    boolean hadIndexes = keyspace.indexes().dropAll(dead.namespace);
+    boolean hadIndexes = keyspace.participants().indexes().dropAll(dead.namespace);
     if (dead.keys() == 0 && !hadIndexes) {
       return;
     }
-    keyspace.writer().onWrite();
-    FlushSweep.maybeQueue(keyspace, database, dead.namespace);
+    keyspace.writer().rows().onWrite();
+    FlushSweep.maybeQueue(command, database, dead.namespace);
     reportFlush(database, dead);
-    GarbageQueue.add(keyspace.writes(), KeyLayout.DEAD_NAMESPACE, dead.namespace);
-    keyspace.writer().onGarbage();
-    namespaces().renew(database, keyspace.writes());
-    select(selected);
+    GarbageQueue.add(command.writes(), KeyLayout.DEAD_NAMESPACE, dead.namespace);
+    keyspace.writer().rows().onGarbage();
+    namespaces().renew(database, command.writes());
+    select(selected());
   }
 
   /** To clear a cache is routine, and no undo brings its keys back. So that is not reported. */
   private void reportFlush(int database, NamespaceCounts dead) {
-    long revision = keyspace.writes().revision();
+    long revision = command.writes().revision();
     Loss loss = new FlushedDatabase(keyspace, revision, database, dead.namespace).loss();
     if (loss == Loss.RESTORABLE) {
-      keyspace.destructiveWrites().add(DestructiveWrites.Kind.FLUSH, database, dead.keys());
+      keyspace
+          .participants()
+          .destructiveWrites()
+          .add(DestructiveWrites.Kind.FLUSH, database, dead.keys());
     } else if (loss == Loss.UNDECIDED) {
-      keyspace.destructiveWrites().addUndecidedFlush(database, dead.keys());
+      keyspace.participants().destructiveWrites().addUndecidedFlush(database, dead.keys());
     }
   }
 
   /** Exchanges the keys of two databases. */
   public void swap(int first, int second) {
-    keyspace.importMode().requireWritable();
+    keyspace.participants().importMode().requireWritable();
     keyspace.writer().flush();
-    keyspace.writer().onWrite();
-    keyspace.changes().addAll(first);
-    keyspace.changes().addAll(second);
-    if (keyspace.has(Feature.COMPLETE_WATCH)) {
+    keyspace.writer().rows().onWrite();
+    keyspace.participants().changes().addAll(first);
+    keyspace.participants().changes().addAll(second);
+    if (command.has(Feature.COMPLETE_WATCH)) {
       if (first == second) {
         return; // The keys keep their revisions.
       }
-      RecentCreations creations = new RecentCreations(keyspace);
+      RecentCreations creations = new RecentCreations(command);
       creations.onSwap(first);
       creations.onSwap(second);
     }
-    namespaces().swap(first, second, keyspace.writes());
-    select(selected);
+    namespaces().swap(first, second, command.writes());
+    select(selected());
   }
 
   /** The number of keys in the selected database, without expired ones. */
   public long size() {
     keyspace.writer().flush();
-    NamespaceCounts counted = namespaces().counted(selected, keyspace.reads());
-    MomentGuard guard = keyspace.guard();
+    NamespaceCounts counted = namespaces().counted(selected(), command.reads());
+    MomentGuard guard = keyspace.history().guard();
     if (guard != null && guard.reasonToMiscount(counted.namespace) != null) {
-      keyspace.budget().willVisit(counted.keys());
+      command.budget.willVisit(counted.keys());
       return new KeyScan(keyspace, counted.namespace).count();
     }
     Keyspace present = keyspace.present();
     long uncounted =
-        present == keyspace ? 0 : KeyCountDelta.keys(present.past(), counted, keyspace);
-    long due = mayBeGone(counted) ? ExpiryIndex.KEYS.countDue(keyspace, counted.namespace) : 0;
+        present == keyspace ? 0 : KeyCountDelta.keys(present.history().past(), counted, command);
+    long due = mayBeGone(counted) ? ExpiryIndex.KEYS.countDue(command, counted.namespace) : 0;
     return counted.keys() + uncounted - due;
   }
 
@@ -110,13 +112,13 @@ public final class Databases {
 
   /** Why it may lack keys, or null. The cache is the reason only if there is no other. */
   public @Nullable FloorReason reasonToHideKeys() {
-    MomentGuard guard = keyspace.guard();
-    return guard == null ? null : guard.reasonToMiscount(selectedCounts.namespace);
+    MomentGuard guard = keyspace.history().guard();
+    return guard == null ? null : guard.reasonToMiscount(counts().namespace);
   }
 
   /** The number of metadata rows in the selected database, including those of expired keys. */
   public long rowCount() {
-    return namespaces().counted(selected, keyspace.reads()).keys();
+    return namespaces().counted(selected(), command.reads()).keys();
   }
 
   /** The same for any database of the present, even while no command is running. */
@@ -133,10 +135,10 @@ public final class Databases {
     for (int i = 0; i < count(); i++) {
       NamespaceCounts each = counts(i);
       if (mayBeGone(each)) {
-        next = Math.min(next, ExpiryIndex.KEYS.first(keyspace.reads(), each.namespace));
+        next = Math.min(next, ExpiryIndex.KEYS.first(command.reads(), each.namespace));
       }
       if (each.elementsExpiring() > 0) {
-        next = Math.min(next, ExpiryIndex.FIELDS.first(keyspace.reads(), each.namespace));
+        next = Math.min(next, ExpiryIndex.FIELDS.first(command.reads(), each.namespace));
       }
     }
     return next;
@@ -147,23 +149,6 @@ public final class Databases {
     return each.expiring() > 0 || each.elementsExpiring() > 0;
   }
 
-  /** See {@link Namespaces#isRemapped}. */
-  boolean isRemapped() {
-    return namespaces().isRemapped();
-  }
-
-  /** The number of the database that has these counts. */
-  int numberOf(NamespaceCounts sought) {
-    if (sought.namespace == selectedCounts.namespace) {
-      return selected;
-    }
-    int database = 0;
-    while (counts(database).namespace != sought.namespace) {
-      database++;
-    }
-    return database;
-  }
-
   /** The database that has a namespace, or {@link Namespaces#NO_DATABASE}. */
   public int numberOf(int namespace) {
     return namespaces().databaseOf(namespace);
@@ -171,7 +156,7 @@ public final class Databases {
 
   /** The namespace of the selected database, with its counts. */
   public NamespaceCounts counts() {
-    return selectedCounts;
+    return command.databaseCounts();
   }
 
   /**
@@ -179,7 +164,7 @@ public final class Databases {
    * past.
    */
   public NamespaceCounts counts(int database) {
-    return namespaces().of(database, keyspace.reads());
+    return command.countsOf(database);
   }
 
   /** The namespace of a database, even while no command is running. */
@@ -188,6 +173,6 @@ public final class Databases {
   }
 
   private Namespaces namespaces() {
-    return keyspace.state().namespaces();
+    return command.state().namespaces();
   }
 }

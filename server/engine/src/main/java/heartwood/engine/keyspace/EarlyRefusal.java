@@ -32,7 +32,7 @@ public final class EarlyRefusal {
       return;
     }
     // Deleting a row that this revision has created frees its memory.
-    long freedBytes = keyspace.writes().bytes();
+    long freedBytes = keyspace.command().writes().bytes();
     if (leastBytes.getAsLong() + meter.collectedBytes() - freedBytes > meter.budgetBytes()) {
       throw LargeChangeException.overBudget(meter.budgetBytes(), advice);
     }

@@ -34,7 +34,8 @@ public final class ElementJournals {
 
   private record Watch(long job, int part) {}
 
-  private final Keyspace keyspace;
+  private final RunningCommand command;
+  private final RowWriter rows;
 
   /**
    * The watches by object id; null until they are read. Invariant: it has every stored watch. It
@@ -42,8 +43,9 @@ public final class ElementJournals {
    */
   private @Nullable Map<Long, List<Watch>> watches;
 
-  ElementJournals(Keyspace keyspace) {
-    this.keyspace = keyspace;
+  ElementJournals(RunningCommand command, RowWriter rows) {
+    this.rows = rows;
+    this.command = command;
   }
 
   void reload() {
@@ -54,34 +56,34 @@ public final class ElementJournals {
   public void watch(long job, int part, long objectId, byte firstKind, byte lastKind) {
     ByteBuffer row = ByteBuffer.allocate(NO_OBJECT.length + Long.BYTES + 2);
     row.put(NO_OBJECT).putLong(objectId).put(firstKind).put(lastKind);
-    keyspace.writer().putRow(watchKey(job, part), row.array());
+    rows.putRow(watchKey(job, part), row.array());
     reload();
   }
 
   public void unwatch(long job, int part) {
-    keyspace.writer().deleteRow(watchKey(job, part));
+    rows.deleteRow(watchKey(job, part));
   }
 
   /** The first elements in a part's journal, in the order of their ids. */
   public List<Written> first(long job, int part, int max) {
     byte[] begin = journalKey(job, part, new byte[0]);
     List<Written> found = new ArrayList<>();
-    try (Cursor rows = keyspace.reads().scan(begin, KeyLayout.after(begin))) {
-      while (found.size() < max && rows.next()) {
-        byte[] rawKey = KeyLayout.bytes(rows.key());
+    try (Cursor cursor = command.reads().scan(begin, KeyLayout.after(begin))) {
+      while (found.size() < max && cursor.next()) {
+        byte[] rawKey = KeyLayout.bytes(cursor.key());
         found.add(
-            new Written(Arrays.copyOfRange(rawKey, begin.length, rawKey.length), rows.born()));
+            new Written(Arrays.copyOfRange(rawKey, begin.length, rawKey.length), cursor.born()));
       }
     }
     return found;
   }
 
   public boolean contains(long job, int part, byte[] id) {
-    return keyspace.reads().get(journalKey(job, part, id)) != null;
+    return command.reads().get(journalKey(job, part, id)) != null;
   }
 
   public void remove(long job, int part, byte[] id) {
-    keyspace.writer().deleteRow(journalKey(job, part, id));
+    rows.deleteRow(journalKey(job, part, id));
   }
 
   void onWrite(byte[] rawKey) {
@@ -97,7 +99,7 @@ public final class ElementJournals {
   }
 
   private void record(Watch watch, long objectId, byte[] rawKey) {
-    Row row = keyspace.reads().get(watchKey(watch.job(), watch.part()));
+    Row row = command.reads().get(watchKey(watch.job(), watch.part()));
     if (row == null) {
       return;
     }
@@ -106,8 +108,8 @@ public final class ElementJournals {
     if (watched.getLong() == objectId && kind >= watched.get() && kind <= watched.get()) {
       byte[] id = Arrays.copyOfRange(rawKey, OBJECT_BYTES, rawKey.length);
       byte[] journalKey = journalKey(watch.job(), watch.part(), id);
-      if (keyspace.reads().get(journalKey) == null) {
-        keyspace.writes().put(journalKey, NO_OBJECT);
+      if (command.reads().get(journalKey) == null) {
+        command.writes().put(journalKey, NO_OBJECT);
       }
     }
   }
@@ -115,15 +117,15 @@ public final class ElementJournals {
   private Map<Long, List<Watch>> read() {
     Map<Long, List<Watch>> found = new HashMap<>();
     byte[] heads = {KeyLayout.JOB, KeyLayout.JOB_HEAD};
-    try (Cursor jobs = keyspace.reads().scan(heads, KeyLayout.after(heads))) {
+    try (Cursor jobs = command.reads().scan(heads, KeyLayout.after(heads))) {
       while (jobs.next()) {
         long job = jobs.key().getLong(jobs.key().position() + heads.length);
         byte[] begin = KeyLayout.jobKey(job, WATCHES);
-        try (Cursor rows = keyspace.reads().scan(begin, KeyLayout.after(begin))) {
-          while (rows.next()) {
-            int part = rows.key().getInt(rows.key().position() + begin.length);
+        try (Cursor cursor = command.reads().scan(begin, KeyLayout.after(begin))) {
+          while (cursor.next()) {
+            int part = cursor.key().getInt(cursor.key().position() + begin.length);
             found
-                .computeIfAbsent(watchedIn(rows.value()).getLong(), id -> new ArrayList<>())
+                .computeIfAbsent(watchedIn(cursor.value()).getLong(), id -> new ArrayList<>())
                 .add(new Watch(job, part));
           }
         }

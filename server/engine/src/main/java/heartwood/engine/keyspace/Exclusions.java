@@ -40,6 +40,9 @@ public final class Exclusions {
 
   private final boolean namesDatabases;
 
+  /** The state of the store when exclusions change, with the open revision. */
+  record Now(long revision, long horizon, long nextObjectId) {}
+
   private Exclusions(List<Exclusion> all) {
     this.all = all;
     namesDatabases = all.stream().anyMatch(each -> each.scope().database() != Scope.ALL_DATABASES);
@@ -70,7 +73,7 @@ public final class Exclusions {
     return new Exclusions(all);
   }
 
-  void write(Keyspace keyspace) {
+  byte[] encode() {
     boolean hasCache = all.stream().anyMatch(each -> each.scope().isCache());
     int headBytes = hasCache ? CACHE_HEAD_BYTES : HEAD_BYTES;
     int bytes = all.stream().mapToInt(each -> headBytes + each.scope().glob().bytes().length).sum();
@@ -84,10 +87,10 @@ public final class Exclusions {
       byte[] pattern = each.scope().glob().bytes();
       value.putShort((short) pattern.length).put(pattern);
     }
-    keyspace.writer().putRow(rawKey(), value.array());
+    return value.array();
   }
 
-  private static byte[] rawKey() {
+  static byte[] rawKey() {
     return KeyLayout.metaKey(KeyLayout.META_EXCLUSIONS);
   }
 
@@ -98,18 +101,18 @@ public final class Exclusions {
    * @param ends chooses among the active ones
    * @param scopes each begins an exclusion, unless it has one that goes on
    */
-  @Nullable Exclusions with(Predicate<Scope> ends, List<Scope> scopes, Keyspace keyspace) {
-    long revision = keyspace.context().revision();
+  @Nullable Exclusions with(Predicate<Scope> ends, List<Scope> scopes, Now now) {
+    long revision = now.revision;
     List<Exclusion> changed = new ArrayList<>();
     for (Exclusion each : all) {
       Exclusion kept = each.isActive() && ends.test(each.scope()) ? each.endedIn(revision) : each;
-      if (kept.untilRevision() > keyspace.past().horizon()) {
+      if (kept.untilRevision() > now.horizon) {
         changed.add(kept);
       }
     }
     for (Scope scope : scopes) {
       if (changed.stream().noneMatch(each -> each.isActive() && each.scope().equals(scope))) {
-        long firstObjectId = keyspace.state().nextObjectId().now();
+        long firstObjectId = now.nextObjectId;
         changed.add(new Exclusion(scope, revision, Exclusion.ACTIVE, firstObjectId));
       }
     }
@@ -120,13 +123,13 @@ public final class Exclusions {
    * Like {@link #with}, for active exclusions that all take the latest of their starts. Each
    * earlier one ends, and its scope gets a new one with that start.
    */
-  @Nullable Exclusions withLatestStart(List<Scope> scopes, Keyspace keyspace) {
+  @Nullable Exclusions withLatestStart(List<Scope> scopes, Now now) {
     List<Exclusion> active =
         all.stream().filter(each -> each.isActive() && scopes.contains(each.scope())).toList();
     Exclusion latest = active.get(active.size() - 1);
     List<Scope> earlier =
         active.stream().filter(each -> !each.beganWith(latest)).map(Exclusion::scope).toList();
-    Exclusions ended = with(earlier::contains, List.of(), keyspace);
+    Exclusions ended = with(earlier::contains, List.of(), now);
     if (ended == null || ended.all.size() + earlier.size() > MAX_EXCLUSIONS) {
       return null;
     }
@@ -265,17 +268,5 @@ public final class Exclusions {
         scope.database(),
         scope.glob().bytes(),
         exclusion.fromRevision() - 1);
-  }
-
-  /**
-   * Where the history of a key begins after its last exclusion; null if no exclusion ends after the
-   * given revision.
-   */
-  public @Nullable Floor floorAfter(long revision, int database, byte[] key, Keyspace keyspace) {
-    Exclusion last = lastOf(database, key);
-    long until = last == null ? 0 : Math.min(last.untilRevision(), keyspace.lastRevision());
-    return last == null || until <= revision
-        ? null
-        : new Floor(reasonOf(last, database), until, keyspace.stampOf(until));
   }
 }

@@ -55,31 +55,31 @@ public final class ExpiryIndex {
   }
 
   /** How many keys are due. */
-  long countDue(Keyspace keyspace, int namespace) {
-    long stampMillis = keyspace.clock().expiredUntilMillis();
+  long countDue(RunningCommand command, int namespace) {
+    long stampMillis = command.clock.expiredUntilMillis();
     byte[] from = KeyLayout.expiryPosition(table, namespace, 0);
     byte[] to = KeyLayout.after(KeyLayout.namespacePosition(table, namespace));
     long count = 0;
-    try (Cursor cursor = keyspace.reads().scan(from, to)) {
+    try (Cursor cursor = command.reads().scan(from, to)) {
       while (cursor.next()) {
         long expiry = expiryOf(cursor);
         if (expiry > stampMillis) {
-          keyspace.clock().dependOn(expiry);
+          command.clock.dependOn(expiry);
           break;
         }
         count++;
       }
     }
-    keyspace.onExpiredRows(count);
+    command.onExpiredRows(count);
     return count;
   }
 
   /** The mean expiry of the keys of a namespace that have an expiry of their own. */
-  public double meanExpiry(Keyspace keyspace, NamespaceCounts counts) {
+  public double meanExpiry(ReadTxn txn, NamespaceCounts counts) {
     double mean = 0;
     long count = 0;
     byte[] from = KeyLayout.namespacePosition(table, counts.namespace);
-    try (Cursor cursor = keyspace.reads().scan(from, KeyLayout.after(from))) {
+    try (Cursor cursor = txn.scan(from, KeyLayout.after(from))) {
       while (count < counts.expiring() && cursor.next()) {
         if (cursor.value().remaining() == FORMAT.length) {
           mean += (expiryOf(cursor) - mean) / ++count;

@@ -5,6 +5,7 @@ import heartwood.engine.version.Feature;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Deletes expired keys and fields, in the present revision. Confined to the keyspace's thread. */
 public final class ExpirySweep {
@@ -27,7 +28,7 @@ public final class ExpirySweep {
    * secondary indexes count too.
    */
   public int run(int budgetItems) {
-    if (keyspace.importMode().isOn()) {
+    if (keyspace.participants().importMode().isOn()) {
       return 0;
     }
     int swept = 0;
@@ -56,7 +57,7 @@ public final class ExpirySweep {
       KeyEntry entry = listed(due.get(i), each);
       entry.isSwept = true;
       keyspace.writer().remove(entry);
-      swept += 1 + keyspace.indexes().update();
+      swept += 1 + keyspace.participants().indexes().update();
     }
     return (int) Math.min(swept, budgetKeys);
   }
@@ -77,7 +78,7 @@ public final class ExpirySweep {
       swept += new FieldExpiries(keyspace, entry).sweep(budgetFields - swept);
       keyspace.events().ofKey(NotificationClass.HASH, "hexpired", entry);
       keyspace.writer().save(entry);
-      indexRows += keyspace.indexes().update();
+      indexRows += keyspace.participants().indexes().update();
     }
     keyspace.writer().countExpiredFields(swept);
     return (int) Math.min(swept + indexRows, budgetFields);
@@ -85,7 +86,8 @@ public final class ExpirySweep {
 
   /** Each hash gets a new metadata row, which holds its whole name, however long. */
   private boolean isLarge() {
-    return keyspace.has(Feature.BOUNDED_FIELD_SWEEP) && keyspace.writes().bytes() > MAX_BYTES;
+    return keyspace.has(Feature.BOUNDED_FIELD_SWEEP)
+        && keyspace.command().writes().bytes() > MAX_BYTES;
   }
 
   private KeyEntry listed(byte[] rawKey, NamespaceCounts namespaceCounts) {
@@ -95,6 +97,23 @@ public final class ExpirySweep {
     }
     rowBytes += row.value().remaining();
     byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
-    return keyspace.decode(key, rawKey, namespaceCounts, row, stampMillis);
+    return keyspace.types().decode(key, rawKey, namespaceCounts, row, stampMillis);
+  }
+
+  /**
+   * Opens the key of a metadata row, so that a sweep can delete it. Returns null if there is no
+   * such row.
+   */
+  public static @Nullable KeyEntry findSwept(
+      Keyspace keyspace, NamespaceCounts counts, byte[] rawKey) {
+    Row row = keyspace.reads().get(rawKey);
+    if (row == null) {
+      return null;
+    }
+    byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
+    KeyEntry entry =
+        keyspace.types().decode(key, rawKey, counts, row, keyspace.context().stampMillis());
+    entry.isSwept = true;
+    return entry;
   }
 }

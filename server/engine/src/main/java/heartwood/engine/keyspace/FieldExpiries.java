@@ -125,7 +125,7 @@ public final class FieldExpiries {
         count++;
       }
     }
-    keyspace.onExpiredRows(count);
+    keyspace.command().onExpiredRows(count);
     return count;
   }
 

@@ -51,10 +51,10 @@ final class FlushSweep {
   }
 
   /** Queues the sweep of a namespace that the present revision flushes, if it needs one. */
-  static void maybeQueue(Keyspace keyspace, int database, int namespace) {
-    WriteTxn txn = keyspace.writes();
-    if (keyspace.has(Feature.EARLY_FLUSH_SWEEPS)
-        && !keyspace.history().exclusions().activeAt(txn.revision(), database).isEmpty()) {
+  static void maybeQueue(RunningCommand command, int database, int namespace) {
+    WriteTxn txn = command.writes();
+    if (command.has(Feature.EARLY_FLUSH_SWEEPS)
+        && !command.rules().exclusions().activeAt(txn.revision(), database).isEmpty()) {
       txn.put(queueKey(namespace), GarbageQueue.FORMAT);
       new FreedKeys(namespace, txn.revision(), database).write(txn);
     }

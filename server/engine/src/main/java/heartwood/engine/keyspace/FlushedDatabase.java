@@ -48,18 +48,23 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
    */
   public static List<Long> revisions(Keyspace present, long after, int maxCount) {
     NavigableSet<Long> revisions = new TreeSet<>();
-    long from = Math.max(after, present.past().horizon());
+    long from = Math.max(after, present.history().past().horizon());
     // Only a flush takes a new namespace.
     try (Past.Versions versions =
         present
+            .history()
             .past()
             .versions(
-                KeyLayout.metaKey(KeyLayout.META_NEXT_NAMESPACE), from, present.lastRevision())) {
+                KeyLayout.metaKey(KeyLayout.META_NEXT_NAMESPACE),
+                from,
+                present.history().lastRevision())) {
       while (revisions.size() < maxCount && versions.next() && versions.born() > from) {
         revisions.add(versions.born());
       }
     }
-    for (int number = 0; number < present.state().namespaces().databaseCount(); number++) {
+    for (int number = 0;
+        number < present.command().state().namespaces().databaseCount();
+        number++) {
       revisions.addAll(lastOf(present, number, from));
     }
     return List.copyOf(revisions.descendingSet());
@@ -68,7 +73,12 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
   private static List<Long> lastOf(Keyspace present, int number, long from) {
     List<Long> revisions = new ArrayList<>();
     List<Namespaces.Span> spans =
-        Namespaces.spans(present.past(), number, from, present.lastRevision(), MAX_ROUTINE_FLUSHES);
+        Namespaces.spans(
+            present.history().past(),
+            number,
+            from,
+            present.history().lastRevision(),
+            MAX_ROUTINE_FLUSHES);
     for (int i = 1; i < spans.size() && revisions.size() < FLUSHES_PER_DATABASE; i++) {
       long revision = spans.get(i).last() + 1;
       if (new FlushedDatabase(present, revision, number, spans.get(i).namespace()).loss()
@@ -81,8 +91,8 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
 
   /** The databases that a revision has flushed. */
   public static List<FlushedDatabase> at(Keyspace present, long revision) {
-    Namespaces before = present.namespacesAt(revision - 1);
-    Namespaces after = present.namespacesAt(revision);
+    Namespaces before = present.history().namespacesAt(revision - 1);
+    Namespaces after = present.history().namespacesAt(revision);
     List<FlushedDatabase> flushed = new ArrayList<>();
     for (int number = 0; number < before.databaseCount(); number++) {
       if (after.databaseOf(before.namespace(number)) == Namespaces.NO_DATABASE) {
@@ -98,13 +108,14 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
    */
   public Loss loss() {
     List<Scope> scopes =
-        present.history().exclusions().activeAt(revision, number).stream()
+        present.history().rules().exclusions().activeAt(revision, number).stream()
             .map(Exclusion::scope)
             .toList();
     if (scopes.stream().anyMatch(each -> each.glob().matchesAllWith(new byte[0]))) {
       return Loss.ROUTINE;
     }
-    FreedKeys freed = scopes.isEmpty() ? null : FreedKeys.read(present.latest(), namespace);
+    FreedKeys freed =
+        scopes.isEmpty() ? null : FreedKeys.read(present.history().latest(), namespace);
     if (scopes.isEmpty() || (freed != null && freed.hasHistory)) {
       return Loss.RESTORABLE;
     }
@@ -114,7 +125,10 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
   private Loss probe(List<Scope> scopes, @Nullable FreedKeys freed) {
     byte[] start = KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace);
     try (Cursor rows =
-        present.latest().scan(freed == null ? start : freed.next, KeyLayout.after(start))) {
+        present
+            .history()
+            .latest()
+            .scan(freed == null ? start : freed.next, KeyLayout.after(start))) {
       for (int i = 0; rows.next(); i++) {
         // A long name could take long to match.
         if (i == PROBED_KEYS
@@ -133,8 +147,8 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
   public long keyCount() {
     Keyspace then = present.at(revision - 1, 0);
     then.budget().limitRows(Long.MAX_VALUE); // It reads the changes of about one entry.
-    NamespaceCounts counts = then.state().namespaces().counted(number, then.reads());
-    return counts.keys() + KeyCountDelta.keys(present.past(), counts, then);
+    NamespaceCounts counts = then.command().state().namespaces().counted(number, then.reads());
+    return counts.keys() + KeyCountDelta.keys(present.history().past(), counts, then.command());
   }
 
   /** A number of keys. Immutable. */
@@ -149,7 +163,8 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
   public Count count(Predicate<byte[]> test) {
     byte[] from = KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace);
     long passed = 0;
-    try (Cursor rows = present.past().at(revision - 1).scan(from, KeyLayout.after(from))) {
+    try (Cursor rows =
+        present.history().past().at(revision - 1).scan(from, KeyLayout.after(from))) {
       for (int i = 0; rows.next(); i++) {
         if (i == MAX_TESTED_KEYS) {
           return new Count(Math.max(1, keyCount() * passed / i), passed < i);
@@ -171,7 +186,7 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
    * whether a plain REWIND has undone the flush.
    */
   public List<byte[]> sample() {
-    ReadTxn then = present.past().at(revision - 1);
+    ReadTxn then = present.history().past().at(revision - 1);
     byte[] from = KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace);
     List<byte[]> sample = take(then.scan(from, KeyLayout.after(from)));
     sample.addAll(take(then.scanReverse(from, KeyLayout.after(from))));
@@ -181,7 +196,7 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
   private List<byte[]> take(Cursor rows) {
     List<byte[]> keys = new ArrayList<>();
     try (rows) {
-      MomentGuard guard = new MomentGuard(present, revision - 1);
+      MomentGuard guard = new MomentGuard(present.history(), revision - 1);
       for (int i = 0;
           i < MAX_SCANNED_ROWS && keys.size() < SAMPLED_KEYS_PER_END && rows.next();
           i++) {

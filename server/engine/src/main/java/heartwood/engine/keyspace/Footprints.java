@@ -61,6 +61,7 @@ public final class Footprints {
     long objectId = MetadataRow.objectIdOf(metadata.value());
     Row separate =
         present
+            .history()
             .latest()
             .get(KeyLayout.deadKey(metadata.born(), KeyLayout.DEAD_FOOTPRINT, objectId));
     ByteBuffer source =
@@ -109,7 +110,7 @@ public final class Footprints {
         && !entry.isDraft
         && !keyspace.writer().hasNewValue(entry.objectId())
         && keyspace.has(Feature.DIFFS)
-        && !keyspace.history().settings().isOff();
+        && !keyspace.history().rules().settings().isOff();
   }
 
   /** The footprint for the metadata row that is being saved, or null. */
@@ -122,7 +123,7 @@ public final class Footprints {
       return EMPTY;
     }
     footprint.isSaved = footprint.length <= MAX_SHORT_BYTES;
-    if (!footprint.isSaved && keyspace.history().exclusionOf(entry) != null) {
+    if (!footprint.isSaved && keyspace.history().rules().exclusionOf(entry) != null) {
       footprint.length = MAX_BYTES + 1; // A key without history must not pile up rows.
     }
     return footprint.isSaved ? Arrays.copyOf(footprint.bytes, footprint.length) : null;
@@ -138,14 +139,14 @@ public final class Footprints {
     if (open.isEmpty()) {
       return;
     }
-    WriteTxn txn = keyspace.writes();
+    WriteTxn txn = keyspace.command().writes();
     open.forEach(
         (objectId, footprint) -> {
           if (!footprint.isSaved && footprint.length <= MAX_BYTES) {
             txn.put(
                 KeyLayout.deadKey(txn.revision(), KeyLayout.DEAD_FOOTPRINT, objectId),
                 Arrays.copyOf(footprint.bytes, footprint.length));
-            keyspace.writer().onGarbage();
+            keyspace.writer().rows().onGarbage();
           }
         });
     open.clear();

@@ -75,7 +75,7 @@ public final class GarbageQueue {
   }
 
   /** Queues an object that the moments from a revision on do not refer to. */
-  public static void addObject(KeyWriter writer, long revision, long objectId) {
+  public static void addObject(RowWriter writer, long revision, long objectId) {
     writer.putRow(KeyLayout.deadKey(revision, KeyLayout.DEAD_OBJECT, objectId), FORMAT);
   }
 
@@ -89,7 +89,7 @@ public final class GarbageQueue {
   }
 
   /** Whether the queue has no values that were deleted before the revision {@code horizon}. */
-  static boolean isEmpty(ReadTxn txn, long horizon) {
+  public static boolean isEmpty(ReadTxn txn, long horizon) {
     try (Cursor cursor =
         txn.scan(new byte[] {KeyLayout.DEAD}, KeyLayout.deadKey(horizon, (byte) 0, 0))) {
       return !cursor.next();

@@ -33,12 +33,6 @@ public final class GarbageSize {
   private static final int ROW = 1;
   private static final int ELEMENT = 2;
 
-  /** What the store adds to a row: its revision, its checksum and a header. */
-  private static final int ROW_OVERHEAD_BYTES = 22;
-
-  /** A row of more than half a page takes whole pages. */
-  public static final int PAGE_BYTES = 4096;
-
   /** The most items that {@link #bytesAfter} adds up. */
   private static final int MAX_SUMMED_ITEMS = 4096;
 
@@ -154,7 +148,8 @@ public final class GarbageSize {
         if (!Arrays.equals(item, place[ITEM])) {
           place[ROW] = START;
           place[ELEMENT] = START;
-          foundBytes = storedBytes(items) + sizeKey(item).length + Long.BYTES + ROW_OVERHEAD_BYTES;
+          foundBytes =
+              storedBytes(items) + sizeKey(item).length + Long.BYTES + RowSize.OVERHEAD_BYTES;
         }
         isDone = walk(GarbageQueue.rangesOf(txn, item), ROW);
       }
@@ -199,14 +194,7 @@ public final class GarbageSize {
   }
 
   private static long storedBytes(Cursor row) {
-    return storedBytes(row.key().remaining(), row.value().remaining());
-  }
-
-  /** The space that a row takes in the state's file. */
-  public static long storedBytes(int keyBytes, int valueBytes) {
-    long restBytes = (long) valueBytes + ROW_OVERHEAD_BYTES;
-    boolean hasOwnPages = keyBytes + restBytes > PAGE_BYTES / 2;
-    return keyBytes + (hasOwnPages ? (restBytes / PAGE_BYTES + 1) * PAGE_BYTES : restBytes);
+    return RowSize.storedBytes(row.key().remaining(), row.value().remaining());
   }
 
   /** The space of the rows that list a metadata row in the expiry indexes. */
@@ -214,10 +202,10 @@ public final class GarbageSize {
     long bytes = 0;
     if (MetadataRow.timeIn(KeyLayout.EXPIRY, row) != KeyEntry.NO_EXPIRY) {
       boolean isByFields = MetadataRow.expiryOf(row) == KeyEntry.NO_EXPIRY;
-      bytes += storedBytes(keyBytes + Long.BYTES, isByFields ? 2 : 1);
+      bytes += RowSize.storedBytes(keyBytes + Long.BYTES, isByFields ? 2 : 1);
     }
     if (MetadataRow.timeIn(KeyLayout.FIELDS, row) != KeyEntry.NO_EXPIRY) {
-      bytes += storedBytes(keyBytes + Long.BYTES, 1);
+      bytes += RowSize.storedBytes(keyBytes + Long.BYTES, 1);
     }
     return bytes;
   }

@@ -1,17 +1,11 @@
 package heartwood.engine.keyspace;
 
-import heartwood.engine.keyspace.Exclusion.Scope;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.engine.keyspace.settings.HistorySettings;
-import heartwood.engine.keyspace.settings.SettingRow;
 import heartwood.engine.keyspace.settings.SharedLimit;
-import heartwood.engine.version.Feature;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,66 +79,8 @@ public final class HistoryRules {
     return exclusions;
   }
 
-  /**
-   * Stores new settings, which hold from this revision on.
-   *
-   * @return false, without any change, if the patterns were changed too often: old patterns are
-   *     kept until the horizon has passed them
-   */
-  public boolean change(HistorySettings newSettings, Keyspace keyspace) {
-    List<Scope> scopes =
-        newSettings.rawPatterns().stream().map(each -> Scope.ofPattern(false, each)).toList();
-    Exclusions newExclusions =
-        exclusions.with(each -> !each.isCache() && !scopes.contains(each), scopes, keyspace);
-    if (newExclusions == null) {
-      return false;
-    }
-    keyspace.writer().putRow(SettingRow.HISTORY.rawKey(), newSettings.encode());
-    newExclusions.write(keyspace);
-    set(newSettings, newExclusions);
-    return true;
-  }
-
-  /** The same for the settings of the cache, whose keys have no history. */
-  public boolean change(CacheSettings newCache, Keyspace keyspace) {
-    List<Scope> scopes = new ArrayList<>();
-    newCache.databases().forEach(each -> scopes.add(Scope.ofCacheDatabase(each)));
-    newCache.rawPatterns().forEach(each -> scopes.add(Scope.ofPattern(true, each)));
-    if (!tryChange(each -> each.isCache() && !scopes.contains(each), scopes, keyspace)) {
-      return false;
-    }
-    keyspace.writer().putRow(SettingRow.CACHE.rawKey(), newCache.encode());
+  void set(CacheSettings newCache) {
     cache = newCache;
-    return true;
-  }
-
-  /**
-   * Prepares a swap of two cache databases. If one has been a cache for longer, its exclusion would
-   * drop versions that belong to the history of the other. So it takes the later start. Before
-   * version 11 both begin again, which leaves all their values to history.
-   *
-   * @return false, without any change, if there would be too many exclusions
-   */
-  public boolean prepareSwap(int first, int second, Keyspace keyspace) {
-    List<Scope> scopes = List.of(Scope.ofCacheDatabase(first), Scope.ofCacheDatabase(second));
-    if (exclusions.haveSameStart(scopes)) {
-      return true;
-    }
-    return keyspace.has(Feature.COUNTED_REMAINS)
-        ? tryChange(exclusions.withLatestStart(scopes, keyspace), keyspace)
-        : tryChange(scopes::contains, scopes, keyspace);
-  }
-
-  private boolean tryChange(Predicate<Scope> ends, List<Scope> scopes, Keyspace keyspace) {
-    return tryChange(exclusions.with(ends, scopes, keyspace), keyspace);
-  }
-
-  private boolean tryChange(@Nullable Exclusions changed, Keyspace keyspace) {
-    if (changed != null) {
-      changed.write(keyspace);
-      exclusions = changed;
-    }
-    return changed != null;
   }
 
   /** Sets the rules that hold from this revision on, without storing them. */
@@ -169,11 +105,6 @@ public final class HistoryRules {
     }
     Row row = txn.get(rawKey);
     return row != null && row.born() < exclusion.fromRevision();
-  }
-
-  /** Whether this write should check the key for too many versions. */
-  boolean isTrimDue(KeyEntry entry, CommandContext context) {
-    return VersionTrimmer.isDue(settings, context, entry.rawKey);
   }
 
   public boolean hasFloors() {

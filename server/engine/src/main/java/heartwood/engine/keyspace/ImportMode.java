@@ -1,6 +1,7 @@
 package heartwood.engine.keyspace;
 
 import heartwood.engine.keyspace.limit.ImportRunningException;
+import heartwood.engine.keyspace.revision.RevisionParticipant;
 import heartwood.engine.version.Feature;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -18,10 +19,11 @@ import org.jspecify.annotations.Nullable;
  *   01 │ 1B   →   format 1 (1 byte) │ the importer's position, which only it understands
  * </pre>
  */
-public final class ImportMode {
+public final class ImportMode implements RevisionParticipant {
   private static final byte FORMAT = 1;
 
-  private final Keyspace keyspace;
+  private final RunningCommand command;
+  private final RowWriter rows;
 
   /** Whether the row exists, including the open revision. */
   private boolean isOn;
@@ -29,13 +31,15 @@ public final class ImportMode {
   private boolean isOnAtLastCommit;
   private boolean isImporterWriting;
 
-  ImportMode(Keyspace keyspace) {
-    this.keyspace = keyspace;
+  ImportMode(RunningCommand command, RowWriter rows) {
+    this.rows = rows;
+    this.command = command;
   }
 
-  void load(ReadTxn txn) {
+  @Override
+  public void onLoad(ReadTxn txn) {
     isOn = txn.get(rawKey()) != null;
-    keep();
+    afterCommit();
   }
 
   public boolean isOn() {
@@ -44,7 +48,7 @@ public final class ImportMode {
 
   /** The importer's position; null if no import is running. */
   public byte @Nullable [] position() {
-    Row row = keyspace.reads().get(rawKey());
+    Row row = command.reads().get(rawKey());
     if (row == null) {
       return null;
     }
@@ -57,24 +61,24 @@ public final class ImportMode {
     byte[] row = new byte[1 + position.length];
     row[0] = FORMAT;
     System.arraycopy(position, 0, row, 1, position.length);
-    keyspace.writer().putRow(rawKey(), row);
+    rows.putRow(rawKey(), row);
     isOn = true;
   }
 
   public void end() {
-    keyspace.writer().deleteRow(rawKey());
+    rows.deleteRow(rawKey());
     isOn = false;
   }
 
   /** Lets the rest of this revision change keys. No key or field has expired for it. */
   public void writeAsImporter() {
     isImporterWriting = true;
-    keyspace.clock().suspendExpiry();
+    command.clock.suspendExpiry();
   }
 
   /** Whether this command has succeeded at a source, whose checks may be weaker than ours. */
   public boolean trustsSource() {
-    return isImporterWriting && keyspace.has(Feature.LENIENT_STREAM_IMPORT);
+    return isImporterWriting && command.has(Feature.LENIENT_STREAM_IMPORT);
   }
 
   /** Called before every change of keys or indexes. */
@@ -84,12 +88,14 @@ public final class ImportMode {
     }
   }
 
-  void keep() {
+  @Override
+  public void afterCommit() {
     isOnAtLastCommit = isOn;
     isImporterWriting = false;
   }
 
-  void discard() {
+  @Override
+  public void onDiscard() {
     isOn = isOnAtLastCommit;
     isImporterWriting = false;
   }

@@ -48,7 +48,7 @@ public final class KeyCopy {
   void copy(KeyEntry from, KeyEntry to) {
     to.takeValueOf(from);
     if (from.hasObject()) {
-      to.setObjectId(keyspace.writer().newObjectId());
+      to.setObjectId(keyspace.writer().rows().newObjectId());
     }
     if (from.hasElementRows()) {
       copyElements(from.objectId(), KeyLayout.objectPosition(from.objectId()), to);

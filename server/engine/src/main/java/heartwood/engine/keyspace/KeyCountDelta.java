@@ -18,7 +18,7 @@ final class KeyCountDelta {
    * The difference between the keys that a namespace has at a view's revision and its stored count.
    * Reads the changes since the previous stamp, usually those of one entry.
    */
-  static long keys(Past past, NamespaceCounts counts, Keyspace view) {
+  static long keys(Past past, NamespaceCounts counts, RunningCommand view) {
     long revision = view.context().revision();
     long stampMillis = past.stampOf(revision);
     if (past.revisionAt(stampMillis) == revision) {

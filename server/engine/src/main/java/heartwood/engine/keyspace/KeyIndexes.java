@@ -1,5 +1,6 @@
 package heartwood.engine.keyspace;
 
+import heartwood.engine.keyspace.revision.RevisionParticipant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The secondary indexes, as the keyspace that writes sees them. The default methods are those of a
  * keyspace without indexes. Confined to the thread of its keyspace.
  */
-public interface KeyIndexes {
+public interface KeyIndexes extends RevisionParticipant {
   /** For a keyspace that changes no keys. */
   KeyIndexes NONE = new KeyIndexes() {};
 
@@ -68,13 +69,4 @@ public interface KeyIndexes {
   default KeyIndexes forSnapshot() {
     return NONE;
   }
-
-  /** Called after a commit. */
-  default void keep() {}
-
-  /** Forgets everything since the last commit. */
-  default void discard() {}
-
-  /** Called when the keyspace loads another state. */
-  default void reload() {}
 }

@@ -615,4 +615,11 @@ public final class KeyLayout {
   public static void putInt(byte[] target, int offset, int value) {
     INT.set(target, offset, value);
   }
+
+  /** The secret in the row {@link #META_CLUSTER}. It never changes. */
+  static byte[] secretOf(ByteBuffer cluster) {
+    byte[] secret = new byte[SipHash.SECRET_BYTES];
+    cluster.get(cluster.position() + 1, secret);
+    return secret;
+  }
 }

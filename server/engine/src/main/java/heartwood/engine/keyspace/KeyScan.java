@@ -156,12 +156,12 @@ public final class KeyScan {
     if (!isLive(value)) {
       return false;
     }
-    visitor.key(MetadataRow.keyOf(rawKey, value), keyspace.typeOf(value));
+    visitor.key(MetadataRow.keyOf(rawKey, value), keyspace.types().ofRow(value));
     return true;
   }
 
   private boolean isHidden(Cursor cursor) {
-    MomentGuard guard = keyspace.guard();
+    MomentGuard guard = keyspace.history().guard();
     return guard != null && guard.hides(cursor.key(), cursor.value());
   }
 
@@ -175,7 +175,7 @@ public final class KeyScan {
       return true;
     }
     if (goneAt <= stampMillis) {
-      keyspace.onExpiredRows(1);
+      keyspace.command().onExpiredRows(1);
       return false;
     }
     keyspace.clock().dependOn(goneAt);
@@ -186,7 +186,7 @@ public final class KeyScan {
   public byte @Nullable [] random() {
     int slot = (int) keyspace.random().next(Slots.COUNT);
     boolean mayWeigh = !keyspace.present().isWriting() || keyspace.has(Feature.CHARGED_COMPUTING);
-    if (mayWeigh && keyspace.guard() == null) { // Hidden rows may differ between nodes.
+    if (mayWeigh && keyspace.history().guard() == null) { // Hidden rows may differ between nodes.
       slot = new SlotDraw(keyspace, namespace).from(slot);
     }
     byte[] origin = KeyLayout.directoryPosition(namespace, 0, 0);

@@ -1,11 +1,13 @@
 package heartwood.engine.keyspace;
 
+import heartwood.engine.keyspace.author.AmendingMark;
 import heartwood.engine.keyspace.author.WriteRecorder;
 import heartwood.engine.keyspace.event.BusiestKeys;
 import heartwood.engine.keyspace.event.DeletedKeys;
 import heartwood.engine.keyspace.event.NotificationClass;
 import heartwood.engine.keyspace.event.WriteListener;
 import heartwood.engine.keyspace.limit.LargeChangeException;
+import heartwood.engine.keyspace.revision.RevisionParticipant;
 import heartwood.engine.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
@@ -30,12 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A type writes its elements through {@link #putElement} and {@link #deleteElement}, after a
  * {@link #touch}: that saves the entry once, before the next key is read.
  */
-public final class KeyWriter {
-  /**
-   * The overhead of a write in addition to its value: its key, its index rows and their headers.
-   */
-  private static final int BYTES_A_WRITE = 256;
-
+public final class KeyWriter implements RevisionParticipant {
   /**
    * The most bytes that one revision may change in cluster versions 1 and 2. Later versions have
    * the {@link RevisionMeter}.
@@ -43,6 +40,8 @@ public final class KeyWriter {
   private static final long MAX_REVISION_BYTES = 256 << 20;
 
   private final Keyspace keyspace;
+  private final RunningCommand command;
+  private final RowWriter rows;
 
   /** A key whose elements were written, but whose metadata row was not. */
   private @Nullable KeyEntry pending;
@@ -67,19 +66,21 @@ public final class KeyWriter {
   /** The exclusions whose keys {@link #busiestKeys} has forgotten. */
   private Exclusions uncounted = Exclusions.NONE;
 
-  private long writeCount;
   private boolean hasSavedKey;
-  private long writtenBytes;
-  private boolean hasNewGarbage;
-  private final StoredCounter storedItems = new StoredCounter(0);
+
+  /** Whether a command of this revision has computed a field or member from its old value. */
+  private boolean isAmending;
+
   private final StoredCounter expiredKeys = new StoredCounter(0);
   private final StoredCounter expiredFields = new StoredCounter(0);
 
-  KeyWriter(Keyspace keyspace) {
+  KeyWriter(Keyspace keyspace, RunningCommand command) {
     this.keyspace = keyspace;
-    this.journals = new ElementJournals(keyspace);
+    this.command = command;
+    this.rows = new RowWriter(command);
+    this.journals = new ElementJournals(command, rows);
     this.footprints = new Footprints(keyspace);
-    this.creations = new RecentCreations(keyspace);
+    this.creations = new RecentCreations(command);
   }
 
   /** From now on, counts the bytes that each key with a history writes. */
@@ -100,16 +101,45 @@ public final class KeyWriter {
   void begin() {
     uncountedRows.begin();
     deletedKeys.clear();
-    writeCount = 0;
+    rows.begin();
     hasSavedKey = false;
-    writtenBytes = 0;
+    isAmending = false;
     rewritten.clear();
     temporary.clear();
+    recorder.begin(
+        command.isWriting() && command.has(Feature.WRITE_MARKS),
+        command.isWriting() && command.has(Feature.UNDO_PARTS));
+  }
+
+  /**
+   * Begins a command inside the present one, in the same revision.
+   *
+   * @param operation what HISTORY shows for the keys that the inner command writes
+   */
+  public void beginInner(int operation) {
+    flush();
+    if (command.isWriting()) {
+      freeTemporaryValues();
+      command.writes().operation(isAmending ? AmendingMark.addTo(operation) : operation);
+    }
+  }
+
+  /**
+   * Records that the running command computes a field or member from its old value, as HINCRBY
+   * does.
+   */
+  public void markAmending(int operation) {
+    if (command.isWriting()
+        && command.has(Feature.MERGING_REWIND)
+        && !command.has(Feature.WRITE_MARKS)) {
+      isAmending = true;
+      command.writes().operation(AmendingMark.addTo(operation));
+    }
   }
 
   /** Gives a key a new value of the same type in its old object. The caller writes the rows. */
   public void beginRewrite(KeyEntry entry, KeyType type) {
-    keyspace.beforeChange();
+    command.beforeChange();
     entry.setObject(type, entry.objectId());
     rewritten.add(entry.objectId());
     footprints.drop(entry.objectId());
@@ -117,7 +147,7 @@ public final class KeyWriter {
 
   /** Whether the current revision has created or rewritten the value in an object. */
   boolean hasNewValue(long objectId) {
-    return objectId >= keyspace.state().nextObjectId().kept()
+    return objectId >= command.state().nextObjectId().kept()
         || (!rewritten.isEmpty() && rewritten.contains(objectId));
   }
 
@@ -125,16 +155,16 @@ public final class KeyWriter {
    * Frees the rows of values that this revision has written and dropped again, since no read can
    * ever see them. Called between two inner commands and after the last, when no value is open.
    */
-  void freeTemporaryValues() {
+  private void freeTemporaryValues() {
     for (int i = 0; i < temporary.size(); i++) {
       long objectId = temporary.get(i);
       List<byte[]> rawKeys = new ArrayList<>();
-      WriteTxn txn = keyspace.writes();
-      try (Cursor rows =
+      WriteTxn txn = command.writes();
+      try (Cursor cursor =
           txn.scan(KeyLayout.objectPosition(objectId), KeyLayout.objectPosition(objectId + 1))) {
-        while (rows.next()) {
-          if (rows.born() == txn.revision()) { // A rewritten object has older rows too.
-            rawKeys.add(KeyLayout.bytes(rows.key()));
+        while (cursor.next()) {
+          if (cursor.born() == txn.revision()) { // A rewritten object has older rows too.
+            rawKeys.add(KeyLayout.bytes(cursor.key()));
           }
         }
       }
@@ -150,96 +180,64 @@ public final class KeyWriter {
     }
   }
 
-  /**
-   * Called before a commit: writes the rest, and trims the history of keys with too many versions.
-   */
-  void finish() {
+  /** Saves the last key, and trims the history of keys with too many versions. */
+  @Override
+  public void beforeCommit(WriteTxn txn) {
     flush();
-    keyspace.indexes().update();
-    if (!temporary.isEmpty() && keyspace.has(Feature.PURGED_ORPHANS)) {
+    keyspace.participants().indexes().update();
+    if (!temporary.isEmpty() && command.has(Feature.PURGED_ORPHANS)) {
       freeTemporaryValues();
     }
     footprints.finish();
     recorder.separateRecords().forEach(this::queueRecord);
     if (!grown.isEmpty()) {
       VersionTrimmer trimming =
-          new VersionTrimmer(keyspace, keyspace.history().settings().maxVersionsPerKey());
+          new VersionTrimmer(
+              keyspace.history(), rows, command.rules().settings().maxVersionsPerKey());
       grown.forEach(trimming::trim);
       grown.clear();
     }
   }
 
   private void queueRecord(long hashOfRawKey, byte[] record) {
-    WriteTxn txn = keyspace.writes();
+    WriteTxn txn = command.writes();
     txn.put(KeyLayout.deadKey(txn.revision(), KeyLayout.DEAD_COMMANDS, hashOfRawKey), record);
-    onGarbage();
+    rows.onGarbage();
   }
 
-  /** Called after a commit. */
-  void keep() {
-    storedItems.keep();
+  @Override
+  public void afterCommit() {
+    rows.storedItems.keep();
     expiredKeys.keep();
     expiredFields.keep();
     if (busiestKeys == null) {
       return;
     }
     busiestKeys.keep();
-    if (keyspace.history().exclusions() != uncounted) {
-      uncounted = keyspace.history().exclusions();
+    if (command.rules().exclusions() != uncounted) {
+      uncounted = command.rules().exclusions();
       busiestKeys.forget((database, key) -> uncounted.activeOf(database, key) != null);
     }
   }
 
-  /** Forgets everything since the last commit. */
-  void discard() {
+  @Override
+  public void onLoad(ReadTxn txn) {
+    onDiscard();
+  }
+
+  @Override
+  public void onDiscard() {
     pending = null;
     deletedKeys.clear();
     grown.clear();
     journals.reload();
     footprints.discard();
-    storedItems.discard();
+    rows.storedItems.discard();
     expiredKeys.discard();
     expiredFields.discard();
     if (busiestKeys != null) {
       busiestKeys.discard();
     }
-  }
-
-  /**
-   * The number of writes in this revision so far. If it changes during a command, the command has
-   * written.
-   */
-  public long writeCount() {
-    return writeCount;
-  }
-
-  /**
-   * About how many bytes of memory the writes of this revision take until it is committed. The
-   * number is the same on every node, so it can be charged to a script's budget.
-   */
-  public long writtenBytes() {
-    return writtenBytes + writeCount * BYTES_A_WRITE;
-  }
-
-  /** Counts a write that was made without this writer. */
-  public void onWrite() {
-    writeCount++;
-  }
-
-  void onGarbage() {
-    hasNewGarbage = true;
-  }
-
-  /** Whether a value or a database was queued for the sweeps since the last call. */
-  public boolean takeNewGarbage() {
-    boolean had = hasNewGarbage;
-    hasNewGarbage = false;
-    return had;
-  }
-
-  /** How often committed revisions have stored a key or an element. Deletions do not count. */
-  public long storedItemCount() {
-    return storedItems.kept();
   }
 
   /** The number of expired keys that committed revisions have deleted or overwritten. */
@@ -270,7 +268,7 @@ public final class KeyWriter {
 
   /** Deletes a key whose last element was deleted, so no rows are left to sweep. */
   public void removeEmptied(KeyEntry entry) {
-    keyspace.beforeChange();
+    command.beforeChange();
     footprints.drop(entry.objectId());
     entry.storedObjectId = KeyEntry.NO_OBJECT;
     remove(entry);
@@ -283,20 +281,20 @@ public final class KeyWriter {
    * @return how many element rows it has deleted: none, or all
    */
   public int removeWithRows(KeyEntry entry, int maxRows) {
-    KnownRows rows = entry.exists() ? entry.requireType().knownRows(entry) : null;
-    if (rows == null
-        || rows.count() > maxRows
-        || !isHidden(entry, keyspace.history().exclusionOf(entry))
+    KnownRows known = entry.exists() ? entry.requireType().knownRows(entry) : null;
+    if (known == null
+        || known.count() > maxRows
+        || !isHidden(entry, command.rules().exclusionOf(entry))
         // The sweep of a purged object also rewrites its floor.
-        || keyspace.floor(KeyLayout.objectPosition(rows.objectId())) != null) {
+        || keyspace.history().floor(KeyLayout.objectPosition(known.objectId())) != null) {
       remove(entry);
       return 0;
     }
     removeEmptied(entry);
-    for (int i = 0; i < rows.count(); i++) {
-      keyspace.writes().forget(KnownRows.rawKey(rows.objectId(), rows.kind(), i));
+    for (int i = 0; i < known.count(); i++) {
+      command.writes().forget(KnownRows.rawKey(known.objectId(), known.kind(), i));
     }
-    return rows.count();
+    return known.count();
   }
 
   /** Whether no moment can show a key's stored object. */
@@ -308,8 +306,8 @@ public final class KeyWriter {
   public void rename(KeyEntry from, KeyEntry to) {
     announce(to, true, true);
     to.takeValueOf(from);
-    Exclusion source = keyspace.history().exclusionOf(from);
-    Exclusion target = keyspace.history().exclusionOf(to);
+    Exclusion source = command.rules().exclusionOf(from);
+    Exclusion target = command.rules().exclusionOf(to);
     if (!Objects.equals(source, target) && !isHiddenByBoth(from, source, target)) {
       maybeCountRows(from, source);
       if (target != null) {
@@ -328,7 +326,7 @@ public final class KeyWriter {
         && other != null
         && one.hidesObject(entry.objectId(), entry.isMoved())
         && other.hidesObject(entry.objectId(), entry.isMoved())
-        && keyspace.has(Feature.COUNTED_REMAINS);
+        && command.has(Feature.COUNTED_REMAINS);
   }
 
   /** Called when history will keep the rows of a key's stored object. */
@@ -337,14 +335,14 @@ public final class KeyWriter {
         && entry.storedObjectId != KeyEntry.NO_OBJECT
         && !entry.storedIsPacked
         && !entry.storedIsMoved // Each write of a moved object was counted.
-        && keyspace.has(Feature.COUNTED_REMAINS)) {
-      uncountedRows.add(keyspace.writes(), entry.storedObjectId, exclusion);
+        && command.has(Feature.COUNTED_REMAINS)) {
+      uncountedRows.add(command.writes(), entry.storedObjectId, exclusion);
     }
   }
 
   /** Copies the value and the expiry of one key to another, without expired elements. */
   public void copy(KeyEntry from, KeyEntry to) {
-    copy(from, keyspace.reads(), to);
+    copy(from, command.reads(), to);
   }
 
   /** Copies a key whose elements are read elsewhere, such as in the past. */
@@ -372,9 +370,16 @@ public final class KeyWriter {
     KeyEntry draft =
         row.length == 0
             ? new KeyEntry(of.key, of.rawKey, of.counts)
-            : keyspace.decode(of.key, of.rawKey, of.counts, new Row(0, ByteBuffer.wrap(row)), 0);
+            : keyspace
+                .types()
+                .decode(of.key, of.rawKey, of.counts, new Row(0, ByteBuffer.wrap(row)), 0);
     draft.isDraft = true;
     return draft;
+  }
+
+  /** Writes the rows that belong to no key. */
+  public RowWriter rows() {
+    return rows;
   }
 
   public Footprints footprints() {
@@ -397,45 +402,48 @@ public final class KeyWriter {
     if (entry.isDraft) {
       return;
     }
-    keyspace.beforeChange();
-    keyspace.importMode().requireWritable();
+    command.beforeChange();
+    keyspace.participants().importMode().requireWritable();
     if (pending == entry) {
       pending = null;
     }
-    writeCount++;
+    rows.onWrite();
     hasSavedKey = true;
     announce(entry, entry.exists(), false);
-    keyspace.changes().add(entry.key);
-    WriteListener waiters = keyspace.changes().writeListener();
+    keyspace.participants().changes().add(entry.key);
+    WriteListener waiters = keyspace.participants().changes().writeListener();
     if (waiters != null) {
-      waiters.onWrite(keyspace.databases().numberOf(entry.counts), entry.key, entry.onlyGroup);
+      waiters.onWrite(command.databaseOf(entry.counts), entry.key, entry.onlyGroup);
     }
-    WriteTxn txn = keyspace.writes();
-    CommandClock clock = keyspace.clock();
+    WriteTxn txn = command.writes();
+    CommandClock clock = command.clock;
     if (clock.isDue(entry.goneAt())) {
       entry.setAbsent();
     }
-    keyspace.indexes().onSave(entry.counts.namespace, entry.key, entry.rawKey, entry.editedParts());
+    keyspace
+        .participants()
+        .indexes()
+        .onSave(entry.counts.namespace, entry.key, entry.rawKey, entry.editedParts());
     if (entry.isStored && clock.isDue(entry.storedExpiry)) {
       expiredKeys.add(1);
     } else if (entry.isStored && clock.isDue(entry.storedGoneAt)) {
       expiredFields.add(entry.storedExpiringElements);
     }
-    Exclusion exclusion = keyspace.history().exclusionOf(entry);
+    Exclusion exclusion = command.rules().exclusionOf(entry);
     byte[] commands =
         recorder.onSave(
             entry.rawKey,
             entry.isStored,
             entry.exists(),
-            exclusion == null && !keyspace.history().settings().isOff(),
+            exclusion == null && !command.rules().settings().isOff(),
             txn);
     // A write that has fitted into the budget without that record must still fit.
-    keyspace.meter().onUncharged(recorder.grownBytes());
+    command.meter.onUncharged(recorder.grownBytes());
     byte[] row = null;
     if (entry.exists()) {
       // Before the first write, which makes the rows read so far invalid.
       row = entry.encode(commands, footprints.forRowOf(entry));
-      writtenBytes += row.length - (commands == null ? 0 : 1 + commands.length);
+      rows.onBytes(row.length - (commands == null ? 0 : 1 + commands.length));
       entry.keepPayloadOf(row);
     }
     long formerGoneAt = entry.storedGoneAt;
@@ -449,29 +457,29 @@ public final class KeyWriter {
     if (entry.storedObjectId != entry.objectId()) {
       if (entry.storedObjectId != KeyEntry.NO_OBJECT && !entry.storedIsPacked) {
         // A purge finds a waiting object by the last version that held it.
-        isFormerKept |= queueDead(txn, entry, exclusion) && keyspace.has(Feature.PURGED_REMAINS);
-        onGarbage();
+        isFormerKept |= queueDead(txn, entry, exclusion) && command.has(Feature.PURGED_REMAINS);
+        rows.onGarbage();
         footprints.drop(entry.storedObjectId);
-        if (hasNewValue(entry.storedObjectId) && keyspace.meter().isOn()) {
+        if (hasNewValue(entry.storedObjectId) && command.meter.isOn()) {
           temporary.add(entry.storedObjectId);
         }
       }
       entry.storedObjectId = entry.objectId();
     }
 
-    keyspace.cache().onSave(entry, row);
+    keyspace.participants().cache().onSave(entry, row);
     if (row != null) {
       txn.put(entry.rawKey, row, isFormerKept);
-      storedItems.add(1);
+      rows.storedItems.add(1);
     } else if (entry.isStored) {
       delete(txn, entry.rawKey, isFormerKept, entry.isSwept);
     }
     if (entry.isStored
         && exclusion == null
-        && keyspace.history().isTrimDue(entry, keyspace.context())) {
+        && VersionTrimmer.isDue(command.rules().settings(), command.context(), entry.rawKey)) {
       grown.add(entry.rawKey);
     }
-    int database = keyspace.databases().numberOf(entry.counts);
+    int database = command.databaseOf(entry.counts);
     if (row != null) {
       deletedKeys.onOtherWrite(database);
     } else if (entry.isStored && exclusion == null && !clock.isDue(formerGoneAt)) {
@@ -485,14 +493,14 @@ public final class KeyWriter {
 
   /** A new row has no former version. But the store counts its bytes if it is told to keep one. */
   private boolean isNewRowCounted(KeyEntry entry) {
-    return keyspace.history().exclusionOf(entry) == null
-        || !keyspace.has(Feature.LIGHT_EXCLUDED_WRITES);
+    return command.rules().exclusionOf(entry) == null
+        || !command.has(Feature.LIGHT_EXCLUDED_WRITES);
   }
 
   private void count(KeyEntry entry, int bytes) {
     BusiestKeys keys = busiestKeys;
-    if (keys != null && keyspace.history().exclusionOf(entry) == null && keys.isSampled(bytes)) {
-      keys.sample(keyspace.databases().numberOf(entry.counts), entry.key);
+    if (keys != null && command.rules().exclusionOf(entry) == null && keys.isSampled(bytes)) {
+      keys.sample(command.databaseOf(entry.counts), entry.key);
     }
   }
 
@@ -508,7 +516,7 @@ public final class KeyWriter {
       return;
     }
     entry.isAnnounced = true;
-    CommandClock clock = keyspace.clock();
+    CommandClock clock = command.clock;
     KeyspaceEvents events = keyspace.events();
     if (entry.isStored && clock.isDue(entry.storedExpiry)) {
       events.ofKey(NotificationClass.EXPIRED, "expired", entry);
@@ -545,7 +553,7 @@ public final class KeyWriter {
     int expiringMore = one(entry.expiry()) - one(entry.storedExpiry);
     int elementsExpiringMore =
         one(entry.firstElementExpiry()) - one(entry.storedFirstElementExpiry);
-    keyspace.state().namespaces().add(entry.counts, keysMore, expiringMore, elementsExpiringMore);
+    command.state().namespaces().add(entry.counts, keysMore, expiringMore, elementsExpiringMore);
     entry.keepTimes();
   }
 
@@ -586,7 +594,7 @@ public final class KeyWriter {
   }
 
   private void deleteIndexRow(WriteTxn txn, KeyEntry entry, byte[] rawKey, boolean exists) {
-    delete(txn, rawKey, keyspace.history().isFormerKept(entry, rawKey, txn), exists);
+    delete(txn, rawKey, command.rules().isFormerKept(entry, rawKey, txn), exists);
   }
 
   private static void delete(WriteTxn txn, byte[] rawKey, boolean isFormerKept, boolean exists) {
@@ -597,12 +605,12 @@ public final class KeyWriter {
     }
   }
 
-  // Elements, and rows that belong to no key.
+  // Elements.
 
   /** Announces writes to the elements of a key. Its metadata row is saved with them. */
   public void touch(KeyEntry entry) {
     if (pending != entry && !entry.isDraft) {
-      keyspace.beforeChange();
+      command.beforeChange();
       flush();
       announce(entry, true, false);
       pending = entry;
@@ -610,19 +618,13 @@ public final class KeyWriter {
     }
   }
 
-  /** Allocates an object id that was never used before. */
-  public long newObjectId() {
-    keyspace.beforeChange();
-    return keyspace.state().nextObjectId().next();
-  }
-
   /** Writes an element row of a key's object. */
   public void putElement(KeyEntry entry, byte[] rawKey, byte[] value) {
-    writeCount++;
-    writtenBytes += value.length;
-    keyspace.cache().onElement(entry, rawKey, value);
-    keyspace.writes().put(rawKey, value, isElementKept(entry, rawKey));
-    storedItems.add(1);
+    rows.onWrite();
+    rows.onBytes(value.length);
+    keyspace.participants().cache().onElement(entry, rawKey, value);
+    command.writes().put(rawKey, value, isElementKept(entry, rawKey));
+    rows.storedItems.add(1);
     journals.onWrite(rawKey);
     footprints.onWrite(entry, rawKey);
     count(entry, rawKey.length + value.length);
@@ -634,11 +636,11 @@ public final class KeyWriter {
    * undo see no write. Only for changes that no diff shows. It needs no {@link #touch}.
    */
   public void refreshElement(KeyEntry entry, byte[] rawKey, byte[] value) {
-    keyspace.importMode().requireWritable();
-    writeCount++;
-    writtenBytes += value.length;
-    keyspace.cache().onElement(entry, rawKey, value);
-    keyspace.writes().put(rawKey, value, isElementKept(entry, rawKey));
+    keyspace.participants().importMode().requireWritable();
+    rows.onWrite();
+    rows.onBytes(value.length);
+    keyspace.participants().cache().onElement(entry, rawKey, value);
+    command.writes().put(rawKey, value, isElementKept(entry, rawKey));
     count(entry, rawKey.length + value.length);
   }
 
@@ -647,9 +649,9 @@ public final class KeyWriter {
    * too.
    */
   public void requireRoom() {
-    if (keyspace.writes().bytes() > MAX_REVISION_BYTES
-        && keyspace.has(Feature.REVISION_LIMIT)
-        && !keyspace.has(Feature.COMMAND_BUDGET)) {
+    if (command.writes().bytes() > MAX_REVISION_BYTES
+        && command.has(Feature.REVISION_LIMIT)
+        && !command.has(Feature.COMMAND_BUDGET)) {
       throw LargeChangeException.overFixedLimit(MAX_REVISION_BYTES);
     }
   }
@@ -673,25 +675,25 @@ public final class KeyWriter {
    * @param isFirstOldest whether {@code from} is the key of a row, and no later row is older
    */
   public void unlinkElements(KeyEntry entry, byte[] from, byte[] to, boolean isFirstOldest) {
-    long revision = keyspace.writes().revision();
-    Exclusion exclusion = keyspace.history().exclusionOf(entry);
-    Floor floor = keyspace.floor(KeyLayout.objectPosition(entry.objectId()));
+    long revision = command.writes().revision();
+    Exclusion exclusion = command.rules().exclusionOf(entry);
+    Floor floor = keyspace.history().floor(KeyLayout.objectPosition(entry.objectId()));
     boolean isExcluded =
         exclusion != null
             && !entry.isMoved()
             && (entry.objectId() >= exclusion.firstObjectId()
                 || (isFirstOldest && !isElementKept(entry, from)));
     boolean isForgotten = isExcluded || (floor != null && floor.revision() >= revision);
-    onGarbage();
-    keyspace.cache().onUnlink(entry, from, to);
+    rows.onGarbage();
+    keyspace.participants().cache().onUnlink(entry, from, to);
     if (!isForgotten
         && exclusion != null
         && !entry.isMoved()
-        && keyspace.has(Feature.COUNTED_REMAINS)) {
-      UncountedRows.queue(keyspace.writes(), newObjectId(), exclusion, from, to);
+        && command.has(Feature.COUNTED_REMAINS)) {
+      UncountedRows.queue(command.writes(), rows.newObjectId(), exclusion, from, to);
     }
     UnlinkedRanges.add(
-        this, entry.objectId(), isForgotten ? GarbageQueue.PURGED : revision, from, to);
+        rows, entry.objectId(), isForgotten ? GarbageQueue.PURGED : revision, from, to);
   }
 
   /** Deletes an element although no client has asked for that. */
@@ -700,38 +702,15 @@ public final class KeyWriter {
   }
 
   private void deleteElementRow(KeyEntry entry, byte[] rawKey, boolean exists) {
-    writeCount++;
-    keyspace.cache().onElement(entry, rawKey, null);
-    delete(keyspace.writes(), rawKey, isElementKept(entry, rawKey), exists);
+    rows.onWrite();
+    keyspace.participants().cache().onElement(entry, rawKey, null);
+    delete(command.writes(), rawKey, isElementKept(entry, rawKey), exists);
     footprints.onWrite(entry, rawKey);
     count(entry, rawKey.length);
   }
 
   private boolean isElementKept(KeyEntry entry, byte[] rawKey) {
     return !entry.isDraft
-        && (entry.isMoved() || keyspace.history().isFormerKept(entry, rawKey, keyspace.reads()));
-  }
-
-  /** Writes a row that belongs to no key. */
-  public void putRow(byte[] rawKey, byte[] value) {
-    writeCount++;
-    writtenBytes += value.length;
-    keyspace.writes().put(rawKey, value);
-  }
-
-  /** Writes a row of a secondary index. It counts as a stored item, so that sweeps keep up. */
-  public void putIndexRow(byte[] rawKey, byte[] value) {
-    putRow(rawKey, value);
-    storedItems.add(1);
-  }
-
-  /** Queues an object that no moment refers to, so the next sweep deletes it. */
-  public void dropObject(long objectId) {
-    putRow(GarbageQueue.purgedKey(objectId), GarbageQueue.FORMAT);
-  }
-
-  public void deleteRow(byte[] rawKey) {
-    writeCount++;
-    keyspace.writes().delete(rawKey);
+        && (entry.isMoved() || command.rules().isFormerKept(entry, rawKey, command.reads()));
   }
 }

@@ -1,7 +1,11 @@
 package heartwood.engine.keyspace;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import heartwood.engine.keyspace.event.KeyspaceEvent;
 import heartwood.engine.keyspace.event.NotificationClass;
+import heartwood.engine.keyspace.revision.RevisionParticipant;
+import heartwood.engine.keyspace.settings.SettingRow;
 import heartwood.storage.ReadTxn;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -18,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * PUBLISH inside a transaction or a script calls {@link #publish}. Nothing is collected while there
  * is no listener, for example while a node applies old entries after its start.
  */
-public final class KeyspaceEvents {
+public final class KeyspaceEvents implements RevisionParticipant {
   /**
    * The memory for the keyspace notifications of one revision. Nodes may collect different ones, so
    * these cannot count against the command's budget.
@@ -27,7 +31,7 @@ public final class KeyspaceEvents {
 
   private static final int EVENT_BYTES = 64;
 
-  private final Keyspace keyspace;
+  private final RunningCommand command;
   private long keyEventBytes;
   private Set<NotificationClass> wanted = EnumSet.noneOf(NotificationClass.class);
   private KeyspaceEvent.@Nullable Listener listener;
@@ -35,8 +39,8 @@ public final class KeyspaceEvents {
   private @Nullable NotificationFlags shared;
   private @Nullable NotificationFlags sharedBefore;
 
-  KeyspaceEvents(Keyspace keyspace) {
-    this.keyspace = keyspace;
+  KeyspaceEvents(RunningCommand command) {
+    this.command = command;
   }
 
   /** Sets the listener for the events of committed revisions, or null for none. */
@@ -54,19 +58,22 @@ public final class KeyspaceEvents {
     return shared;
   }
 
-  void load(ReadTxn txn) {
+  @Override
+  public void onLoad(ReadTxn txn) {
     shared = NotificationFlags.read(txn);
     sharedBefore = shared;
   }
 
-  void share(NotificationFlags flags) {
+  /** Sets {@code notify-keyspace-events} for all nodes. */
+  public void share(NotificationFlags flags, RowWriter rows) {
+    rows.putRow(SettingRow.KEY_EVENTS.rawKey(), flags.toString().getBytes(UTF_8));
     shared = flags;
   }
 
   /** Records an event for a key. */
   public void ofKey(NotificationClass kind, String name, KeyEntry entry) {
     if (isWanted(kind)) {
-      ofKey(kind, name, keyspace.databases().numberOf(entry.counts), entry.key);
+      ofKey(kind, name, command.databaseOf(entry.counts), entry.key);
     }
   }
 
@@ -85,13 +92,13 @@ public final class KeyspaceEvents {
   }
 
   private boolean isWanted(NotificationClass kind) {
-    keyspace.beforeChange(); // Another node may want the event, even if this one does not.
+    command.beforeChange(); // Another node may want the event, even if this one does not.
     return listener != null && wanted.contains(kind);
   }
 
   /** Records an event for a key of the selected database. */
   public void ofKey(NotificationClass kind, String name, byte[] key) {
-    ofKey(kind, name, keyspace.databases().selected(), key);
+    ofKey(kind, name, command.database(), key);
   }
 
   /** Records an event for a key of the given database. */
@@ -107,13 +114,14 @@ public final class KeyspaceEvents {
 
   /** Publishes a message when the revision is committed. The arrays must not change afterwards. */
   public void publish(boolean isSharded, byte[] channel, byte[] message) {
-    keyspace.meter().hold((long) EVENT_BYTES + channel.length + message.length);
+    command.meter.hold((long) EVENT_BYTES + channel.length + message.length);
     if (listener != null) {
       events.add(new KeyspaceEvent.Published(isSharded, channel, message));
     }
   }
 
-  void keep() {
+  @Override
+  public void afterCommit() {
     sharedBefore = shared;
     keyEventBytes = 0;
     KeyspaceEvent.Listener present = listener;
@@ -127,7 +135,8 @@ public final class KeyspaceEvents {
     }
   }
 
-  void discard() {
+  @Override
+  public void onDiscard() {
     shared = sharedBefore;
     keyEventBytes = 0;
     events.clear();

@@ -50,7 +50,7 @@ record KeyspaceState(
     if (cluster == null) {
       return null;
     }
-    byte[] secret = secretOf(cluster.value());
+    byte[] secret = KeyLayout.secretOf(cluster.value());
     int position = cluster.value().position();
     int databaseCount = cluster.value().getInt(position + 1 + SipHash.SECRET_BYTES);
     boolean isRecovered = cluster.value().remaining() > INCARNATION_OFFSET;
@@ -70,13 +70,6 @@ record KeyspaceState(
         namespaces,
         nextObjectId,
         HistoryRules.read(txn, namespaces));
-  }
-
-  /** The secret in the first row. It never changes. */
-  static byte[] secretOf(ByteBuffer cluster) {
-    byte[] secret = new byte[SipHash.SECRET_BYTES];
-    cluster.get(cluster.position() + 1, secret);
-    return secret;
   }
 
   /** Writes a further gap, and the incarnation after it, into the first row. */

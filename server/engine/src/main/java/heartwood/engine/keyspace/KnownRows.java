@@ -11,8 +11,8 @@ public record KnownRows(long objectId, byte kind, int count, int rowBytes, int l
   /** The space that they take in the state's file. */
   public long storedBytes() {
     int keyBytes = KeyLayout.ELEMENT_HEAD + Integer.BYTES;
-    return (count - 1) * GarbageSize.storedBytes(keyBytes, rowBytes)
-        + GarbageSize.storedBytes(keyBytes, lastRowBytes);
+    return (count - 1) * RowSize.storedBytes(keyBytes, rowBytes)
+        + RowSize.storedBytes(keyBytes, lastRowBytes);
   }
 
   /** The raw key of the row with a number. */

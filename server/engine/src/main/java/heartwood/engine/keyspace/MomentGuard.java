@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * write.
  */
 public final class MomentGuard {
-  private final Keyspace present;
+  private final KeyspaceHistory present;
   private final long revision;
 
   /** The last revision whose history may have been removed. */
@@ -27,7 +27,7 @@ public final class MomentGuard {
   /** The namespaces of the moment; null until an exclusion needs a key's database. */
   private @Nullable Namespaces namespaces;
 
-  public MomentGuard(Keyspace present, long revision) {
+  public MomentGuard(KeyspaceHistory present, long revision) {
     this.present = present;
     this.revision = revision;
     this.lastRevision = Math.max(present.lastRevision(), present.past().revisionAt(Long.MAX_VALUE));
@@ -36,8 +36,8 @@ public final class MomentGuard {
   /**
    * Whether all moments may show every key. That saves a guard, and its search among the stamps.
    */
-  public static boolean isOpen(Keyspace present) {
-    return !present.history().hasFloors() && present.history().exclusions().isEmpty();
+  public static boolean isOpen(KeyspaceHistory present) {
+    return !present.rules().hasFloors() && present.rules().exclusions().isEmpty();
   }
 
   /** Whether the moment must not show a key that a scan has found. */
@@ -161,16 +161,16 @@ public final class MomentGuard {
   private @Nullable Floor ofName(byte[] rawKey, byte[] key) {
     int database = databaseOf(KeyLayout.namespaceOf(rawKey));
     return floorOf(
-        present.history().exclusions().hiding(database, key, revision, lastRevision), database);
+        present.rules().exclusions().hiding(database, key, revision, lastRevision), database);
   }
 
   private List<Exclusion> hidingIn(int namespace) {
-    return present.history().exclusions().hidingIn(databaseOf(namespace), revision, lastRevision);
+    return present.rules().exclusions().hidingIn(databaseOf(namespace), revision, lastRevision);
   }
 
   /** The database that had a namespace at the moment, if that matters to an exclusion. */
   private int databaseOf(int namespace) {
-    if (!present.history().exclusions().namesDatabases()) {
+    if (!present.rules().exclusions().namesDatabases()) {
       return Namespaces.NO_DATABASE;
     }
     if (namespaces == null) {
@@ -183,7 +183,7 @@ public final class MomentGuard {
     // The diff of a flush reads the new namespace just before it began.
     return revision < present.lastRevision()
         ? present.namespacesAt(revision + 1).databaseOf(namespace)
-        : present.databases().numberOf(namespace);
+        : present.command.state().namespaces().databaseOf(namespace);
   }
 
   /**
@@ -197,7 +197,7 @@ public final class MomentGuard {
 
   private @Nullable FloorReason reasonOfAll(List<Exclusion> hiding, int database) {
     return hiding.stream()
-        .map(each -> present.history().exclusions().reasonOf(each, database))
+        .map(each -> present.rules().exclusions().reasonOf(each, database))
         .min(Comparator.comparing(reason -> reason == FloorReason.CACHE))
         .orElse(null);
   }
@@ -208,7 +208,7 @@ public final class MomentGuard {
     }
     long first = Math.min(hiding.untilRevision(), lastRevision);
     return new Floor(
-        present.history().exclusions().reasonOf(hiding, database), first, present.stampOf(first));
+        present.rules().exclusions().reasonOf(hiding, database), first, present.stampOf(first));
   }
 
   /**
@@ -219,7 +219,7 @@ public final class MomentGuard {
     long entryEnd = KeyCountDelta.entryEndBefore(present.past(), revision);
     int database = databaseOf(namespace);
     List<Exclusion> hiding = new ArrayList<>(hidingIn(namespace));
-    hiding.addAll(present.history().exclusions().hidingIn(database, entryEnd, lastRevision));
+    hiding.addAll(present.rules().exclusions().hidingIn(database, entryEnd, lastRevision));
     FloorReason excluded = reasonOfAll(hiding, database);
     FloorReason floor =
         excluded == null || excluded == FloorReason.CACHE
@@ -237,10 +237,10 @@ public final class MomentGuard {
   }
 
   private @Nullable FloorReason floorIn(byte[] prefix, long above) {
-    if (!present.history().hasFloors()) {
+    if (!present.rules().hasFloors()) {
       return null;
     }
-    present.budget().willVisit(present.history().floorCount());
+    present.command.budget.willVisit(present.rules().floorCount());
     byte[] from = KeyLayout.floorKey(prefix);
     try (Cursor cursor = present.latest().scan(from, KeyLayout.after(from))) {
       while (cursor.next()) {

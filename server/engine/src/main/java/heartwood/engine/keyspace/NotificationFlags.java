@@ -83,10 +83,4 @@ public record NotificationFlags(
     ByteBuffer row = SettingRow.KEY_EVENTS.read(txn);
     return row == null ? null : parse(UTF_8.decode(row).toString());
   }
-
-  /** Sets the value for all nodes. */
-  public void write(Keyspace keyspace) {
-    keyspace.writer().putRow(SettingRow.KEY_EVENTS.rawKey(), toString().getBytes(UTF_8));
-    keyspace.events().share(this);
-  }
 }

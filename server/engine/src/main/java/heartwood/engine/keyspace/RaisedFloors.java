@@ -23,7 +23,8 @@ import java.util.stream.IntStream;
  * head of the dead queue, under revision 0. A floor is deleted when the horizon has reached it.
  */
 public final class RaisedFloors {
-  private final Keyspace keyspace;
+  private final KeyspaceHistory history;
+  private final RowWriter rows;
   private final Past past;
   private final FloorReason reason;
 
@@ -35,9 +36,10 @@ public final class RaisedFloors {
 
   private int versionCount;
 
-  public RaisedFloors(Keyspace keyspace, FloorReason reason) {
-    this.keyspace = keyspace;
-    this.past = keyspace.past();
+  public RaisedFloors(KeyspaceHistory history, RowWriter rows, FloorReason reason) {
+    this.history = history;
+    this.rows = rows;
+    this.past = history.past();
     this.reason = reason;
   }
 
@@ -81,7 +83,7 @@ public final class RaisedFloors {
   /** Adds a floor above all versions of an object, which may be queued under a revision. */
   public void addObject(long objectId, long died) {
     objects.put(objectId, died);
-    addRows(KeyLayout.objectPosition(objectId), keyspace.context().revision());
+    addRows(KeyLayout.objectPosition(objectId), history.command.context().revision());
   }
 
   /** The highest floor of rows with a prefix, or 0. */
@@ -90,7 +92,7 @@ public final class RaisedFloors {
     if (raised != null) {
       return raised;
     }
-    Floor floor = keyspace.floor(beginning);
+    Floor floor = history.floor(beginning);
     return floor == null ? 0 : floor.revision();
   }
 
@@ -105,23 +107,21 @@ public final class RaisedFloors {
    */
   private void raise(byte[] beginning, long revision) {
     byte[] rawKey = KeyLayout.floorKey(beginning);
-    Floor before = keyspace.floor(beginning);
+    Floor before = history.floor(beginning);
     if (before == null) {
-      keyspace.history().onFloorAdded();
-      keyspace
-          .writer()
-          .putRow(
-              KeyLayout.deadKey(revision, KeyLayout.DEAD_FLOOR, keyspace.writer().newObjectId()),
-              GarbageQueue.floorRow(beginning));
+      history.rules().onFloorAdded();
+      rows.putRow(
+          KeyLayout.deadKey(revision, KeyLayout.DEAD_FLOOR, rows.newObjectId()),
+          GarbageQueue.floorRow(beginning));
     }
     long purged = before == null ? 0 : before.purgedRevision();
     Floor floor =
         new Floor(
             reason,
             revision,
-            keyspace.stampOf(revision),
+            history.stampOf(revision),
             reason == FloorReason.PURGED ? revision : purged);
-    keyspace.writer().putRow(rawKey, floor.encode());
+    rows.putRow(rawKey, floor.encode());
   }
 
   /**
@@ -130,14 +130,14 @@ public final class RaisedFloors {
    */
   private void hasten(long objectId, long died) {
     boolean isAlive = died == Past.Versions.ALIVE;
-    long death = isAlive ? keyspace.context().revision() : died;
+    long death = isAlive ? history.command.context().revision() : died;
     byte[] queued = KeyLayout.deadKey(death, KeyLayout.DEAD_OBJECT, objectId);
     long floor = floorOf(KeyLayout.objectPosition(objectId));
-    UnlinkedRanges.hasten(keyspace, objectId, floor);
-    if (death <= floor && keyspace.reads().get(queued) != null) {
-      keyspace.writer().deleteRow(queued);
-      GarbageSize.release(keyspace.writes(), queued);
-      keyspace.writer().dropObject(objectId);
+    UnlinkedRanges.hasten(history.command, rows, objectId, floor);
+    if (death <= floor && history.command.reads().get(queued) != null) {
+      rows.deleteRow(queued);
+      GarbageSize.release(history.command.writes(), queued);
+      rows.dropObject(objectId);
     }
   }
 

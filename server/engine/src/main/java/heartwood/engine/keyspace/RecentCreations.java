@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
  *   42 │ 11 │ database 2   →   revision of its last SWAPDB 8
  * </pre>
  */
-public record RecentCreations(Keyspace keyspace) {
+public record RecentCreations(RunningCommand command) {
   /** With less history than this, a transaction may outlast it. */
   private static final long MIN_RETENTION_MILLIS = 60_000;
 
@@ -34,11 +34,11 @@ public record RecentCreations(Keyspace keyspace) {
     boolean isNeeded =
         entry.exists()
             ? entry.version() == 0 && lacksHistory(entry)
-            : entry.version() == keyspace.context().revision();
+            : entry.version() == command.context().revision();
     // Nor does it show what a database held between the steps of one revision.
-    isNeeded |= keyspace.databases().isRemapped();
-    if (isNeeded && keyspace.has(Feature.COMPLETE_WATCH)) {
-      add(hashOf(keyspace.databases().numberOf(entry.counts), entry.key));
+    isNeeded |= command.state().namespaces().isRemapped();
+    if (isNeeded && command.has(Feature.COMPLETE_WATCH)) {
+      add(hashOf(command.databaseOf(entry.counts), entry.key));
     }
   }
 
@@ -47,15 +47,15 @@ public record RecentCreations(Keyspace keyspace) {
     int replaced = slotOf(hash, old);
     long evicted = old.getLong(old.getInt(replaced) == (int) hash ? 0 : replaced + Integer.BYTES);
     ByteBuffer row = ByteBuffer.allocate(ROW_BYTES).putLong(evicted);
-    row.putInt((int) hash).putLong(keyspace.context().revision());
+    row.putInt((int) hash).putLong(command.context().revision());
     row.put(old.slice(Long.BYTES, replaced - Long.BYTES)).put(old.position(replaced + SLOT_BYTES));
-    keyspace.writes().put(bucketKey(hash), row.array());
+    command.writes().put(bucketKey(hash), row.array());
   }
 
   /** A swap may bring any key into a database. */
   void onSwap(int database) {
-    byte[] row = ByteBuffer.allocate(Long.BYTES).putLong(keyspace.context().revision()).array();
-    keyspace.writes().put(rawKey(KeyLayout.COUNTER_SWAPS, database), row);
+    byte[] row = ByteBuffer.allocate(Long.BYTES).putLong(command.context().revision()).array();
+    command.writes().put(rawKey(KeyLayout.COUNTER_SWAPS, database), row);
   }
 
   /** Whether it knows that a key was created after a revision. */
@@ -77,19 +77,19 @@ public record RecentCreations(Keyspace keyspace) {
   }
 
   private boolean isWrittenSince(byte[] rawKey, long revision) {
-    Row row = keyspace.reads().get(rawKey);
+    Row row = command.reads().get(rawKey);
     return row != null && row.born() > revision;
   }
 
   private boolean lacksHistory(KeyEntry entry) {
-    HistorySettings settings = keyspace.history().settings();
+    HistorySettings settings = command.rules().settings();
     return settings.retentionMillis() < MIN_RETENTION_MILLIS
         || (settings.maxBytes() > 0 && settings.maxBytes() < MIN_HISTORY_BYTES)
-        || keyspace.history().exclusionOf(entry) != null;
+        || command.rules().exclusionOf(entry) != null;
   }
 
   long hashOf(int database, byte[] key) {
-    return Hash64.mix(keyspace.layout().hash(key), database);
+    return Hash64.mix(command.state().layout().hash(key), database);
   }
 
   /** The position of the slot that has a hash, or else of the oldest one. */
@@ -102,7 +102,7 @@ public record RecentCreations(Keyspace keyspace) {
   }
 
   private ByteBuffer bucketOf(long hash) {
-    Row row = keyspace.reads().get(bucketKey(hash));
+    Row row = command.reads().get(bucketKey(hash));
     return row == null ? ByteBuffer.allocate(ROW_BYTES) : row.value().slice();
   }
 

@@ -28,6 +28,6 @@ public final class Rewrites {
         && !entry.isDraft
         && !entry.isMoved()
         && keyspace.has(Feature.STRING_DIFFERENCES)
-        && keyspace.history().exclusionOf(entry) == null;
+        && keyspace.history().rules().exclusionOf(entry) == null;
   }
 }

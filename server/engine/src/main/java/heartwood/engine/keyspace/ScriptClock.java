@@ -1,5 +1,6 @@
 package heartwood.engine.keyspace;
 
+import heartwood.engine.keyspace.revision.RevisionParticipant;
 import heartwood.engine.version.Feature;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.WriteTxn;
@@ -13,13 +14,13 @@ import java.util.function.LongUnaryOperator;
  * <p>A logged command gets the time of its entry, or one microsecond more than the last such
  * command. A read must not change the state, so its node counts for it: see {@link #countReadsIn}.
  */
-public final class ScriptClock {
+public final class ScriptClock implements RevisionParticipant {
   /** The bits of an entry's seed that hold the microsecond within its stamp's millisecond. */
   private static final long SEED_MICROS_MASK = (1 << 10) - 1;
 
   private static final long MICROS_A_MILLI = 1000;
 
-  private final Keyspace keyspace;
+  private final RunningCommand command;
 
   /**
    * The time of the last logged command that asked, or 0. Persistent, at the end of each entry.
@@ -32,8 +33,8 @@ public final class ScriptClock {
   /** The time of the running command; -1 until it asks. */
   private long toldMicros = -1;
 
-  ScriptClock(Keyspace keyspace) {
-    this.keyspace = keyspace;
+  ScriptClock(RunningCommand command) {
+    this.command = command;
   }
 
   /**
@@ -44,11 +45,14 @@ public final class ScriptClock {
     return (seed & ~SEED_MICROS_MASK) | (entryMicros % MICROS_A_MILLI);
   }
 
-  void load(ReadTxn txn) {
+  @Override
+  public void onLoad(ReadTxn txn) {
     lastMicros.read(txn, KeyLayout.COUNTER_SCRIPT_TIME, 0);
   }
 
-  void followSnapshotOf(ScriptClock other) {
+  @Override
+  public void onReaderSnapshot(RevisionParticipant ofWriter) {
+    ScriptClock other = (ScriptClock) ofWriter;
     lastMicros.set(other.lastMicros.now());
   }
 
@@ -63,30 +67,31 @@ public final class ScriptClock {
 
   public long nowMicros() {
     if (toldMicros < 0) {
-      toldMicros = nextMicros(keyspace.clock().nowMillis() * MICROS_A_MILLI);
+      toldMicros = nextMicros(command.clock.nowMillis() * MICROS_A_MILLI);
     }
     return toldMicros;
   }
 
   private long nextMicros(long logMicros) {
     long last = lastMicros.now();
-    if (!keyspace.isWriting()) {
+    if (!command.isWriting()) {
       return readTimes.applyAsLong(last == 0 ? logMicros : Math.max(logMicros, last + 1));
-    } else if (!keyspace.has(Feature.RISING_SCRIPT_TIME)) {
+    } else if (!command.has(Feature.RISING_SCRIPT_TIME)) {
       return logMicros;
     }
-    long withinMilli = Math.min(MICROS_A_MILLI - 1, keyspace.context().seed() & SEED_MICROS_MASK);
+    long withinMilli = Math.min(MICROS_A_MILLI - 1, command.context().seed() & SEED_MICROS_MASK);
     lastMicros.add(Math.max(1, logMicros + withinMilli - last));
     return lastMicros.now();
   }
 
-  void write(WriteTxn txn) {
+  @Override
+  public void onEntryEnd(WriteTxn txn) {
     lastMicros.write(txn, KeyLayout.COUNTER_SCRIPT_TIME);
   }
 
   /** Forgets the last time in the open revision, because log time is about to go back. */
   public void clear() {
     lastMicros.add(-lastMicros.now());
-    write(keyspace.writes());
+    onEntryEnd(command.writes());
   }
 }

@@ -1,5 +1,6 @@
 package heartwood.engine.keyspace;
 
+import heartwood.engine.keyspace.revision.RevisionParticipant;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * What a keyspace knows about scripts beside their stored texts. It commits or is discarded with
  * each revision. Confined to the thread of its keyspace.
  */
-public final class ScriptState {
+public final class ScriptState implements RevisionParticipant {
   private static final byte[] FLUSH_COUNT_KEY = {KeyLayout.SCRIPT, KeyLayout.SCRIPT_FLUSH_COUNT};
 
   /** Logged commands depend on this limit, so a change needs a cluster version. */
@@ -30,7 +31,7 @@ public final class ScriptState {
     long flushCount;
   }
 
-  private final Keyspace keyspace;
+  private final RunningCommand command;
 
   /** The number of stored scripts after the last commit. It is counted at the start. */
   private long count;
@@ -48,8 +49,8 @@ public final class ScriptState {
   /** The uses of the open revision, which the node's cache gets at its end. */
   private @Nullable RecentScripts uses;
 
-  ScriptState(Keyspace keyspace) {
-    this.keyspace = keyspace;
+  ScriptState(RunningCommand command) {
+    this.command = command;
   }
 
   /** Sets the node's cache, which outlives a keyspace. To be called before the load. */
@@ -57,7 +58,8 @@ public final class ScriptState {
     recent = ofNode;
   }
 
-  void load(ReadTxn txn) {
+  @Override
+  public void onLoad(ReadTxn txn) {
     byte[] from = {KeyLayout.SCRIPT, KeyLayout.SCRIPT_BODY};
     count = 0;
     try (Cursor cursor = txn.scan(from, KeyLayout.after(from))) {
@@ -73,7 +75,9 @@ public final class ScriptState {
     edition = new Object();
   }
 
-  void followSnapshotOf(ScriptState other) {
+  @Override
+  public void onReaderSnapshot(RevisionParticipant ofWriter) {
+    ScriptState other = (ScriptState) ofWriter;
     recent = other.recent();
     flushCount = other.flushCount;
     edition = other.edition;
@@ -112,7 +116,7 @@ public final class ScriptState {
   public ScriptPlaces places() {
     revision();
     if (places == null) {
-      places = new ScriptPlaces(keyspace.writes());
+      places = new ScriptPlaces(command.writes());
     }
     return places;
   }
@@ -131,7 +135,7 @@ public final class ScriptState {
    * its own request has brought, so every node finds the same.
    */
   public byte @Nullable [] findUnstored(byte[] sha1) {
-    return keyspace.isWriting() ? revision().texts.get(ByteBuffer.wrap(sha1)) : recent().find(sha1);
+    return command.isWriting() ? revision().texts.get(ByteBuffer.wrap(sha1)) : recent().find(sha1);
   }
 
   /** Forgets such a text, because it is not a valid script. */
@@ -160,7 +164,7 @@ public final class ScriptState {
    */
   public void onUsed(byte[] sha1, byte[] text, boolean isRenewed) {
     ScriptText script = new ScriptText(sha1, flushCount(), text);
-    if (!keyspace.isWriting()) {
+    if (!command.isWriting()) {
       recent().add(script);
       return;
     }
@@ -177,7 +181,8 @@ public final class ScriptState {
   }
 
   /** Called just before the commit, so that a renewal counts against no limit of the command. */
-  void write(WriteTxn txn) {
+  @Override
+  public void beforeCommit(WriteTxn txn) {
     if (revision != null && places != null) {
       places.write(txn);
     }
@@ -186,7 +191,8 @@ public final class ScriptState {
     }
   }
 
-  void keep() {
+  @Override
+  public void afterCommit() {
     Revision ended = revision;
     if (ended == null) {
       return;
@@ -201,7 +207,8 @@ public final class ScriptState {
     uses().moveTo(recent(), true);
   }
 
-  void discard() {
+  @Override
+  public void onDiscard() {
     if (revision != null) {
       uses().moveTo(recent(), false);
       places = null;

@@ -66,7 +66,7 @@ public final class ShortKeys {
       if (cluster == null) {
         throw new StorageException.Corrupt("the state has changes, but no row of the cluster");
       }
-      layout = new KeyLayout(KeyspaceState.secretOf(cluster));
+      layout = new KeyLayout(KeyLayout.secretOf(cluster));
     }
     return layout;
   }

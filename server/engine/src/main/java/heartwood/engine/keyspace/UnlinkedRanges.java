@@ -44,7 +44,7 @@ final class UnlinkedRanges {
   /**
    * @param revision the first one that does not need the rows, or {@link GarbageQueue#PURGED}
    */
-  static void add(KeyWriter writer, long objectId, long revision, byte[] from, byte[] to) {
+  static void add(RowWriter writer, long objectId, long revision, byte[] from, byte[] to) {
     writer.putRow(
         join(position(objectId, revision), from, OBJECT_BYTES),
         join(GarbageQueue.FORMAT, to, OBJECT_BYTES));
@@ -52,13 +52,13 @@ final class UnlinkedRanges {
   }
 
   /** Lets the next sweep delete the ranges that only moments below the object's floor can see. */
-  static void hasten(Keyspace keyspace, long objectId, long floor) {
-    if (keyspace.has(Feature.UNLINKED_RANGES) && first(keyspace.reads(), objectId, floor) != null) {
-      enqueue(keyspace.writer(), objectId, GarbageQueue.PURGED);
+  static void hasten(RunningCommand command, RowWriter writer, long objectId, long floor) {
+    if (command.has(Feature.UNLINKED_RANGES) && first(command.reads(), objectId, floor) != null) {
+      enqueue(writer, objectId, GarbageQueue.PURGED);
     }
   }
 
-  private static void enqueue(KeyWriter writer, long objectId, long revision) {
+  private static void enqueue(RowWriter writer, long objectId, long revision) {
     writer.putRow(
         KeyLayout.deadKey(revision, KeyLayout.DEAD_RANGES, objectId), GarbageQueue.FORMAT);
   }

@@ -1,6 +1,8 @@
 package heartwood.engine.keyspace;
 
-/** The value of a key, of any type. {@link KeyType#open} opens it. Valid within one command. */
+/**
+ * The value of a key, of any type. {@link ValueOperations#open} opens it. Valid within one command.
+ */
 public interface Value {
   /** The encoding that Redis would use for this value. */
   String encoding();

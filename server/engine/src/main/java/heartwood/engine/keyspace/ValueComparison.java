@@ -63,7 +63,7 @@ public final class ValueComparison {
   public Result compare() {
     if (is.type() != was.type()
         || is.expiry() != was.expiry()
-        || (is.hasObject() != was.hasObject() && !is.requireType().comparesInlineValues())) {
+        || (is.hasObject() != was.hasObject() && !ValueOperations.of(is).comparesInlineValues())) {
       return Result.DIFFERENT;
     }
     if (!is.hasObject() && !was.hasObject()) {
@@ -72,7 +72,7 @@ public final class ValueComparison {
     if (is.objectId() == was.objectId() && is.version() == was.version()) {
       return Result.SAME; // The key was not written since, so it can only lack expired fields.
     }
-    return is.requireType().compare(this);
+    return ValueOperations.of(is).compare(this);
   }
 
   public byte[] position() {

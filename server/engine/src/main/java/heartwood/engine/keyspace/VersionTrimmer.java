@@ -26,7 +26,8 @@ final class VersionTrimmer {
   /** A revision that has read more versions than this checks no more keys. */
   private static final int MAX_LOOKS = 20_000;
 
-  private final Keyspace keyspace;
+  private final KeyspaceHistory history;
+  private final RowWriter rows;
   private final Past past;
   private final long maxVersions;
   private long looks;
@@ -34,9 +35,10 @@ final class VersionTrimmer {
   /**
    * @param maxVersions including the one that this revision writes; above 0
    */
-  VersionTrimmer(Keyspace keyspace, long maxVersions) {
-    this.keyspace = keyspace;
-    this.past = keyspace.past();
+  VersionTrimmer(KeyspaceHistory history, RowWriter rows, long maxVersions) {
+    this.history = history;
+    this.rows = rows;
+    this.past = history.past();
     this.maxVersions = maxVersions;
   }
 
@@ -57,8 +59,8 @@ final class VersionTrimmer {
       return; // A later write will check this key.
     }
     long from = Math.max(past.horizon(), floorOf(rawKey));
-    long floor = maxVersions == 1 ? keyspace.context().revision() : 0;
-    try (Past.Versions versions = past.versions(rawKey, from, keyspace.lastRevision())) {
+    long floor = maxVersions == 1 ? history.command.context().revision() : 0;
+    try (Past.Versions versions = past.versions(rawKey, from, history.lastRevision())) {
       for (long count = 1; floor == 0; count++) {
         looks++;
         if (!versions.next()) {
@@ -70,14 +72,14 @@ final class VersionTrimmer {
       }
     }
     if (floor > from) {
-      RaisedFloors floors = new RaisedFloors(keyspace, FloorReason.TRIMMED);
+      RaisedFloors floors = new RaisedFloors(history, rows, FloorReason.TRIMMED);
       floors.add(rawKey, from, floor, MAX_VERSIONS);
       floors.write();
     }
   }
 
   private long floorOf(byte[] rawKey) {
-    Floor floor = keyspace.floor(rawKey);
+    Floor floor = history.floor(rawKey);
     return floor == null ? 0 : floor.revision();
   }
 }

@@ -7,8 +7,18 @@
  * reads the present, other threads read copies. Time and randomness come from {@link
  * heartwood.engine.keyspace.CommandContext} alone.
  *
- * <p>Begin with {@code Keyspace}, which finds keys, and {@code KeyWriter}, which changes them.
- * {@code KeyLayout} has the bytes of the raw keys, {@code MetadataRow} those of a metadata row.
+ * <p>Begin with {@code Keyspace}, which finds keys, and {@code KeyWriter}, which changes them. The
+ * classes form layers, and each uses only those below it:
+ *
+ * <pre>
+ *   what commands use   Keyspace, KeyWriter, Databases, KeyScan; their owner is KeyspaceLifecycle
+ *   features            the Participants: events, scripts, the cache, imports; KeyspaceHistory
+ *   one command         RunningCommand: its transaction, time and limits; RowWriter
+ *   state in memory     KeyspaceState: Namespaces, HistoryRules
+ *   formats             KeyLayout for raw keys; MetadataRow, KeyEntry and KeyType for a key's row
+ * </pre>
+ *
+ * <p>The rows:
  *
  * <pre>
  *   SELECT 0                     SET greeting "hello"            HSET user name Ada

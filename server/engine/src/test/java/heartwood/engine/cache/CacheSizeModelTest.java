@@ -4,8 +4,8 @@ import static heartwood.engine.cache.CachedServer.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.CommandLine;
-import heartwood.engine.keyspace.GarbageSize;
 import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.RowSize;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.storage.Cursor;
 import heartwood.testsupport.Sizes;
@@ -173,7 +173,7 @@ class CacheSizeModelTest {
             .read()
             .scan(new byte[] {KeyLayout.DIRECTORY}, new byte[] {KeyLayout.FIELDS + 1})) {
       while (rows.next()) {
-        bytes += GarbageSize.storedBytes(rows.key().remaining(), rows.value().remaining());
+        bytes += RowSize.storedBytes(rows.key().remaining(), rows.value().remaining());
       }
     }
     return bytes;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.CommandLine;
 import heartwood.engine.command.DataServer;
+import heartwood.engine.keyspace.RuleChanges;
 import heartwood.engine.keyspace.StrictStore;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.storage.memory.MemoryTables;
@@ -24,14 +25,14 @@ final class CachedServer {
   }
 
   void change(CacheSettings settings) {
-    server.keyspace.begin(store.write(++server.revision), server.context());
-    server.keyspace.history().change(settings, server.keyspace);
-    server.keyspace.commit();
+    server.lifecycle.begin(store.write(++server.revision), server.context());
+    new RuleChanges(server.keyspace).change(settings);
+    server.lifecycle.commit();
     endEntry();
   }
 
   CacheSettings settings() {
-    return server.keyspace.history().cache();
+    return server.keyspace.history().rules().cache();
   }
 
   /** Runs a command, and leaves its entry open. */

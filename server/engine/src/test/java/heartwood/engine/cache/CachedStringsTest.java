@@ -4,9 +4,9 @@ import static heartwood.testsupport.Texts.latin1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.CommandLine;
-import heartwood.engine.keyspace.GarbageSize;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.RowSize;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.engine.types.string.StringValue;
 import heartwood.storage.Cursor;
@@ -112,9 +112,9 @@ class CachedStringsTest {
   }
 
   private void write(Consumer<Keyspace> change) {
-    node.server.keyspace.begin(node.store.write(++node.server.revision), node.server.context());
+    node.server.lifecycle.begin(node.store.write(++node.server.revision), node.server.context());
     change.accept(node.server.keyspace);
-    node.server.keyspace.commit();
+    node.server.lifecycle.commit();
   }
 
   private void requireValueAt(long revision, String key) {
@@ -136,7 +136,7 @@ class CachedStringsTest {
     try (Cursor rows =
         node.store.read().scan(new byte[] {table}, new byte[] {(byte) (table + 1)})) {
       while (rows.next()) {
-        sizes.accept(GarbageSize.storedBytes(rows.key().remaining(), rows.value().remaining()));
+        sizes.accept(RowSize.storedBytes(rows.key().remaining(), rows.value().remaining()));
       }
     }
     return sizes;

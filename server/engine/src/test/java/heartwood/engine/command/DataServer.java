@@ -9,6 +9,7 @@ import heartwood.engine.command.transaction.TransactionRequest;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.ExpirySweep;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.StrictStore;
 import heartwood.engine.keyspace.author.Author;
 import heartwood.engine.keyspace.job.JobLimits;
@@ -39,6 +40,7 @@ public final class DataServer implements Server {
   /** Each server has its own, because the caches of scripts and libraries belong to the table. */
   public final CommandTable table;
 
+  public final KeyspaceLifecycle lifecycle;
   public final Keyspace keyspace;
   public final CommandExecutor executor;
   private final TreeSink sink = new TreeSink();
@@ -57,8 +59,9 @@ public final class DataServer implements Server {
 
   public DataServer() {
     table = newTable();
-    keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
-    executor = new CommandExecutor(keyspace);
+    lifecycle = new KeyspaceLifecycle(DataTypes.ALL, Indexer::new);
+    keyspace = lifecycle.keyspace();
+    executor = new CommandExecutor(lifecycle);
     present = store;
     isEntryEndedByCaller = false;
     initialize();
@@ -70,8 +73,9 @@ public final class DataServer implements Server {
 
   public DataServer(Store anyStore, CommandTable table, List<DataType> types) {
     this.table = table;
-    keyspace = new Keyspace(types, Indexer::new);
-    executor = new CommandExecutor(keyspace);
+    lifecycle = new KeyspaceLifecycle(types, Indexer::new);
+    keyspace = lifecycle.keyspace();
+    executor = new CommandExecutor(lifecycle);
     present = anyStore;
     isEntryEndedByCaller = true;
     revision = 1;
@@ -92,22 +96,23 @@ public final class DataServer implements Server {
 
   private DataServer(Store store, Applied applied) {
     table = newTable();
-    keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
-    executor = new CommandExecutor(keyspace);
+    lifecycle = new KeyspaceLifecycle(DataTypes.ALL, Indexer::new);
+    keyspace = lifecycle.keyspace();
+    executor = new CommandExecutor(lifecycle);
     present = store;
     isEntryEndedByCaller = true;
     revision = applied.revision();
     entryIndex = applied.index();
     stampMillis = applied.stamp();
-    keyspace.load(store);
+    lifecycle.load(store);
   }
 
   private void initialize() {
     try (WriteTxn txn = present.write(revision)) {
-      Keyspace.initialize(txn, new byte[16], Keyspace.DEFAULT_DATABASES);
+      KeyspaceLifecycle.initialize(txn, new byte[16], Keyspace.DEFAULT_DATABASES);
       txn.commit();
     }
-    keyspace.load(present);
+    lifecycle.load(present);
   }
 
   public CommandContext context() {
@@ -186,10 +191,12 @@ public final class DataServer implements Server {
     Arguments args = Arguments.of(command);
     CommandSpec spec = requireNonNull(table.lookup(args));
     ReadTxn view = present.past().at(pastRevision);
-    Keyspace then = new Keyspace(keyspace.types());
-    then.loadPast(keyspace, view, pastRevision);
-    CommandContext of = new CommandContext(keyspace.stampOf(pastRevision), 42, pastRevision);
-    new CommandExecutor(then).read(spec.keyspaceCommand(), args, database, view, of, sink);
+    KeyspaceLifecycle ofView = new KeyspaceLifecycle(keyspace.types().all());
+    Keyspace then = ofView.keyspace();
+    ofView.loadPast(keyspace, view, pastRevision);
+    CommandContext of =
+        new CommandContext(keyspace.history().stampOf(pastRevision), 42, pastRevision);
+    new CommandExecutor(ofView).read(spec.keyspaceCommand(), args, database, view, of, sink);
     return sink.take();
   }
 
@@ -215,18 +222,18 @@ public final class DataServer implements Server {
   /** Deletes expired keys, as the leader proposes it from time to time. */
   public void sweepExpired(int budgetKeys) {
     revision++;
-    keyspace.begin(present.write(revision, RevisionCauses.EXPIRED), context());
+    lifecycle.begin(present.write(revision, RevisionCauses.EXPIRED), context());
     new ExpirySweep(keyspace).run(budgetKeys);
-    keyspace.commit();
+    lifecycle.commit();
     maybeEndEntry();
   }
 
   /** Does a slice of a backfill, as a sweep entry does. Returns whether more is left. */
   public boolean backfill(long maxRows) {
     revision++;
-    keyspace.begin(present.write(revision), context());
+    lifecycle.begin(present.write(revision), context());
     new Backfill(keyspace).run(maxRows);
-    keyspace.commit();
+    lifecycle.commit();
     maybeEndEntry();
     return new Backfill(keyspace).isDue();
   }
@@ -257,7 +264,7 @@ public final class DataServer implements Server {
       revision++; // The entry has no command.
     }
     try (WriteTxn txn = present.write(revision)) {
-      keyspace.endEntry(txn, sweepRows, horizon);
+      lifecycle.endEntry(txn, sweepRows, horizon);
       txn.commit();
     }
     present.applied(
@@ -266,7 +273,7 @@ public final class DataServer implements Server {
 
   /** Forgets what is in memory, as after a start. */
   public void reload() {
-    keyspace.load(present);
+    lifecycle.load(present);
   }
 
   @Override

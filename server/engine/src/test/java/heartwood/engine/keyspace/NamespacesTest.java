@@ -13,7 +13,7 @@ class NamespacesTest extends SteppedServer {
       server.endEntry();
     }
 
-    assertThat(server.keyspace.state().namespaces().loadedCount())
+    assertThat(server.keyspace.command().state().namespaces().loadedCount())
         .isLessThanOrEqualTo(Keyspace.DEFAULT_DATABASES);
     server.reload();
     assertThat(call("DBSIZE")).isEqualTo("2");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RecentCreationsTest {
   private final DataServer server = new DataServer();
-  private final RecentCreations creations = new RecentCreations(server.keyspace);
+  private final RecentCreations creations = new RecentCreations(server.keyspace.command());
 
   @Test
   void bucketIsExactForFourKeysAndThenRulesNothingOut() {
@@ -42,7 +42,7 @@ class RecentCreationsTest {
   }
 
   private boolean isRuledOut(String key, long since) {
-    server.keyspace.begin(server.store.read(), server.context());
+    server.lifecycle.begin(server.store.read(), server.context());
     return creations.rulesOutSince(0, server.keyspace.find(key.getBytes(UTF_8)), since);
   }
 

@@ -64,7 +64,8 @@ public final class StrictStore implements Store {
 
   public static VersionedStore stepped(Tables tables, long overlayBytes, int clusterVersion) {
     VersionedStore store =
-        VersionedStore.openStepped(tables, Keyspace.rowKinds(), overlayBytes, () -> Long.MAX_VALUE);
+        VersionedStore.openStepped(
+            tables, KeyspaceLifecycle.rowKinds(), overlayBytes, () -> Long.MAX_VALUE);
     if (clusterVersion > store.rules()) {
       store.takeRules(clusterVersion);
     }

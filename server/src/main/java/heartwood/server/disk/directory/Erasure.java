@@ -226,12 +226,12 @@ public final class Erasure {
             orphan -> {
               page.add(orphan);
               if (page.size() == Orphan.MAX_PAGE) {
-                offer(List.copyOf(page), searched.lastRevision(), progress);
+                offer(List.copyOf(page), searched.history().lastRevision(), progress);
                 page.clear();
               }
             };
         find.accept(new OrphanSearch(searched, found));
-        offer(page, searched.lastRevision(), progress);
+        offer(page, searched.history().lastRevision(), progress);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new CancellationException();

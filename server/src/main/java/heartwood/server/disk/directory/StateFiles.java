@@ -1,6 +1,6 @@
 package heartwood.server.disk.directory;
 
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
 import heartwood.server.threads.Daemons;
@@ -101,7 +101,8 @@ public final class StateFiles implements AutoCloseable {
             return durableLogIndex.getAsLong();
           };
       VersionedStore opened =
-          VersionedStore.open(tables, Keyspace.rowKinds(), overlayBytes(), beforeSlice, preload);
+          VersionedStore.open(
+              tables, KeyspaceLifecycle.rowKinds(), overlayBytes(), beforeSlice, preload);
       opened.keepQuietWhile(() -> isStreamStarting || tables.file().isPinned());
       opened.expectReplay(durableLogIndex.getAsLong());
       return opened;

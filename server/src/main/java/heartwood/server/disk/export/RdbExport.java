@@ -94,7 +94,7 @@ final class RdbExport {
   RdbExport(Keyspace current, Exports.Request request) {
     hasKeys = request.hasKeys();
     origin = request.origin();
-    omitted = request.hasCache() ? CacheSettings.NONE : current.history().cache();
+    omitted = request.hasCache() ? CacheSettings.NONE : current.history().rules().cache();
     if (!request.hasCache()) {
       warnings.add("cache keys are left out, because the disk had no space for them");
     }

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import heartwood.engine.command.Moment;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.engine.types.DataTypes;
@@ -55,7 +56,7 @@ public final class StoppedExport {
         VersionedStore store =
             VersionedStore.open(
                 tables,
-                Keyspace.rowKinds(),
+                KeyspaceLifecycle.rowKinds(),
                 MemoryBounds.MAX_OVERLAY_BYTES,
                 () -> Long.MAX_VALUE)) {
       long stored = store.applied().revision();
@@ -73,10 +74,11 @@ public final class StoppedExport {
       VersionedStore store, long revision, boolean hasCache, Path directory, Check check)
       throws IOException {
     long stored = store.applied().revision();
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(store);
-    keyspace.begin(
-        store.read(), new CommandContext(0, 0, stored)); // At time 0, nothing has expired.
+    Keyspace keyspace =
+        KeyspaceLifecycle.read(
+            DataTypes.ALL,
+            store,
+            new CommandContext(0, 0, stored)); // At time 0, nothing has expired.
     Exports.Request request =
         new Exports.Request(
             new Moment.Resolved(revision, 0),

@@ -3,6 +3,7 @@ package heartwood.server.disk.recovery;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.ValueOperations;
 import heartwood.engine.types.stream.StreamValue;
 import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
@@ -46,7 +47,8 @@ final class FutureTimestamps {
     if (entry.expiry() != KeyEntry.NO_EXPIRY || entry.expiringElements() > 0) {
       expiring.add(database, entry.key);
     }
-    if (keyspace.value(entry) instanceof StreamValue stream && isAhead(stream)) {
+    if (ValueOperations.of(entry).open(keyspace, entry) instanceof StreamValue stream
+        && isAhead(stream)) {
       streams.add(database, entry.key);
     }
   }

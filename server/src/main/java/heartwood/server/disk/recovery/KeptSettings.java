@@ -5,6 +5,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Moment;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.LostRows;
+import heartwood.engine.keyspace.RuleChanges;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.engine.keyspace.settings.HistorySettings;
@@ -157,12 +158,10 @@ public final class KeptSettings {
         source.log.forEach(entry -> replaySettings(entry, table, state));
         // This derives the exclusions, whose old row refers to revisions and objects.
         state.write(
-            keyspace ->
-                keyspace.history().change(HistorySettings.read(keyspace.reads()), keyspace));
+            keyspace -> new RuleChanges(keyspace).change(HistorySettings.read(keyspace.reads())));
         if (rows.containsKey(SettingRow.CACHE.rawKey())) {
           state.write(
-              keyspace ->
-                  keyspace.history().change(CacheSettings.read(keyspace.reads()), keyspace));
+              keyspace -> new RuleChanges(keyspace).change(CacheSettings.read(keyspace.reads())));
         }
         // A gap ends at the clock's number. Only earlier gaps of a wrong clock can be above that.
         while (skipsRevisions

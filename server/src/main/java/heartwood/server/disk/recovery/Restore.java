@@ -289,7 +289,7 @@ public final class Restore implements AutoCloseable {
         settled.omissions(),
         restored.skipReport(),
         stampMillis,
-        RestoredState.keyspaceAt(restored.store(), stampMillis).importMode().isOn());
+        RestoredState.keyspaceAt(restored.store(), stampMillis).participants().importMode().isOn());
   }
 
   private static long keyCount(VersionedStore store, long millis) {

@@ -4,6 +4,7 @@ import heartwood.engine.command.Moment;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.RevisionGaps;
 import heartwood.engine.keyspace.limit.HeapTooSmallException;
 import heartwood.engine.keyspace.limit.MemoryBounds;
@@ -76,7 +77,9 @@ public final class RestoredState {
     long overlayBytes =
         Math.min(VersionedStore.DEFAULT_OVERLAY_BYTES, MemoryBounds.MAX_OVERLAY_BYTES);
     try {
-      store = VersionedStore.open(tables, Keyspace.rowKinds(), overlayBytes, () -> Long.MAX_VALUE);
+      store =
+          VersionedStore.open(
+              tables, KeyspaceLifecycle.rowKinds(), overlayBytes, () -> Long.MAX_VALUE);
     } catch (RuntimeException e) {
       tables.close();
       throw e;
@@ -213,7 +216,7 @@ public final class RestoredState {
 
   /** Refuses a revision that a recovery has skipped. The replay would stop at a later one. */
   private void requireOutsideGaps() {
-    RevisionGaps.Gap gap = keyspaceAt(store, 0).gaps().around(lastRevision);
+    RevisionGaps.Gap gap = keyspaceAt(store, 0).history().gaps().around(lastRevision);
     if (gap != null) {
       throw new UnusableDirectoryException(gap.explain(lastRevision));
     }
@@ -259,9 +262,9 @@ public final class RestoredState {
 
   /** The keys of a store, for reading at a time. At the time 0, nothing has expired. */
   static Keyspace keyspaceAt(VersionedStore store, long millis) {
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(store);
-    keyspace.begin(store.read(), new CommandContext(millis, 0, store.applied().revision()));
+    Keyspace keyspace =
+        KeyspaceLifecycle.read(
+            DataTypes.ALL, store, new CommandContext(millis, 0, store.applied().revision()));
     return keyspace;
   }
 
@@ -284,17 +287,18 @@ public final class RestoredState {
 
   /** Puts back rows of an old state, on which its entries are still to be replayed. */
   void putOldRows(Map<byte[], byte[]> rows) {
-    writeRevision(keyspace -> rows.forEach(keyspace.writer()::putRow));
+    writeRevision(keyspace -> rows.forEach(keyspace.writer().rows()::putRow));
   }
 
   private void writeRevision(Consumer<Keyspace> change) {
     Applied at = store.applied();
     long revision = at.revision() + 1;
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(store);
-    keyspace.begin(store.write(revision), new CommandContext(at.stamp(), 0, revision));
+    KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL);
+    Keyspace keyspace = lifecycle.keyspace();
+    lifecycle.load(store);
+    lifecycle.begin(store.write(revision), new CommandContext(at.stamp(), 0, revision));
     change.accept(keyspace);
-    keyspace.commit();
+    lifecycle.commit();
     store.applied(
         new Applied(
             at.index() + 1, at.term(), revision, at.stamp(), store.digest(), at.configuration()));

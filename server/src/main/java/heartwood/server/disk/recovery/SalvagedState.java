@@ -3,7 +3,7 @@ package heartwood.server.disk.recovery;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.command.acl.UserRepair;
 import heartwood.engine.keyspace.KeyLayout;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.KeyspaceRepair;
 import heartwood.engine.keyspace.LostRows;
 import heartwood.engine.search.index.Backfill;
@@ -103,7 +103,10 @@ final class SalvagedState {
     LmdbTables tables = directory.openTables();
     try (VersionedStore store =
             VersionedStore.openStepped(
-                tables, Keyspace.rowKinds(), VersionedStore.DEFAULT_OVERLAY_BYTES, () -> 0);
+                tables,
+                KeyspaceLifecycle.rowKinds(),
+                VersionedStore.DEFAULT_OVERLAY_BYTES,
+                () -> 0);
         RowBatches rows =
             new RowBatches(new CheckedTables(tables), VersionedStore.CURRENT_TABLE, false)) {
       long revision = store.applied().revision();

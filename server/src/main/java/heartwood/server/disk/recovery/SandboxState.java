@@ -4,6 +4,7 @@ import heartwood.engine.command.Timeline;
 import heartwood.engine.command.acl.UserRepair;
 import heartwood.engine.history.Pins;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.RuleChanges;
 import heartwood.engine.keyspace.settings.HistorySettings;
 import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.server.config.Directives;
@@ -57,15 +58,13 @@ public final class SandboxState {
   private static void keepHistory(Keyspace keyspace) {
     HistorySettings old = HistorySettings.read(keyspace.reads());
     if (old.isOff()) {
-      keyspace
-          .history()
+      new RuleChanges(keyspace)
           .change(
               new HistorySettings(
                   HistorySettings.DEFAULT.retentionMillis(),
                   old.maxBytes(),
                   old.maxVersionsPerKey(),
-                  old.excludePatterns()),
-              keyspace);
+                  old.excludePatterns()));
     }
   }
 
@@ -77,6 +76,9 @@ public final class SandboxState {
     SharedLimit quota = SharedLimit.MAX_DATA_BYTES;
     keyspace
         .writer()
-        .putRow(quota.row().rawKey(), quota.encode(0, keyspace.reads(), keyspace.clusterVersion()));
+        .rows()
+        .putRow(
+            quota.row().rawKey(),
+            quota.encode(0, keyspace.reads(), keyspace.command().clusterVersion()));
   }
 }

@@ -9,6 +9,8 @@ import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Exclusions;
 import heartwood.engine.keyspace.FloorReason;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
+import heartwood.engine.keyspace.RuleChanges;
 import heartwood.engine.keyspace.limit.ImportRunningException;
 import heartwood.engine.keyspace.script.FunctionLibraries;
 import heartwood.engine.keyspace.settings.CacheSettings;
@@ -28,7 +30,8 @@ import java.util.List;
  */
 final class StateRewind {
   private final VersionedStore store;
-  private final Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
+  private final KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL, Indexer::new);
+  private final Keyspace keyspace = lifecycle.keyspace();
   private final Timeline.Point point;
   private final boolean endsEviction;
   private final List<String> omissions = new ArrayList<>();
@@ -42,8 +45,8 @@ final class StateRewind {
   StateRewind(VersionedStore store, Moment moment, boolean mayMissKeys) {
     this.store = store;
     Applied base = store.applied();
-    keyspace.load(store);
-    keyspace.begin(store.read(), new CommandContext(base.stamp(), 0, base.revision()));
+    lifecycle.load(store);
+    lifecycle.begin(store.read(), new CommandContext(base.stamp(), 0, base.revision()));
     String tooEarly =
         "the moment is before @"
             + base.revision()
@@ -86,7 +89,7 @@ final class StateRewind {
       omissions.add("the cache keys that were written or deleted after the moment");
     }
     // The later settings stay, and a wrong pattern among them would evict the restored keys again.
-    CacheSettings cache = keyspace.history().cache();
+    CacheSettings cache = keyspace.history().rules().cache();
     CacheSettings then = CacheSettings.read(store.past().at(point.revision()));
     endsEviction = cache.maxBytes() > 0 && !Arrays.equals(cache.encode(), then.encode());
     if (endsEviction) {
@@ -106,12 +109,12 @@ final class StateRewind {
 
   /** Rewinds the state. Returns how many keys of the moment had expired when the backup began. */
   long run() {
-    keyspace.load(store); // Entries may have been applied since the moment was found.
+    lifecycle.load(store); // Entries may have been applied since the moment was found.
     beginEntry();
     FunctionLibraries libraries = new FunctionLibraries(keyspace);
     libraries.loadedAfter(point.revision()).forEach(libraries::remove);
     if (endsEviction) {
-      keyspace.history().change(keyspace.history().cache().withMaxBytes(0), keyspace);
+      new RuleChanges(keyspace).change(keyspace.history().rules().cache().withMaxBytes(0));
     }
     try {
       long expiredKeyCount =
@@ -124,7 +127,7 @@ final class StateRewind {
       endEntry();
       return expiredKeyCount;
     } catch (ImportRunningException e) {
-      keyspace.discard();
+      lifecycle.discard();
       throw new UnusableDirectoryException(
           "the backup was made during an import, so it cannot be rewound");
     }
@@ -132,17 +135,17 @@ final class StateRewind {
 
   private void beginEntry() {
     long revision = store.applied().revision() + 1;
-    keyspace.begin(
+    lifecycle.begin(
         store.write(revision, SlicedRewind.REWIND),
         new CommandContext(store.applied().stamp(), 0, revision));
   }
 
   private void endEntry() {
-    keyspace.commit();
+    lifecycle.commit();
     Applied at = store.applied();
     long revision = at.revision() + 2;
     try (WriteTxn counts = store.write(revision)) {
-      keyspace.endEntry(counts, 0, store.horizon() + 1);
+      lifecycle.endEntry(counts, 0, store.horizon() + 1);
       counts.commit();
     }
     store.applied(

@@ -59,13 +59,13 @@ final class TimeReset {
     }
     state.sweep(); // A key that has expired but is still stored would come back.
     while (Jobs.hasAbandoned(store.read(), Long.MAX_VALUE)) {
-      state.write(keyspace -> Jobs.sweep(keyspace.writes(), Long.MAX_VALUE));
+      state.write(keyspace -> Jobs.sweep(keyspace.command().writes(), Long.MAX_VALUE));
     }
     state.write(this::dropPins);
     state.write(
         keyspace -> {
           lowerTokenFloor(keyspace, nowMillis);
-          keyspace.scriptClock().clear();
+          keyspace.participants().scriptClock().clear();
         });
     store.raiseHorizon(Long.MAX_VALUE);
     state.sweep(); // The authors of the dropped history expire in the old time, so sweep them now.

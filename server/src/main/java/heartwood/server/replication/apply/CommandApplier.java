@@ -89,7 +89,7 @@ final class CommandApplier {
     int commandsEnd = names.beginEntry(entry.payload());
     retry.beginEntry();
     once.beginEntry();
-    state.keyspace().steps().beginEntry(entry.term(), budgetSteps, header.resumes());
+    state.keyspace().participants().steps().beginEntry(entry.term(), budgetSteps, header.resumes());
     return commandsEnd;
   }
 
@@ -188,7 +188,7 @@ final class CommandApplier {
       EntryCommands logged,
       CommandContext context,
       ReplySink reply) {
-    state.keyspace().steps().cap(StepBudget.capSteps(budgetSteps, logged.cap()));
+    state.keyspace().participants().steps().cap(StepBudget.capSteps(budgetSteps, logged.cap()));
     CommandExecutor executor = state.executor();
     WriteTxn txn = state.store().write(state.revision(), spec.id());
     try {
@@ -202,13 +202,13 @@ final class CommandApplier {
     } catch (StoppedWriteException e) {
       isOverCap = true;
       state.dropRevision();
-      state.keyspace().steps().cut();
+      state.keyspace().participants().steps().cut();
     }
   }
 
   /** Charges the command to its entry's step budget, which may cut the log. Returns its steps. */
   private long chargeSteps(boolean wasCut) {
-    long steps = state.keyspace().chargeSteps();
+    long steps = state.lifecycle().chargeSteps();
     if (state.isCut() && !wasCut) {
       counters.cuts.increment();
     }
@@ -261,7 +261,7 @@ final class CommandApplier {
   /** See {@link Replay#observe}. */
   void observe(Replay.Observer observer) {
     replayObserver = observer;
-    state.keyspace().observe(observer);
+    state.keyspace().command().observe(observer);
   }
 
   /** See {@link Replay#captureReplies}. */

@@ -68,8 +68,8 @@ public final class CommitListeners {
     deletions.onMayHaveUndone();
     purgeSlowLog(); // A snapshot may include a purge.
     state.keyspace().events().listener(events);
-    state.keyspace().changes().listener(changes);
-    state.keyspace().changes().listenToWrites(writes);
+    state.keyspace().participants().changes().listener(changes);
+    state.keyspace().participants().changes().listenToWrites(writes);
     if (changes != null) {
       changes.onAllChanged(); // A snapshot does not say what has changed.
     }
@@ -79,7 +79,7 @@ public final class CommitListeners {
   /** Sets the listener that wakes blocked clients. Must be called before any entry is applied. */
   public void onWrites(WriteListener listener) {
     writes = listener;
-    state.keyspace().changes().listenToWrites(listener);
+    state.keyspace().participants().changes().listenToWrites(listener);
   }
 
   /** Makes all blocked clients check again, because a new cluster version may give one a reply. */
@@ -123,7 +123,7 @@ public final class CommitListeners {
   /** Sets the listener for changed keys. Must be called before any entry is applied. */
   public void onChangedKeys(KeyspaceChanges.Listener listener) {
     changes = listener;
-    state.keyspace().changes().listener(listener);
+    state.keyspace().participants().changes().listener(listener);
   }
 
   /** Sets the listener for the events of revisions that are committed from now on. */
@@ -191,10 +191,11 @@ public final class CommitListeners {
    * user} is the number of the write's user.
    */
   void reportDestructiveWrites(int user) {
-    if (state.keyspace().destructiveWrites().takeUndecidedFlush()) {
+    if (state.keyspace().participants().destructiveWrites().takeUndecidedFlush()) {
       reportedRevision = Math.min(reportedRevision, state.revision() - 1);
     }
-    List<DestructiveWrites.Total> totals = state.keyspace().destructiveWrites().take();
+    List<DestructiveWrites.Total> totals =
+        state.keyspace().participants().destructiveWrites().take();
     boolean hasSavedKey = state.keyspace().writer().hasSavedKey();
     boolean isRewind = false;
     for (int i = 0; i < totals.size(); i++) {
@@ -207,15 +208,15 @@ public final class CommitListeners {
       DestructiveWrites.Total total = totals.get(i).besideWrites(hasSavedKey);
       destructive.onApplied(total, name, state.revision(), state.stampMillis());
     }
-    DestructiveWrites.Undo undo = state.keyspace().destructiveWrites().takeUndo();
+    DestructiveWrites.Undo undo = state.keyspace().participants().destructiveWrites().takeUndo();
     if (undo != null) {
       undone.accept(undo);
       deletions.onUndo(undo);
     }
-    Sender sender = state.keyspace().sender();
+    Sender sender = state.keyspace().history().sender();
     if (isRewind) {
       deletions.onMayHaveUndone();
-    } else if (sender.isKnown() && !state.keyspace().history().settings().isOff()) {
+    } else if (sender.isKnown() && !state.keyspace().history().rules().settings().isOff()) {
       try {
         deletions.onWrite(
             state.keyspace().writer().deletedKeys(), sender, state.revision(), state.stampMillis());

@@ -1,6 +1,7 @@
 package heartwood.server.replication.apply;
 
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.RevisionGaps;
 import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.engine.keyspace.settings.SettingRow;
@@ -111,7 +112,7 @@ final class EntryActions {
             .putLong(random.nextLong())
             .array();
     WriteTxn txn = state.store().write(state.nextRevision());
-    Keyspace.initialize(txn, secret, Keyspace.DEFAULT_DATABASES);
+    KeyspaceLifecycle.initialize(txn, secret, Keyspace.DEFAULT_DATABASES);
     if (!traits.equals(DataTraits.NONE)) {
       txn.put(SettingRow.TRAITS.rawKey(), traits.encode());
     }
@@ -120,7 +121,8 @@ final class EntryActions {
     state.loadKeyspace();
 
     applied.setTraits(traits);
-    applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
+    applied.setIncarnation(
+        state.keyspace().history().incarnation(), state.keyspace().history().gaps());
   }
 
   private void setBudget(long bytes) {
@@ -152,13 +154,14 @@ final class EntryActions {
             ? RevisionGaps.until(state.revision(), seed)
             : RevisionGaps.draw(state.revision(), seed);
     WriteTxn txn = state.store().write(state.nextRevisionAfter(gap));
-    state.keyspace().writeGap(txn, gap, renewsIncarnation, seed);
+    state.lifecycle().writeGap(txn, gap, renewsIncarnation, seed);
     SubscriberTable.nodes(txn)
         .forEach(node -> SubscriberTable.apply(txn, SubscriberReport.none(node)));
     applied.setSubscriberNodes(List.of());
     txn.commit();
     txn.close();
     state.loadKeyspace();
-    applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
+    applied.setIncarnation(
+        state.keyspace().history().incarnation(), state.keyspace().history().gaps());
   }
 }

@@ -93,15 +93,15 @@ public final class KeyspaceStatistics {
   void countWrites(int count, long storedItems) {
     writeCount.add(count);
     changeCount.add(Math.max(count, storedItems));
-    if (state.keyspace().changes().takeFlushAll()) {
+    if (state.keyspace().participants().changes().takeFlushAll()) {
       flushAllCount.increment();
     }
   }
 
   void countKeys() {
-    isImporting = state.keyspace().importMode().isOn();
+    isImporting = state.keyspace().participants().importMode().isOn();
     scriptCount = new ScriptBodies(state.keyspace()).count();
-    authorCount = state.isInitialized() ? state.keyspace().authors().size() : 0;
+    authorCount = state.isInitialized() ? state.keyspace().history().authors().size() : 0;
     sizes = state.isInitialized() ? KeyspaceSizes.of(state.reading(), sizes) : List.of();
     if (functions.functions() <= FEW_FUNCTIONS) {
       maybeCountFunctions();
@@ -109,7 +109,7 @@ public final class KeyspaceStatistics {
   }
 
   private void maybeCountFunctions() {
-    if (state.isInitialized() && state.keyspace().changes().takeLibraryChange()) {
+    if (state.isInitialized() && state.keyspace().participants().changes().takeLibraryChange()) {
       functions = new FunctionLibraries(state.reading()).count();
     }
   }

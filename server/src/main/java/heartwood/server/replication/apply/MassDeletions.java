@@ -164,7 +164,7 @@ public final class MassDeletions {
   private String userOf(Deletion deletion) {
     Keyspace keyspace = reading.get();
     Author author =
-        deletion.lastRevision() > keyspace.past().horizon()
+        deletion.lastRevision() > keyspace.history().past().horizon()
             ? new RevisionAuthors(keyspace).of(deletion.lastRevision())
             : null;
     return author == null ? "unknown" : author.user();

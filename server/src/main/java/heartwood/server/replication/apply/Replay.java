@@ -3,7 +3,7 @@ package heartwood.server.replication.apply;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.RunningCommand;
 import heartwood.engine.keyspace.statistics.KeyspaceCounters;
 import heartwood.raft.message.LogEntry;
 import heartwood.resp.ReplySink;
@@ -60,7 +60,7 @@ public final class Replay {
   }
 
   /** Is notified of the reads of each logged command, and then of the command's end. */
-  public interface Observer extends Keyspace.ReadObserver {
+  public interface Observer extends RunningCommand.ReadObserver {
     void onCommandEnd(CommandSpec spec, Arguments arguments, int database);
   }
 

@@ -120,7 +120,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** Loads the state of a store: at the start, and after a snapshot was installed. */
   public void load(VersionedStore newStore) {
     Applied stored = state.load(newStore);
-    state.keyspace().calls(replies.calls());
+    state.lifecycle().listenToCalls(replies.calls());
     state.keyspace().writer().countIn(counters.busiestKeys());
     listeners.onLoaded();
     sweeper.onLoaded();
@@ -135,12 +135,13 @@ public final class ReplicatedKeyspace implements StateMachine {
     applied.setSubscriberNodes(SubscriberTable.nodes(newStore.read()));
     if (state.isInitialized()) {
       cache.endEntry(stored.revision());
-      applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
+      applied.setIncarnation(
+          state.keyspace().history().incarnation(), state.keyspace().history().gaps());
     }
     applied.set(stored.revision(), stored.stamp());
     reads.onLoaded();
     forwardOutcomes.onSnapshot(stored.term());
-    state.keyspace().changes().onLibraryChange();
+    state.keyspace().participants().changes().onLibraryChange();
     statistics.countKeys();
     statistics.sampleHistory();
   }
@@ -265,7 +266,7 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /** Whether an import is running. */
   public boolean isImporting() {
-    return state.keyspace().importMode().isOn();
+    return state.keyspace().participants().importMode().isOn();
   }
 
   /** Whether commands are skipped until the leader resumes. */
@@ -301,7 +302,7 @@ public final class ReplicatedKeyspace implements StateMachine {
    */
   @Override
   public boolean appliesQuickly(Proposal proposal) {
-    KeyIndexes indexes = state.keyspace().indexes();
+    KeyIndexes indexes = state.keyspace().participants().indexes();
     return !state.isInitialized()
         || indexes.isEmpty()
         || (proposal instanceof EntryProposal entry
@@ -355,7 +356,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private void applyDecoded(
       LogEntry entry, DecodedEntry decoded, @Nullable EntryProposal own, long lastRevision) {
     Keyspace keyspace = state.keyspace();
-    long storedBefore = keyspace.writer().storedItemCount();
+    long storedBefore = keyspace.writer().rows().storedItemCount();
     long expiredBefore = keyspace.writer().expiredKeyCount();
     long expiredFieldsBefore = keyspace.writer().expiredFieldCount();
     EntryHeader header = decoded.header();
@@ -368,7 +369,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (decoded.backfills() && !isStopped) {
       sweeper.backfill(header.budgetSteps(), header.seed());
     }
-    long storedItems = keyspace.writer().storedItemCount() - storedBefore;
+    long storedItems = keyspace.writer().rows().storedItemCount() - storedBefore;
     sweeper.endEntry(header.isSweep() && !isStopped, storedItems, header.seed(), lastRevision);
 
     applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));

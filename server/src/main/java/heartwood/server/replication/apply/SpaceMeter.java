@@ -129,6 +129,6 @@ final class SpaceMeter {
             cacheSizes.at(durableIndex),
             durableIndex,
             store.deletedBytes() - deletedBytes,
-            state.keyspace().importMode().isOn());
+            state.keyspace().participants().importMode().isOn());
   }
 }

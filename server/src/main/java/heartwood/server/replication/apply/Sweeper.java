@@ -7,6 +7,7 @@ import heartwood.engine.history.DiskLimit;
 import heartwood.engine.history.Pins;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.ExpirySweep;
+import heartwood.engine.keyspace.GarbageQueue;
 import heartwood.engine.keyspace.GarbageSize;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.job.Jobs;
@@ -172,10 +173,10 @@ public final class Sweeper {
 
       Jobs.sweep(txn, timestampMillis);
       OnceTokens.sweep(txn, timestampMillis);
-      state.keyspace().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);
+      state.keyspace().history().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);
     }
     int rows = Math.max(share, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS);
-    releasedBytes += state.keyspace().endEntry(txn, rows, forgotten());
+    releasedBytes += state.lifecycle().endEntry(txn, rows, forgotten());
     measureGarbage(txn, isSweep ? MEASURED_ROWS : rows, isSweep || share > 0);
     txn.commit();
     txn.close();
@@ -199,7 +200,7 @@ public final class Sweeper {
    * and does not continue a large value, so that its clients do not wait for pages on disk.
    */
   private void measureGarbage(WriteTxn txn, int rows, boolean isLargeEntry) {
-    boolean hasDeleted = state.keyspace().writer().takeNewGarbage();
+    boolean hasDeleted = state.keyspace().writer().rows().takeNewGarbage();
     if (isMeasuring() && (isLargeEntry || hasDeleted)) {
       GarbageSize garbage = new GarbageSize(txn);
       if (isLargeEntry || !garbage.isInsideItem()) {
@@ -260,10 +261,12 @@ public final class Sweeper {
   void backfill(long budgetSteps, long seed) {
     long revision = state.nextRevision();
     Keyspace keyspace = state.keyspace();
-    keyspace.begin(
-        state.store().write(revision), new CommandContext(state.stampMillis(), seed, revision));
+    state
+        .lifecycle()
+        .begin(
+            state.store().write(revision), new CommandContext(state.stampMillis(), seed, revision));
     new Backfill(keyspace).run(budgetSteps / BUDGET_STEPS_A_BACKFILL_ROW);
-    keyspace.commit();
+    state.lifecycle().commit();
   }
 
   /** Whether an index waits for a slice of its backfill. */
@@ -283,16 +286,18 @@ public final class Sweeper {
     Eviction eviction = new Eviction(keyspace);
     eviction.run(victims);
     sweptBytes += eviction.rowBytes();
-    keyspace.commit();
+    state.lifecycle().commit();
     return eviction.evictedCount();
   }
 
   private Keyspace begin(int cause, long seed) {
     long revision = state.nextRevision();
     Keyspace keyspace = state.keyspace();
-    keyspace.begin(
-        state.store().write(revision, cause),
-        new CommandContext(state.stampMillis(), seed, revision));
+    state
+        .lifecycle()
+        .begin(
+            state.store().write(revision, cause),
+            new CommandContext(state.stampMillis(), seed, revision));
     return keyspace;
   }
 
@@ -301,7 +306,7 @@ public final class Sweeper {
     ExpirySweep sweep = new ExpirySweep(keyspace);
     int swept = sweep.run(items);
     sweptBytes += sweep.rowBytes();
-    keyspace.commit();
+    state.lifecycle().commit();
     return swept;
   }
 
@@ -357,7 +362,7 @@ public final class Sweeper {
   }
 
   private boolean hasExpired(long millis) {
-    return !state.keyspace().importMode().isOn()
+    return !state.keyspace().participants().importMode().isOn()
         && state.reading().databases().nextExpiry() <= millis;
   }
 
@@ -366,7 +371,7 @@ public final class Sweeper {
    * revision.
    */
   public boolean hasSwept(long horizon) {
-    return !state.reading().hasDead(horizon + 1);
+    return GarbageQueue.isEmpty(state.reading().reads(), horizon + 1);
   }
 
   /** See {@link Orphan#isPurged}. */
@@ -380,12 +385,13 @@ public final class Sweeper {
   }
 
   private boolean hasDead() {
-    return state.reading().hasDead(forgotten());
+    return !GarbageQueue.isEmpty(state.reading().reads(), forgotten());
   }
 
   private boolean hasUnusedAuthors() {
     Past past = state.store().past();
-    if (past.horizon() != horizonOfAuthors && state.keyspace().authors().hasUnused(past)) {
+    if (past.horizon() != horizonOfAuthors
+        && state.keyspace().history().authors().hasUnused(past)) {
       return true;
     }
     horizonOfAuthors = past.horizon();

@@ -83,7 +83,7 @@ public final class DryRuns {
             batch.spec(operation),
             batch.arguments(operation, arguments),
             batch.database(operation),
-            state.keyspace(),
+            state.lifecycle(),
             state.rows(),
             new CommandContext(stampMillis, 0, state.revision(), Math.max(stampMillis, nowMillis))
                 .as(state.rightsOf(batch, operation)),

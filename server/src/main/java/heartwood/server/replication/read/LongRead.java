@@ -76,7 +76,7 @@ final class LongRead {
     snapshot = new ReaderSnapshot(state, state.store().snapshot(this::onProgress));
     runner = parent.forkTo(snapshot);
     runner.onLarge(this::becomeLarge);
-    snapshot.keyspace().calls(calls);
+    snapshot.lifecycle().listenToCalls(calls);
     snapshot.keyspace().budget().watchSteps(this::onProgress);
     snapshot.keyspace().budget().setStopwatch(System::nanoTime);
   }

@@ -13,6 +13,7 @@ import heartwood.engine.keyspace.CacheAccess.Lookup;
 import heartwood.engine.keyspace.CommandClock;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.Rights;
 import heartwood.engine.keyspace.limit.LongReadException;
 import heartwood.engine.keyspace.statistics.KeyspaceCounters;
@@ -49,7 +50,9 @@ final class ReadRunner {
   private final ReadTimes times;
   private final SplitMix64 seeds;
   private final Arguments arguments = new Arguments();
-  private @Nullable Keyspace history;
+
+  /** Runs reads of a moment, on a keyspace of its own. Null until the first one. */
+  private @Nullable CommandExecutor history;
 
   /** The rows that {@link #history} has loaded. Consecutive reads of one revision share them. */
   private @Nullable ReadTxn historyRows;
@@ -112,7 +115,7 @@ final class ReadRunner {
     hasMoment = batch.isPastRead(operation);
     hasClock = clockMillis != 0;
     Lookup ofClient = batch.client(operation).isNoTouch() ? Lookup.COUNTED : Lookup.USE;
-    state.keyspace().cache().lookups(hasMoment ? Lookup.IGNORED : ofClient);
+    state.keyspace().participants().cache().lookups(hasMoment ? Lookup.IGNORED : ofClient);
     try {
       if (hasMoment) {
         runAtMoment(batch, operation, rights, clockMillis, reply);
@@ -120,7 +123,7 @@ final class ReadRunner {
         runCurrent(batch.spec(operation), batch.database(operation), rights, clockMillis, reply);
       }
     } finally {
-      state.keyspace().cache().lookups(Lookup.USE);
+      state.keyspace().participants().cache().lookups(Lookup.USE);
     }
   }
 
@@ -143,8 +146,8 @@ final class ReadRunner {
             rights,
             null,
             Sender.UNKNOWN);
-    state.keyspace().scriptClock().countReadsIn(times);
-    execute(state.keyspace(), spec, database, state.rows(), context, reply);
+    state.keyspace().participants().scriptClock().countReadsIn(times);
+    execute(state.executor(), spec, database, state.rows(), context, reply);
   }
 
   private void runAtMoment(
@@ -195,12 +198,12 @@ final class ReadRunner {
       CommandSpec spec, int database, Moment.Resolved at, Rights rights, ReplySink reply) {
     requireFewArguments(spec);
     if (history == null) {
-      history = new Keyspace(DataTypes.ALL);
-      history.budget().copyLimitsOf(state.keyspace().budget());
+      history = new CommandExecutor(new KeyspaceLifecycle(DataTypes.ALL), state.internalErrors());
+      history.lifecycle().keyspace().budget().copyLimitsOf(state.keyspace().budget());
     }
     if (historyRows == null || historyRevision != at.revision()) {
       ReadTxn rows = state.past().at(at.revision());
-      history.loadPast(state.keyspace(), rows, at.revision());
+      history.lifecycle().loadPast(state.keyspace(), rows, at.revision());
       historyRows = rows;
       historyRevision = at.revision();
     }
@@ -210,17 +213,14 @@ final class ReadRunner {
   }
 
   private void execute(
-      Keyspace keyspace,
+      CommandExecutor executor,
       CommandSpec spec,
       int database,
       ReadTxn rows,
       CommandContext context,
       ReplySink reply) {
+    Keyspace keyspace = executor.lifecycle().keyspace();
     last = keyspace;
-    CommandExecutor executor =
-        keyspace == history
-            ? new CommandExecutor(keyspace, state.internalErrors())
-            : state.executor();
     KeyspaceCommand command = spec.keyspaceCommand();
     if (command instanceof CursorCommand paged && !hasMoment) {
       command = paged.with(cursors);
@@ -257,20 +257,20 @@ final class ReadRunner {
 
   /** How many lookups of the last read found a key. */
   int foundCount() {
-    return last == null ? 0 : last.foundCount();
+    return last == null ? 0 : last.command().foundCount();
   }
 
   int missedCount() {
-    return last == null ? 0 : last.missedCount();
+    return last == null ? 0 : last.command().missedCount();
   }
 
   /** How many lookups of the last read found a cache key. */
   int cacheFoundCount() {
-    return last == null ? 0 : last.cache().foundCount();
+    return last == null ? 0 : last.participants().cache().foundCount();
   }
 
   int cacheMissedCount() {
-    return last == null ? 0 : last.cache().missedCount();
+    return last == null ? 0 : last.participants().cache().missedCount();
   }
 
   /** Adds the lookups of the last read to the node's counters. */

@@ -2,6 +2,7 @@ package heartwood.server.replication.read;
 
 import heartwood.engine.command.CommandExecutor;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.types.DataTypes;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.ReadableState;
@@ -18,7 +19,8 @@ import java.util.concurrent.atomic.LongAdder;
 final class ReaderSnapshot implements ReadableState, AutoCloseable {
   private final StoreSnapshot rows;
   private final LongAdder internalErrors;
-  private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
+  private final KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL);
+  private final Keyspace keyspace = lifecycle.keyspace();
   private final CommandExecutor executor;
   private final long revision;
   private final long stampMillis;
@@ -31,10 +33,10 @@ final class ReaderSnapshot implements ReadableState, AutoCloseable {
   ReaderSnapshot(CurrentState state, StoreSnapshot rows) {
     this.rows = rows;
     this.internalErrors = state.internalErrors();
-    executor = new CommandExecutor(keyspace, internalErrors);
+    executor = new CommandExecutor(lifecycle, internalErrors);
     revision = state.revision();
     stampMillis = state.stampMillis();
-    keyspace.loadSnapshot(state.keyspace(), rows, rows.past());
+    lifecycle.loadSnapshot(state.keyspace(), rows, rows.past());
   }
 
   @Override

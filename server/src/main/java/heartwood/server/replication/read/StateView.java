@@ -25,7 +25,7 @@ public final class StateView implements AutoCloseable {
     this.check = check;
     this.onClosed = onClosed;
     snapshot = new ReaderSnapshot(state, state.store().snapshot(this::onRow));
-    snapshot.keyspace().cache().listener(null); // An export is no use of a key.
+    snapshot.keyspace().participants().cache().listener(null); // An export is no use of a key.
   }
 
   /**

@@ -10,6 +10,7 @@ import heartwood.engine.command.SilentSink;
 import heartwood.engine.command.once.OnceExecutor;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.OnceToken;
 import heartwood.engine.keyspace.RevisionMeter;
 import heartwood.engine.keyspace.Rights;
@@ -191,23 +192,24 @@ public final class Trial {
 
   private void run(
       ReaderSnapshot over, Rights rights, CallRecorder calls, LongSupplier otherBytes) {
-    Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
+    KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL, Indexer::new);
+    Keyspace keyspace = lifecycle.keyspace();
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
-    keyspace.load(over.rows(), over.past(), over.keyspace()::clusterVersion);
-    keyspace.calls(calls);
+    lifecycle.load(over.rows(), over.past(), over.keyspace().command()::clusterVersion);
+    lifecycle.listenToCalls(calls);
     long revision = over.revision() + 1;
-    keyspace.begin(
+    lifecycle.begin(
         over.rows().writePrivately(revision, spec.id()),
         new CommandContext(over.stampMillis(), seed, revision).as(rights));
     watch = () -> check(keyspace.meter(), otherBytes);
     keyspace.budget().watchSteps(watch);
     try {
-      tryEnd(execute(keyspace));
+      tryEnd(execute(lifecycle));
     } catch (StoppedWriteException | HeapTooSmallException e) {
       tryEnd(Verdict.STARVED); // Unless another thread has ended it.
     }
     watch = () -> {}; // Frees the written rows.
-    steps = keyspace.steps().scriptSteps();
+    steps = keyspace.participants().steps().scriptSteps();
     long millis = (System.nanoTime() - beginNanos) / 1_000_000;
     if (millis >= LOGGED_MILLIS || verdict() == Verdict.STARVED) {
       logger.info(
@@ -219,7 +221,7 @@ public final class Trial {
     }
   }
 
-  private Verdict execute(Keyspace keyspace) {
+  private Verdict execute(KeyspaceLifecycle lifecycle) {
     Arguments arguments = new Arguments();
     CommandHeader.decodeArguments(bytes, offset, arguments);
     KeyspaceCommand command = spec.keyspaceCommand();
@@ -234,7 +236,7 @@ public final class Trial {
             lastError = message;
           }
         };
-    CommandExecutor executor = new CommandExecutor(keyspace);
+    CommandExecutor executor = new CommandExecutor(lifecycle);
     boolean isSound =
         executor.run(command, arguments, CommandHeader.database(bytes, offset), reply);
     // A script that is rolled back has reached its end, and may succeed in the log.

@@ -8,6 +8,7 @@ import heartwood.engine.cache.CacheStatus;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.DataServer;
 import heartwood.engine.command.Moment;
+import heartwood.engine.keyspace.RuleChanges;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.rdb.RdbFormat;
 import heartwood.server.command.Exports.Request;
@@ -82,10 +83,10 @@ class CacheOmissionTest {
   }
 
   private String export(boolean isAutomatic, long expectedFreeBytes) throws Exception {
-    server.keyspace.begin(server.store.write(++server.revision), server.context());
-    server.keyspace.history().change(settings, server.keyspace);
-    server.keyspace.commit();
-    server.keyspace.begin(server.store.read(), server.context());
+    server.lifecycle.begin(server.store.write(++server.revision), server.context());
+    new RuleChanges(server.keyspace).change(settings);
+    server.lifecycle.commit();
+    server.lifecycle.begin(server.store.read(), server.context());
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     omission.write(
         Request.ofCurrent(new Moment.Resolved(0, 0), true),

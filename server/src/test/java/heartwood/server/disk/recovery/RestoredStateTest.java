@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.engine.command.Moment;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.RevisionMeter;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.message.EntryKind;
@@ -73,7 +73,8 @@ class RestoredStateTest {
 
       state.renewIncarnation(2);
 
-      assertThat(RestoredState.keyspaceAt(store, 0).gaps().around(lostRevision)).isNotNull();
+      assertThat(RestoredState.keyspaceAt(store, 0).history().gaps().around(lostRevision))
+          .isNotNull();
     }
   }
 
@@ -102,10 +103,10 @@ class RestoredStateTest {
     LmdbTables tables = LmdbTables.open(directory, LmdbOptions.forState());
     VersionedStore.initialize(tables, new Applied(0, 0, 0, 0, 0, new byte[0]));
     try (VersionedStore store =
-        VersionedStore.open(tables, Keyspace.rowKinds(), 1 << 24, () -> Long.MAX_VALUE)) {
+        VersionedStore.open(tables, KeyspaceLifecycle.rowKinds(), 1 << 24, () -> Long.MAX_VALUE)) {
       store.takeRules(version);
       WriteTxn txn = store.write(1);
-      Keyspace.initialize(txn, new byte[16], 16);
+      KeyspaceLifecycle.initialize(txn, new byte[16], 16);
       txn.commit();
       store.applied(new Applied(1, 1, 1, 0, store.digest(), new byte[0]));
       store.checkpoint();

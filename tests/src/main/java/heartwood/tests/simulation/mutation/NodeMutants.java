@@ -116,9 +116,9 @@ final class NodeMutants {
         // The step budget.
         node(
             "cut: forgotten at a start",
-            ENGINE + "keyspace/Keyspace.java",
-            "    steps.write(txn);\n",
-            ""),
+            ENGINE + "keyspace/limit/EntrySteps.java",
+            "if (cutTerm != storedCutTerm) {",
+            "if (false) {"),
         node(
             "cut: ends with its entry",
             ENGINE + "keyspace/limit/EntrySteps.java",

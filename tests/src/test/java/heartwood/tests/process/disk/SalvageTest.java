@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.types.DataTypes;
 import heartwood.server.ServerNode;
 import heartwood.server.disk.recovery.DataCheck;
@@ -378,10 +379,12 @@ class SalvageTest {
     LmdbTables tables =
         LmdbTables.open(directory.resolve(STATE).getParent(), LmdbOptions.forState());
     try (VersionedStore store =
-        VersionedStore.openStepped(tables, Keyspace.rowKinds(), 1 << 24, () -> Long.MAX_VALUE)) {
+        VersionedStore.openStepped(
+            tables, KeyspaceLifecycle.rowKinds(), 1 << 24, () -> Long.MAX_VALUE)) {
       Applied at = store.applied();
-      Keyspace keyspace = new Keyspace(DataTypes.ALL);
-      keyspace.load(store);
+      KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL);
+      Keyspace keyspace = lifecycle.keyspace();
+      lifecycle.load(store);
       try (WriteTxn txn = store.write(at.revision() + 1)) {
         IntStream.rangeClosed(1, 100)
             .forEach(

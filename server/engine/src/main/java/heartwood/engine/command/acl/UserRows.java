@@ -72,17 +72,18 @@ final class UserRows {
   }
 
   static void put(Keyspace keyspace, String name, byte[] user) {
-    keyspace.writer().putRow(keyOf(name), user);
+    keyspace.writer().rows().putRow(keyOf(name), user);
   }
 
   static void delete(Keyspace keyspace, String name) {
-    keyspace.writer().deleteRow(keyOf(name));
+    keyspace.writer().rows().deleteRow(keyOf(name));
   }
 
   /** Records that the current revision has changed the users. */
   static void markChanged(Keyspace keyspace, int nextNumber) {
     keyspace
         .writer()
+        .rows()
         .putRow(headKey(), encode(new Head(keyspace.context().revision(), nextNumber)));
   }
 

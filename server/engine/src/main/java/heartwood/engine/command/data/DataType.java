@@ -34,7 +34,7 @@ public interface DataType extends DiffType {
 
   /** The type that restores a payload. */
   static DataType of(Keyspace keyspace, ValueType rdbType) {
-    for (KeyType each : keyspace.types()) {
+    for (KeyType each : keyspace.types().all()) {
       if (each instanceof DataType type && type.rdbType() == rdbType) {
         return type;
       }

@@ -1,8 +1,8 @@
 package heartwood.engine.command.data;
 
 import heartwood.engine.keyspace.KeyEntry;
-import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.ValueOperations;
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A type whose values can be indexed and searched. An identifier selects a part of a value: it is a
  * hash's field, or a JSON path. Stateless.
  */
-public interface DocumentType extends KeyType {
+public interface DocumentType extends ValueOperations {
   /**
    * @throws heartwood.engine.command.CommandException if the identifier is malformed
    */

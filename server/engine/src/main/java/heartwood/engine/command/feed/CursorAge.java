@@ -20,14 +20,14 @@ public final class CursorAge {
   public record Limits(Past past, long lastRevision, long minMillis, long minWrittenBytes) {
     public static Limits of(Keyspace present, long clockMillis) {
       HistorySettings settings = HistorySettings.read(present.reads());
-      long last = present.lastRevision();
+      long last = present.history().lastRevision();
       return new Limits(
-          present.past(),
+          present.history().past(),
           last,
           clockMillis - Math.min(MAX_MILLIS, settings.retentionMillis() / PARTS),
           settings.maxBytes() == 0
               ? 0
-              : present.past().writtenBytes(last) - settings.maxBytes() / PARTS);
+              : present.history().past().writtenBytes(last) - settings.maxBytes() / PARTS);
     }
   }
 

@@ -76,13 +76,13 @@ public final class FeedRead {
     this.table = table;
     pattern = new FeedPattern(FeedName.patternOf(name));
     database = present.databases().selected();
-    ChangeId end = ChangeId.endOf(present.lastRevision());
+    ChangeId end = ChangeId.endOf(present.history().lastRevision());
     position = request.after() == null ? end : request.after();
     if (position.isAfter(end) && !request.isRange()) {
       throw new CommandException(
           "FUTURE " + position + " does not exist yet: the change feed ends at " + end);
     }
-    RevisionGaps.Gap gap = present.gaps().around(position.revision());
+    RevisionGaps.Gap gap = present.history().gaps().around(position.revision());
     if (gap != null && position.isAfter(ChangeId.endOf(gap.before())) && !request.isRange()) {
       throw new CommandException(
           "ASOF "
@@ -94,7 +94,7 @@ public final class FeedRead {
     lastRevision =
         request.last() == null
             ? Long.MAX_VALUE
-            : Math.min(request.last().revision(), present.lastRevision());
+            : Math.min(request.last().revision(), present.history().lastRevision());
     age = new CursorAge(request.isFromOldest() ? end.revision() : firstRevision);
   }
 
@@ -132,7 +132,7 @@ public final class FeedRead {
   public boolean collect(
       Keyspace present, Predicate<byte[]> mayRead, Rights rights, Effort effort) {
     requireKept(present);
-    long to = Math.min(lastRevision, present.lastRevision());
+    long to = Math.min(lastRevision, present.history().lastRevision());
     if (position.revision() > to) {
       return true;
     }
@@ -178,7 +178,7 @@ public final class FeedRead {
     if (position.isKeptIn(present)) {
       return;
     }
-    ChangeId oldest = ChangeId.endOf(present.past().horizon());
+    ChangeId oldest = ChangeId.endOf(present.history().past().horizon());
     if (!request.isFromOldest() || !entries.isEmpty()) {
       throw new CommandException(
           "COMPACTED the changes after "

@@ -86,14 +86,14 @@ public final class FeedWatch<R> {
    * @param onWoken gets the removed readers
    */
   public boolean advance(Keyspace present, Effort effort, Consumer<R> onWoken) {
-    if (reads.isEmpty() || position.revision() > present.lastRevision()) {
+    if (reads.isEmpty() || position.revision() > present.history().lastRevision()) {
       return true;
     }
     if (!position.isKeptIn(present)) {
       wake(readers(), onWoken); // Each finds out for itself whether it has lost changes.
       return true;
     }
-    try (ChangeScan change = new ChangeScan(present, position, present.lastRevision())) {
+    try (ChangeScan change = new ChangeScan(present, position, present.history().lastRevision())) {
       while (!reads.isEmpty() && change.next()) {
         Database database = databases.get(change.database());
         List<R> matched =
@@ -110,7 +110,7 @@ public final class FeedWatch<R> {
         }
       }
     }
-    position = ChangeId.endOf(present.lastRevision());
+    position = ChangeId.endOf(present.history().lastRevision());
     return true;
   }
 

@@ -62,7 +62,7 @@ public final class OnceExecutor {
 
   /** After these errors, a client loads its script or gets its rights, and reuses the token. */
   private static boolean mayBeTriedAgain(Keyspace keyspace, ReplyRecorder reply) {
-    return keyspace.writer().writeCount() == 0
+    return keyspace.writer().rows().writeCount() == 0
         && (reply.isError("NOSCRIPT") || reply.isError("NOPERM"));
   }
 

@@ -77,7 +77,7 @@ public final class OnceTokens {
 
   /** Stores a floor. Only a recovery that sets the time back may lower it. */
   public static void resetFloor(Keyspace keyspace, long floorMillis) {
-    keyspace.writer().putRow(HEAD, row(count(keyspace.reads()), floorMillis));
+    keyspace.writer().rows().putRow(HEAD, row(count(keyspace.reads()), floorMillis));
   }
 
   /** The number of stored tokens, including expired ones that are not swept yet. */
@@ -111,7 +111,7 @@ public final class OnceTokens {
    */
   public static void add(Keyspace keyspace, int user, OnceToken token, byte @Nullable [] reply) {
     keyspace.meter().stop();
-    WriteTxn txn = keyspace.writes();
+    WriteTxn txn = keyspace.command().writes();
     Head head = Head.read(txn);
     byte[] key = tokenKey(user, token);
     txn.put(HEAD, row(head.count() + 1, head.floorMillis()));

@@ -66,7 +66,7 @@ final class PublishCommands {
    * empty.
    */
   private static SubscriberTable subscribersOf(Keyspace keyspace) {
-    return new SubscriberTable(keyspace.present().latest(), keyspace.budget());
+    return new SubscriberTable(keyspace.present().history().latest(), keyspace.budget());
   }
 
   /**

@@ -63,7 +63,7 @@ final class CompiledScripts {
       Keyspace keyspace,
       Supplier<@Nullable ByteBuffer> stored,
       Function<byte[], Script> compiler) {
-    Object edition = keyspace.present().scripts().edition();
+    Object edition = keyspace.present().participants().scripts().edition();
     Script script = findStored(key, edition);
     ByteBuffer text = script == null ? stored.get() : null;
     if (text != null) {

@@ -19,7 +19,7 @@ final class FixedBudget implements ScriptBudget {
 
   FixedBudget(Keyspace keyspace) {
     this.keyspace = keyspace;
-    paidBytes = keyspace.writer().writtenBytes();
+    paidBytes = keyspace.writer().rows().writtenBytes();
   }
 
   @Override
@@ -42,7 +42,7 @@ final class FixedBudget implements ScriptBudget {
 
   @Override
   public void afterCall() {
-    long bytes = keyspace.writer().writtenBytes();
+    long bytes = keyspace.writer().rows().writtenBytes();
     meter.allocate(bytes - paidBytes);
     paidBytes = bytes;
   }
@@ -62,6 +62,6 @@ final class FixedBudget implements ScriptBudget {
 
   @Override
   public void close() {
-    keyspace.steps().onScript(meter.stepsUsed());
+    keyspace.participants().steps().onScript(meter.stepsUsed());
   }
 }

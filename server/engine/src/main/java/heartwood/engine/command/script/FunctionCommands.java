@@ -81,12 +81,12 @@ final class FunctionCommands {
                       keyspace,
                       () -> libraries.code(library),
                       Script::compileLibrary));
-          keyspace.calls().onFunction(name, args);
+          keyspace.present().participants().calls().onFunction(name, args);
           try (ScriptBudget budget = ScriptBudget.open(keyspace)) {
             new ScriptRun(table, keyspace, budget, isRead, isRead)
                 .callFunction(loaded, script, name, args, keyCount, reply);
           } finally {
-            keyspace.calls().onScriptEnd();
+            keyspace.present().participants().calls().onScriptEnd();
           }
         });
   }

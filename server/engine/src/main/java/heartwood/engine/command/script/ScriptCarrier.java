@@ -70,7 +70,7 @@ public final class ScriptCarrier {
   private static void run(
       CarriedCommands write, Arguments request, Keyspace keyspace, ReplySink reply) {
     for (int i = WRITE + 1; i < request.count(); i++) {
-      keyspace.scripts().offer(ScriptText.decode(request.slice(i)));
+      keyspace.participants().scripts().offer(ScriptText.decode(request.slice(i)));
     }
     write.forEach(
         request,

@@ -83,7 +83,7 @@ public final class ScriptCommands {
   }
 
   private @Nullable Script findUnstored(byte[] sha1, Keyspace keyspace) {
-    ScriptState scripts = keyspace.present().scripts();
+    ScriptState scripts = keyspace.present().participants().scripts();
     byte[] text = scripts.findUnstored(sha1);
     try {
       return text == null ? null : compile(sha1, ByteBuffer.wrap(text), keyspace);
@@ -120,12 +120,12 @@ public final class ScriptCommands {
       throw new CommandException(ScriptRun.NOT_READ_ONLY);
     }
     boolean isReadOnly = isRead || script.isReadOnly();
-    keyspace.calls().onScript(sha1);
+    keyspace.present().participants().calls().onScript(sha1);
     try (ScriptBudget budget = ScriptBudget.open(keyspace)) {
       new ScriptRun(table, keyspace, budget, isRead, isReadOnly)
           .run(script, sha1, args, keyCount, reply);
     } finally {
-      keyspace.calls().onScriptEnd();
+      keyspace.present().participants().calls().onScriptEnd();
     }
   }
 

@@ -43,7 +43,9 @@ public record ScriptFlags(boolean isReadOnly, boolean allowsOom, boolean isStore
   private static ScriptFlags ofSha1(byte[] sha1, Keyspace keyspace) {
     ByteBuffer stored = new ScriptBodies(keyspace).find(sha1);
     byte[] text =
-        stored == null ? keyspace.scripts().findUnstored(sha1) : CompiledScripts.copyOf(stored);
+        stored == null
+            ? keyspace.participants().scripts().findUnstored(sha1)
+            : CompiledScripts.copyOf(stored);
     return text == null ? NONE : ofScript(text, stored != null);
   }
 

@@ -19,7 +19,7 @@ final class ScriptInfo {
 
   static String text(Arguments args, Keyspace keyspace) {
     // Scripts compare the run id to find out whether writes may have been lost.
-    String runId = "0".repeat(24) + HexFormat.of().toHexDigits(keyspace.incarnation());
+    String runId = "0".repeat(24) + HexFormat.of().toHexDigits(keyspace.history().incarnation());
     Map<String, List<String>> sections = new LinkedHashMap<>();
     sections.put(
         "Server",

@@ -92,7 +92,7 @@ public final class ScriptMentions {
         request,
         eval -> {
           byte[] text = Arguments.bytesOf(eval, 1);
-          keyspace.scripts().onUsed(Sha1.of(text, 0, text.length), text, false);
+          keyspace.participants().scripts().onUsed(Sha1.of(text, 0, text.length), text, false);
         });
   }
 

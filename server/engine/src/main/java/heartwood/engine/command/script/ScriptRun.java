@@ -98,7 +98,10 @@ final class ScriptRun {
   }
 
   private long requireWithinCap() {
-    return keyspace.steps().requireWithinCap(meter.stepsUsed() + meter.waivedSteps());
+    return keyspace
+        .participants()
+        .steps()
+        .requireWithinCap(meter.stepsUsed() + meter.waivedSteps());
   }
 
   /**
@@ -110,7 +113,7 @@ final class ScriptRun {
   void run(Script script, byte[] sha1, Arguments args, int keyCount, ReplySink reply) {
     boolean isOld = !keyspace.has(Feature.REDIS_SCRIPT_LIBRARIES);
     Sandbox sandbox = RedisLibrary.forScripts(keyspace);
-    LuaState state = sandbox.start(meter, keyspace.randomSeed());
+    LuaState state = sandbox.start(meter, keyspace.command().randomSeed());
     state.attach(ScriptRun.class, this);
     if (isOld) {
       state.attach(LargeJsonKeys.class, LargeJsonKeys.SPARSE_ARRAY);
@@ -146,14 +149,14 @@ final class ScriptRun {
     try {
       Registrations functions;
       if (loaded != null) {
-        state = sandbox.resume(loaded.run(), meter, keyspace.randomSeed());
+        state = sandbox.resume(loaded.run(), meter, keyspace.command().randomSeed());
         functions = loaded.functions();
         state.attach(Registrations.class, functions);
       } else {
         if (cache.trySpendOnSave()) {
           meter.beginRecording();
         }
-        state = sandbox.start(meter, keyspace.randomSeed());
+        state = sandbox.start(meter, keyspace.command().randomSeed());
         functions = register(state, library);
         RedisLibrary.beginCalls(state);
         SavedRun saved = SavedRun.of(state, Registrations.class, LoadedLibraries.MAX_BYTES);
@@ -195,7 +198,8 @@ final class ScriptRun {
   /** Runs a library's code, and returns the functions that it registers. */
   List<Definition> definitionsOf(Script library) {
     try {
-      LuaState state = RedisLibrary.forLibraries(keyspace).start(meter, keyspace.randomSeed());
+      LuaState state =
+          RedisLibrary.forLibraries(keyspace).start(meter, keyspace.command().randomSeed());
       return register(state, library).all().stream()
           .map(Registrations.Registered::definition)
           .toList();
@@ -288,7 +292,9 @@ final class ScriptRun {
    */
   @Nullable CommandSpec lookup(Arguments args) {
     CommandSpec spec = table.lookup(args);
-    return spec == null || spec.facts().clusterVersion() > keyspace.clusterVersion() ? null : spec;
+    return spec == null || spec.facts().clusterVersion() > keyspace.command().clusterVersion()
+        ? null
+        : spec;
   }
 
   /** Whether the script's user may call a command. */
@@ -318,7 +324,7 @@ final class ScriptRun {
     } else if (spec != null && spec.action() instanceof OnKeyspace) {
       long rowsBefore = keyspace.budget().visitedRows(); // In a read, this includes script time.
       long computedBefore = keyspace.budget().computedRows();
-      if (spec.isRead() && keyspace.changes().wantsScriptReads()) {
+      if (spec.isRead() && keyspace.participants().changes().wantsScriptReads()) {
         reportReads(spec, args);
       }
       long stepsLeft = requireWithinCap();
@@ -331,15 +337,15 @@ final class ScriptRun {
           keyspace.budget().visitedRows() - rowsBefore,
           keyspace.budget().computedRows() - computedBefore);
     } else if (spec != null) {
-      keyspace.calls().onCall(spec.id(), args, database);
+      keyspace.present().participants().calls().onCall(spec.id(), args, database);
       if (spec.action() instanceof AwaitNodes wait) {
         wait.command().replyAtOnce(args, 0, reply); // A script sees no followers, as in its INFO.
       } else {
         callOwn(args, true, reply);
       }
-      keyspace.calls().onReturn(reply.errorAt(0));
+      keyspace.present().participants().calls().onReturn(reply.errorAt(0));
     } else {
-      keyspace.calls().onUnknown(args);
+      keyspace.present().participants().calls().onUnknown(args);
       callOwn(args, false, reply);
     }
     meter.compute(keyspace.has(Feature.CHARGED_DECIMALS) ? args.parsingSteps() : 0);
@@ -358,7 +364,7 @@ final class ScriptRun {
     KeyPositions keys = new KeyPositions();
     if (spec.findKeys(args, keys)) {
       for (int i = 0; i < keys.count(); i++) {
-        keyspace.changes().addScriptRead(args.bytes(keys.position(i)));
+        keyspace.participants().changes().addScriptRead(args.bytes(keys.position(i)));
       }
     }
   }
@@ -393,7 +399,7 @@ final class ScriptRun {
     } else if (args.is(0, "echo") && args.count() == 2) {
       reply.bulk(args.slice(1));
     } else if (args.is(0, "time") && args.count() == 1) {
-      long micros = keyspace.scriptClock().nowMicros();
+      long micros = keyspace.participants().scriptClock().nowMicros();
       reply.array(2);
       reply.bulk(Long.toString(micros / 1_000_000));
       reply.bulk(Long.toString(micros % 1_000_000));

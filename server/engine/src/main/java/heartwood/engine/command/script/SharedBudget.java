@@ -47,15 +47,15 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
     revision = keyspace.meter();
     long limitBytes = revision.limitBytes() / (keyspace.isWriting() ? 1 : READS_A_BUDGET);
     if (keyspace.has(Feature.SCRIPT_STEP_SETTING)) {
-      long maxSteps = SharedLimit.SCRIPT_STEPS.read(keyspace.present().latest());
+      long maxSteps = SharedLimit.SCRIPT_STEPS.read(keyspace.present().history().latest());
       meter = Meter.ofHeldBytes(maxSteps, limitBytes);
       meter.limitOwnSteps(maxSteps / OWN_STEPS_DIVISOR);
       meter.lowerCharges();
     } else {
       meter = Meter.ofHeldBytes(FIXED_STEPS, limitBytes);
     }
-    paidBytes = keyspace.writer().writtenBytes();
-    paidWrites = keyspace.writer().writeCount();
+    paidBytes = keyspace.writer().rows().writtenBytes();
+    paidWrites = keyspace.writer().rows().writeCount();
     meter.setHostBytes(revision.heldBytes());
     revision.setScript(this);
   }
@@ -87,10 +87,10 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
 
   @Override
   public void afterCall() {
-    long bytes = keyspace.writer().writtenBytes();
+    long bytes = keyspace.writer().rows().writtenBytes();
     meter.hostSteps((bytes - paidBytes) / WRITTEN_BYTES_A_STEP);
-    meter.compute(STEPS_A_WRITE * (keyspace.writer().writeCount() - paidWrites));
-    paidWrites = keyspace.writer().writeCount();
+    meter.compute(STEPS_A_WRITE * (keyspace.writer().rows().writeCount() - paidWrites));
+    paidWrites = keyspace.writer().rows().writeCount();
     paidBytes = bytes;
     meter.scan(replyBytes);
     revision.release(replyBytes);
@@ -149,6 +149,6 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   @Override
   public void close() {
     revision.setScript(null);
-    keyspace.steps().onScript(meter.stepsUsed() + meter.waivedSteps());
+    keyspace.participants().steps().onScript(meter.stepsUsed() + meter.waivedSteps());
   }
 }

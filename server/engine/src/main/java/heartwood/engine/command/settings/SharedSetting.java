@@ -13,6 +13,7 @@ import heartwood.engine.command.once.OnceTokens;
 import heartwood.engine.command.spec.AsciiWords;
 import heartwood.engine.history.DiskLimit;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.RuleChanges;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import heartwood.engine.keyspace.settings.HistorySettings;
 import heartwood.engine.keyspace.settings.PatternList;
@@ -212,7 +213,9 @@ public enum SharedSetting {
       String name = args.text(2).toLowerCase(Locale.ROOT);
       SharedSetting setting = named(name);
       boolean isEarly =
-          setting != null && setting.command == null && !setting.isIn(keyspace.clusterVersion());
+          setting != null
+              && setting.command == null
+              && !setting.isIn(keyspace.command().clusterVersion());
       // A script could store the reply of TIMELINE SET, so that stays as older nodes word it.
       if (setting != null && isEarly && args.is(0, "config")) {
         throw new CommandException(
@@ -233,7 +236,11 @@ public enum SharedSetting {
       } else if (setting.limit != null) {
         setLimit(setting.limit, args, keyspace);
       } else {
-        SettingText.keyEvents(args, keyspace.has(Feature.REDIS_8_EVENT_CLASSES)).write(keyspace);
+        keyspace
+            .events()
+            .share(
+                SettingText.keyEvents(args, keyspace.has(Feature.REDIS_8_EVENT_CLASSES)),
+                keyspace.writer().rows());
       }
       reply.ok();
     };
@@ -259,11 +266,11 @@ public enum SharedSetting {
     boolean isAuto = setsDiskLimit && isAuto(text);
     HistorySettings changed =
         change(HistorySettings.read(keyspace.reads()), isAuto ? defaultText() : text, words);
-    if (!keyspace.history().change(changed, keyspace)) {
+    if (!new RuleChanges(keyspace).change(changed)) {
       throw Errors.tooManyExclusions();
     }
     if (setsDiskLimit) {
-      (isAuto ? DiskLimit.ALLOWED : DiskLimit.FORBIDDEN).write(keyspace.writes());
+      (isAuto ? DiskLimit.ALLOWED : DiskLimit.FORBIDDEN).write(keyspace.command().writes());
     }
   }
 
@@ -276,7 +283,8 @@ public enum SharedSetting {
   }
 
   private void setCache(String text, List<String> words, Keyspace keyspace) {
-    if (!keyspace.history().change(change(keyspace.history().cache(), text, words), keyspace)) {
+    if (!new RuleChanges(keyspace)
+        .change(change(keyspace.history().rules().cache(), text, words))) {
       throw Errors.tooManyExclusions();
     }
   }
@@ -310,9 +318,9 @@ public enum SharedSetting {
     if (limit == SharedLimit.ONCE_RETENTION) {
       OnceTokens.keepFloor(keyspace);
     } else if (limit == SharedLimit.HISTORY_ADDRESSES) {
-      keyspace.history().recordsAddresses(value != 0);
+      keyspace.history().rules().recordsAddresses(value != 0);
     }
-    byte[] row = limit.encode(value, keyspace.reads(), keyspace.clusterVersion());
-    keyspace.writer().putRow(limit.row().rawKey(), row);
+    byte[] row = limit.encode(value, keyspace.reads(), keyspace.command().clusterVersion());
+    keyspace.writer().rows().putRow(limit.row().rawKey(), row);
   }
 }

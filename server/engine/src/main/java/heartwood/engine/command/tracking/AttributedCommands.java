@@ -99,7 +99,7 @@ public record AttributedCommands(CommandSpec adding, CommandSpec freeing, Comman
     int id = Short.toUnsignedInt(head.getShort());
     int database = Short.toUnsignedInt(head.getShort());
     CommandSpec spec = table.requireId(id);
-    KeyspaceChanges changes = keyspace.changes();
+    KeyspaceChanges changes = keyspace.participants().changes();
     if (spec.isWrite()) {
       changes.sign(author);
     }

@@ -1,10 +1,10 @@
 package heartwood.engine.history.diff;
 
 import heartwood.engine.keyspace.KeyEntry;
-import heartwood.engine.keyspace.KeyType;
+import heartwood.engine.keyspace.ValueOperations;
 
 /** A type that says what has changed between two of its values. */
-public interface DiffType extends KeyType {
+public interface DiffType extends ValueOperations {
   /** Adds the changes to a page. Returns false if the page was full before the last one. */
   boolean diff(ValuePair values, DiffPage page);
 

@@ -35,7 +35,7 @@ public final class KeyChange {
     }
 
     @Nullable FloorReason reasonToHide(byte[] key) {
-      MomentGuard guard = view.guard();
+      MomentGuard guard = view.history().guard();
       FloorReason reason = guard == null ? null : guard.reasonToHide(view.reads(), rawKey, key);
       if (reason != null) {
         return reason;
@@ -53,7 +53,7 @@ public final class KeyChange {
 
     KeyEntry open(byte[] key) {
       Row row = row();
-      return row == null ? KeyEntry.absent(key) : view.decode(key, rawKey, row, 0);
+      return row == null ? KeyEntry.absent(key) : view.types().decode(key, rawKey, row, 0);
     }
   }
 
@@ -146,7 +146,7 @@ public final class KeyChange {
       return false;
     }
     byte[] from = KeyLayout.elementPosition(entry.objectId(), type.memberKind());
-    Past past = after.view.present().past();
+    Past past = after.view.present().history().past();
     return past.scanCost(from, KeyLayout.after(from), revision - 1, LONG_SCAN_ROWS)
         == LONG_SCAN_ROWS;
   }
@@ -171,7 +171,7 @@ public final class KeyChange {
    */
   private boolean hadExpired() {
     return was.goneAt() != KeyEntry.NO_EXPIRY
-        && was.goneAt() <= after.view.present().stampOf(revision);
+        && was.goneAt() <= after.view.present().history().stampOf(revision);
   }
 
   private boolean diff(KeyEntry older, KeyEntry newer, DiffPage page) {

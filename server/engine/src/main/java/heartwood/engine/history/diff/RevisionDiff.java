@@ -165,7 +165,8 @@ public final class RevisionDiff {
     byte[] rawKey = view.rowKey(database, onlyKey == null ? new byte[0] : onlyKey);
     int namespace = ByteBuffer.wrap(rawKey).getInt(1);
     boolean isNew =
-        present.namespacesAt(revision - 1).databaseOf(namespace) == Namespaces.NO_DATABASE;
+        present.history().namespacesAt(revision - 1).databaseOf(namespace)
+            == Namespaces.NO_DATABASE;
     RowRange keys =
         RowRange.of(
             isNew ? null : before.reads(),
@@ -175,7 +176,7 @@ public final class RevisionDiff {
 
   /** Why some keys of a flush or a swap may be missing, or null. */
   private @Nullable FloorReason reasonToOmit(RowRange... namespaces) {
-    MomentGuard guard = new MomentGuard(present, revision - 1);
+    MomentGuard guard = new MomentGuard(present.history(), revision - 1);
     return Stream.of(namespaces)
         .filter(each -> each.view() != null)
         .map(each -> guard.reasonToHideSome(each.prefix()))

@@ -54,6 +54,7 @@ final class ChangedMembers {
       byte[] first = Units.rawKey(type, now.objectId(), mark);
       slice.takeRows(1, 0);
       keyspace
+          .history()
           .past()
           .keys(first, KeyLayout.after(first), floor, top, MAX_MEMBERS + 1)
           .forEach(rawKey -> ids.add(Units.idIn(rawKey)));
@@ -68,7 +69,7 @@ final class ChangedMembers {
     byte[] rawKey = keyspace.rowKey(keyspace.databases().selected(), now.key);
     // A copy reads each member, so it costs less than reading more versions than that.
     long versionsLeft = Math.min(MAX_VERSIONS, now.size());
-    try (Past.Versions versions = keyspace.past().versions(rawKey, floor, top)) {
+    try (Past.Versions versions = keyspace.history().past().versions(rawKey, floor, top)) {
       while (versionsLeft-- > 0 && marks.size() <= MAX_MEMBERS && versions.next()) {
         slice.takeRows(1, 0);
         ByteBuffer row = versions.value();

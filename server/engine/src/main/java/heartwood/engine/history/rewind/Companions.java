@@ -59,7 +59,7 @@ final class Companions {
           boolean isWhole =
               other.walk(
                   list.scope.toRevision(),
-                  list.keyspace.lastRevision(),
+                  list.keyspace.history().lastRevision(),
                   (newer, older) -> {
                     slice.takeRows(1, 0);
                     isFound[0] =

@@ -84,7 +84,7 @@ public final class ConflictPage {
   public ConflictPage(
       Keyspace keyspace, UndoScope scope, UndoScope.Operations operations, byte[] key, Form form) {
     this.past = new UndoneKey(keyspace, scope, operations, key);
-    this.top = keyspace.lastRevision();
+    this.top = keyspace.history().lastRevision();
     this.form = form;
     this.listed = form == Form.PREVIEW ? Verdict.RESTORED : Verdict.CONFLICT;
     this.sums = new UndoSums(past);

@@ -166,7 +166,7 @@ final class Doubts {
     } else if (type instanceof UnitType units) {
       mayRunEmpty = !was.exists() && neededSize > 0;
       KeyEntry next = nextAddition == 0 ? null : past.at(nextAddition).entry();
-      isFound |= units.outlastsMerge(was, is, next, past.keyspace.stampOf(after));
+      isFound |= units.outlastsMerge(was, is, next, past.keyspace.history().stampOf(after));
       // A merge that has no unit to restore does not bring the last id of a deleted stream back.
       isFound |=
           past.rules.doubtsEmptyValues()

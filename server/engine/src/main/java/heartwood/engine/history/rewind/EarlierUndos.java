@@ -72,7 +72,10 @@ public final class EarlierUndos {
       return false;
     }
     try (Past.Versions versions =
-        keyspace.past().versions(UndoRecord.ROW, scope.untilRevision(), keyspace.lastRevision())) {
+        keyspace
+            .history()
+            .past()
+            .versions(UndoRecord.ROW, scope.untilRevision(), keyspace.history().lastRevision())) {
       for (int count = 0; versions.next(); count++) {
         UndoRecord undo = UndoRecord.decode(versions.value());
         if (count == UndoRecord.MAX_COUNT

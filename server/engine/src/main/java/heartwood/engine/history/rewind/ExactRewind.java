@@ -62,7 +62,11 @@ public final class ExactRewind {
    * no trace.
    */
   public List<Exclusions.Span> exclusions() {
-    return keyspace.history().exclusions().spansHiding(revision, keyspace.lastRevision());
+    return keyspace
+        .history()
+        .rules()
+        .exclusions()
+        .spansHiding(revision, keyspace.history().lastRevision());
   }
 
   /**
@@ -72,13 +76,13 @@ public final class ExactRewind {
   public void visitUnknownKeys(Visitor visitor) {
     for (int database = 0; database < keyspace.databases().count(); database++) {
       select(database);
-      MomentGuard guard = then.guard();
+      MomentGuard guard = then.history().guard();
       if (guard != null) {
         int selected = database;
         visitUnknownKeys(
             guard,
             key -> {
-              if (!keyspace.history().cache().covers(selected, key)) {
+              if (!keyspace.history().rules().cache().covers(selected, key)) {
                 visitor.key(selected, key);
               }
             });
@@ -123,7 +127,7 @@ public final class ExactRewind {
    */
   public long run(Runnable nextRevision) {
     // Trimming would remove old values that are not copied yet. The stored setting stays.
-    HistoryRules rules = keyspace.history();
+    HistoryRules rules = keyspace.history().rules();
     HistorySettings stored = rules.settings();
     rules.set(
         new HistorySettings(
@@ -131,8 +135,8 @@ public final class ExactRewind {
         rules.exclusions());
     Runnable pause =
         () -> {
-          keyspace.indexes().update();
-          if (keyspace.writes().bytes() >= SLICE_BYTES) {
+          keyspace.participants().indexes().update();
+          if (keyspace.command().writes().bytes() >= SLICE_BYTES) {
             int database = keyspace.databases().selected();
             nextRevision.run();
             select(database);
@@ -140,7 +144,7 @@ public final class ExactRewind {
         };
     for (int database = 0; database < keyspace.databases().count(); database++) {
       select(database);
-      keyspace.indexes().dropChangedSince(then);
+      keyspace.participants().indexes().dropChangedSince(then);
       forEachKey(
           keyspace,
           this::isWrittenSince,
@@ -152,7 +156,7 @@ public final class ExactRewind {
     }
     for (int database = 0; database < keyspace.databases().count(); database++) {
       select(database);
-      keyspace.indexes().restore(then, keyspace);
+      keyspace.participants().indexes().restore(then, keyspace);
     }
     return expiredKeyCount;
   }
@@ -172,7 +176,7 @@ public final class ExactRewind {
   }
 
   private boolean isKnown(Cursor oldRow) {
-    MomentGuard guard = then.guard();
+    MomentGuard guard = then.history().guard();
     return guard == null || !guard.hides(oldRow.key(), oldRow.value());
   }
 
@@ -192,7 +196,7 @@ public final class ExactRewind {
   }
 
   private void copyInSlices(byte[] key, long fromObject, Runnable pause) {
-    long toObject = keyspace.writer().newObjectId();
+    long toObject = keyspace.writer().rows().newObjectId();
     long leftOutFields = 0;
     for (byte[] next = KeyLayout.objectPosition(fromObject); next != null; pause.run()) {
       KeyCopy copy = new KeyCopy(keyspace, then.find(key).linkedRows(then.reads()));

@@ -57,7 +57,7 @@ final class FieldRenewal {
     long latestEnd = old.expiry();
     for (long written : writes) {
       slice.takeRows(2, 0);
-      long stampMillis = past.keyspace.stampOf(written);
+      long stampMillis = past.keyspace.history().stampOf(written);
       Unit older = past.unitsAt(written - 1, type).get(id, stampMillis, slice);
       Unit newer = past.unitsAt(written, type).get(id, stampMillis, slice);
       if (older == null || newer == null) {
@@ -91,7 +91,7 @@ final class FieldRenewal {
   private static @Nullable List<Long> writesOfRow(
       UndoneKey past, byte[] rawKey, long floor, long top) {
     List<Long> writes = new ArrayList<>();
-    try (Past.Versions versions = past.keyspace.past().versions(rawKey, floor, top)) {
+    try (Past.Versions versions = past.keyspace.history().past().versions(rawKey, floor, top)) {
       while (writes.size() <= MAX_WRITES && versions.next() && versions.born() > floor) {
         writes.add(versions.born());
       }

@@ -562,7 +562,7 @@ final class KeyUndo {
     keyspace.writer().recorder().changeKind(WriteKind.REPLACES_KEY);
     keyspace.events().ofKey(NotificationClass.GENERIC, now.exists() ? "restore" : "del", now);
     int database = keyspace.databases().selected();
-    keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
+    keyspace.participants().destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
   }
 
   private Result result(Outcome outcome, long conflicts, long loss, Cause cause) {

@@ -53,7 +53,7 @@ final class MemberEdits {
             keyspace,
             is,
             then.context().revision(),
-            keyspace.lastRevision(),
+            keyspace.history().lastRevision(),
             each -> true,
             allowance);
     if (ids == null) {

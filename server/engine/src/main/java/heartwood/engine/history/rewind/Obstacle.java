@@ -30,7 +30,7 @@ public record Obstacle(
     if (undos.isEmpty() || scope.isOnlyRewound()) {
       return null;
     }
-    long top = past.keyspace.lastRevision();
+    long top = past.keyspace.history().lastRevision();
     long to = scope.toRevision();
     for (UndoRecord undo : undos) {
       to = Math.min(to, undo.scope().toRevision());

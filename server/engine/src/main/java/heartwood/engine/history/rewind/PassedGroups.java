@@ -58,7 +58,7 @@ public final class PassedGroups {
       IntPredicate movesGroup) {
     past = new UndoneKey(keyspace, scope, operations, key);
     this.movesGroup = movesGroup;
-    top = keyspace.lastRevision();
+    top = keyspace.history().lastRevision();
   }
 
   /** Empty for a key of another type. */

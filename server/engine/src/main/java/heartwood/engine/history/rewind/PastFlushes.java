@@ -57,7 +57,7 @@ public final class PastFlushes {
   public PastFlushes(Keyspace present, IntPredicate isRewind) {
     this.present = present;
     this.isRewind = isRewind;
-    past = present.past();
+    past = present.history().past();
     authors = new RevisionAuthors(present);
   }
 
@@ -142,7 +142,8 @@ public final class PastFlushes {
             ? database.revision() - 1
             : Math.max(past.horizon(), undo.scope().toRevision());
     List<Namespaces.Span> spans =
-        Namespaces.spans(past, database.number(), database.revision(), present.lastRevision());
+        Namespaces.spans(
+            past, database.number(), database.revision(), present.history().lastRevision());
     boolean isRewound = undo != null;
     for (byte[] rawKey : database.sample()) {
       List<Long> writes = writesOf(rawKey, spans);

@@ -105,7 +105,7 @@ final class QueueTrace {
 
   /** Returns false if the slice is used up before it has read all writes up to now. */
   boolean advance(Slice slice) {
-    long last = past.keyspace.lastRevision();
+    long last = past.keyspace.history().lastRevision();
     while (revision < last && (isQueue || revision < past.scope.untilRevision())) {
       long top = Math.min(last, revision + stepRevisions);
       Deque<Event> events = new ArrayDeque<>();

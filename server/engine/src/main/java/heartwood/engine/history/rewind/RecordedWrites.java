@@ -146,7 +146,7 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
     }
     Row row =
         is.hasElementRows()
-            ? past.keyspace.past().at(revision).get(rowIn(namespaceAt(revision)))
+            ? past.keyspace.history().past().at(revision).get(rowIn(namespaceAt(revision)))
             : null;
     return row != null && !List.of().equals(Footprints.read(past.keyspace, row));
   }
@@ -310,7 +310,7 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
   private int read(long revision) {
     probeCount++;
     boolean hasReset;
-    try (Past.Changes changes = past.keyspace.past().changes(revision - 1, revision)) {
+    try (Past.Changes changes = past.keyspace.history().past().changes(revision - 1, revision)) {
       if (!changes.next()) {
         return NOT_LISTED;
       }
@@ -345,7 +345,7 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
     while (low < end) {
       long number = Math.min(2 * low, low + (end - low) / 2);
       probeCount++;
-      try (Past.Changes changes = past.keyspace.past().changes(revision - 1, revision)) {
+      try (Past.Changes changes = past.keyspace.history().past().changes(revision - 1, revision)) {
         int order =
             moveTo(changes, number)
                 ? Arrays.compareUnsigned(KeyLayout.bytes(changes.key()), rawKey)

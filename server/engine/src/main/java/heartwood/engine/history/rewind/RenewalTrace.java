@@ -97,7 +97,7 @@ final class RenewalTrace {
 
   /** Returns false if the slice is used up before it has read all writes up to now. */
   boolean advance(Slice slice) {
-    long last = past.keyspace.lastRevision();
+    long last = past.keyspace.history().lastRevision();
     while (isRenewable()) {
       if (revision > floor && !isStretchComplete) {
         if (past.walk(floor, revision, (newer, older) -> take(newer, older, slice))) {
@@ -233,7 +233,7 @@ final class RenewalTrace {
     if (expiryRevision != NONE && !isDropped) {
       long good = past.at(expiryRevision, 0).entry().expiry();
       if (!past.keyspace.clock().isDue(good) || !past.keyspace.clock().isDue(old)) {
-        return past.renewed(good, past.keyspace.stampOf(expiryRevision));
+        return past.renewed(good, past.keyspace.history().stampOf(expiryRevision));
       }
     }
     return past.renewed(old, before.keyspace().context().stampMillis());

@@ -104,7 +104,7 @@ final class RestoreJob extends RewindJob {
             ListedKeys.ALL,
             Parts.ALL,
             false);
-    long last = LaterWrites.last(keyspace, target.key, until, keyspace.lastRevision());
+    long last = LaterWrites.last(keyspace, target.key, until, keyspace.history().lastRevision());
     return LaterWrites.last(keyspace, target.key, target.revision, until) != 0
         && (last == 0
             || !new UndoneKey(keyspace, scope, operations, target.key)

@@ -165,7 +165,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   public static RewindJob begin(
       Keyspace keyspace, Plan plan, JobLimits limits, UndoScope.Operations operations) {
     boolean restoresIndexes = plan.indexRevision() != NONE;
-    long oldest = restoresIndexes ? plan.indexRevision() : keyspace.lastRevision();
+    long oldest = restoresIndexes ? plan.indexRevision() : keyspace.history().lastRevision();
     for (Keyspace moment : plan.moments()) {
       oldest = Math.min(oldest, moment.context().revision());
     }
@@ -389,16 +389,17 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     if (head.restoresIndexes() && !mode.isDryRun()) {
       Keyspace until =
           mode.untilRevision() == NONE ? keyspace : keyspace.at(mode.untilRevision(), 0);
-      keyspace.indexes().restore(keyspace.at(oldestRevision(), 0), until);
+      keyspace.participants().indexes().restore(keyspace.at(oldestRevision(), 0), until);
     }
     job.end(targets.length);
     if (mode.cursor() != NONE && !mode.isDryRun()) {
       keyspace
+          .participants()
           .destructiveWrites()
           .onLoss(
               keyspace.databases().selected(), results.stream().filter(this::staysDamaged).count());
     }
-    keyspace.destructiveWrites().endRewind(job.id());
+    keyspace.participants().destructiveWrites().endRewind(job.id());
     return results;
   }
 
@@ -431,6 +432,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     }
     Outcome outcome = head.restoresIndexes() ? Outcome.REINDEXED : Outcome.DROPPED;
     return keyspace
+        .participants()
         .indexes()
         .lost(keyspace.at(scope.toRevision(), 0), keyspace.at(scope.untilRevision(), 0))
         .stream()

@@ -201,7 +201,7 @@ final class RewindTarget {
   /** Goes on copying a value that differs. Returns false if the slice is used up. */
   boolean copy(Keyspace keyspace, KeyEntry is, KeyEntry was, KeyCopy copy, Slice slice) {
     if (objectId == KeyEntry.NO_OBJECT) {
-      objectId = keyspace.writer().newObjectId();
+      objectId = keyspace.writer().rows().newObjectId();
       position = KeyLayout.objectPosition(was.objectId());
     }
     byte[] next = copy.copySlice(was.objectId(), position, is, objectId, slice);

@@ -102,8 +102,7 @@ public final class SelectedWrites {
         || (scan.isKeyAccepted(keys.isVisible())
             && keyspace
                     .history()
-                    .exclusions()
-                    .floorAfter(scan.id().revision() - 1, scan.database(), scan.key(), keyspace)
+                    .floorOfExclusion(scan.id().revision() - 1, scan.database(), scan.key())
                 == null);
   }
 

@@ -4,6 +4,7 @@ import heartwood.engine.history.TreeType;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.KeyType;
+import heartwood.engine.keyspace.ValueOperations;
 import heartwood.engine.keyspace.collection.Unit;
 import heartwood.engine.keyspace.collection.UnitType;
 import java.nio.ByteBuffer;
@@ -77,7 +78,7 @@ public record ShownValue(
     List<byte[]> content =
         type instanceof TreeType trees
             ? List.of(trees.bytesOf(version.keyspace(), entry))
-            : type.excerpt(version.keyspace(), entry, MAX_PARTS, MAX_BYTES);
+            : ValueOperations.of(entry).excerpt(version.keyspace(), entry, MAX_PARTS, MAX_BYTES);
     return new ShownValue(
         type,
         type instanceof TreeType ? content.get(0).length : entry.size(),

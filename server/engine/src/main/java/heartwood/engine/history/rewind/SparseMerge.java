@@ -39,7 +39,7 @@ final class SparseMerge implements Merge {
   private Cause cause = Cause.NONE;
 
   SparseMerge(UndoneKey past, MemberType type, boolean isDryRun, Set<byte[]> ids) {
-    this(past, type, isDryRun, UnitTrace.ofSome(past, past.keyspace.lastRevision(), ids));
+    this(past, type, isDryRun, UnitTrace.ofSome(past, past.keyspace.history().lastRevision(), ids));
   }
 
   /**
@@ -97,13 +97,13 @@ final class SparseMerge implements Merge {
     if (!trace.advance(past, type, slice) || !(isDryRun || catchUp(slice))) {
       return false;
     }
-    judge(isDryRun ? trace.top : past.keyspace.lastRevision(), slice);
+    judge(isDryRun ? trace.top : past.keyspace.history().lastRevision(), slice);
     return true;
   }
 
   private boolean catchUp(Slice slice) {
     UnitTrace window = later != null ? later : trace.since(past);
-    for (; window.floor < past.keyspace.lastRevision(); window = window.since(past)) {
+    for (; window.floor < past.keyspace.history().lastRevision(); window = window.since(past)) {
       later = window;
       if (!window.advance(past, type, slice)) {
         return false;

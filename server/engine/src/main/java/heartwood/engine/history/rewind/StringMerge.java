@@ -83,7 +83,8 @@ final class StringMerge implements Merge {
     }
     verdict = Verdict.byHistory(run, revision -> hasValueAt(revision, before));
     Long excess = verdict == Verdict.CONFLICT ? run.excess(past, string::numberAt) : null;
-    Long repaired = Increments.shift(string.numberAt(past.keyspace.lastRevision()), excess, 0L);
+    Long repaired =
+        Increments.shift(string.numberAt(past.keyspace.history().lastRevision()), excess, 0L);
     if (excess != null
         && repaired != null
         && !run.mayBeAbsent(past, repaired, at -> past.at(at).entry().exists())) {

@@ -76,7 +76,7 @@ final class TreeTrace {
     this.past = past;
     this.type = type;
     floor = past.floor();
-    top = past.keyspace.lastRevision();
+    top = past.keyspace.history().lastRevision();
     revision = top;
     root = new Member(WriteRun.ofMember(past.scope), WriteRun.ofMember(past.scope));
   }
@@ -98,7 +98,7 @@ final class TreeTrace {
    * @throws NotMergeableException if the key had another type, has expired, or is too large
    */
   boolean advance(Slice slice) {
-    long last = past.keyspace.lastRevision();
+    long last = past.keyspace.history().lastRevision();
     while (walk(slice) && (isCatchingUp || listDamage(slice))) {
       isCatchingUp = true;
       if (top == last || !LaterWrites.exist(past.keyspace, past.key, top)) {

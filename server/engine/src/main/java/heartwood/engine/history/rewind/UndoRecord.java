@@ -96,7 +96,7 @@ record UndoRecord(
     if (scope.rules().checksSequences()) {
       int database = keyspace.databases().selected();
       int[] hashes = namedKeys.stream().mapToInt(Arrays::hashCode).sorted().toArray();
-      UndoRecord last = lastAt(keyspace, keyspace.lastRevision());
+      UndoRecord last = lastAt(keyspace, keyspace.history().lastRevision());
       long first =
           last != null
                   && last.database == database
@@ -117,7 +117,7 @@ record UndoRecord(
     } else {
       out.rest(scope.with(List.of()).toBuffer());
     }
-    keyspace.writer().putRow(ROW, KeyLayout.bytes(out.toBuffer()));
+    keyspace.writer().rows().putRow(ROW, KeyLayout.bytes(out.toBuffer()));
   }
 
   static UndoRecord decode(ByteBuffer row) {
@@ -163,7 +163,7 @@ record UndoRecord(
   }
 
   static @Nullable UndoRecord lastAt(Keyspace keyspace, long revision) {
-    Row row = keyspace.past().at(revision).get(ROW);
+    Row row = keyspace.history().past().at(revision).get(ROW);
     return row == null ? null : decode(row.value());
   }
 
@@ -173,7 +173,7 @@ record UndoRecord(
    */
   static List<UndoRecord> since(Keyspace keyspace, UndoScope scope) {
     List<UndoRecord> records = new ArrayList<>();
-    long revision = scope.rules().checksSequences() ? keyspace.lastRevision() : 0;
+    long revision = scope.rules().checksSequences() ? keyspace.history().lastRevision() : 0;
     while (revision > scope.toRevision() && records.size() < MAX_COUNT) {
       UndoRecord last = lastAt(keyspace, revision);
       if (last == null || last.revision <= scope.toRevision()) {
@@ -197,7 +197,7 @@ record UndoRecord(
   /** The undos after a revision, newest first, for a read. At most {@link #MAX_COUNT}. */
   static List<UndoRecord> after(Keyspace keyspace, long revision) {
     List<UndoRecord> undos = new ArrayList<>();
-    UndoRecord undo = lastAt(keyspace, keyspace.lastRevision());
+    UndoRecord undo = lastAt(keyspace, keyspace.history().lastRevision());
     while (undo != null && undo.revision > revision && undos.size() < MAX_COUNT) {
       undos.add(undo);
       undo = lastAt(keyspace, Math.max(revision, undo.first - 1));

@@ -176,7 +176,7 @@ final class UndoneKey {
   /** Whether a value had not expired at a revision. The first test usually saves a lookup. */
   boolean isThereAt(HistoryEvent value, long revision) {
     return value.isThereAt(keyspace.context().stampMillis())
-        || value.isThereAt(keyspace.stampOf(revision));
+        || value.isThereAt(keyspace.history().stampOf(revision));
   }
 
   /** Whether a revision removed expired keys or fields, which no client has asked for. */
@@ -227,7 +227,7 @@ final class UndoneKey {
               return goesOn[0];
             });
     HistoryEvent base = history.base();
-    if (base == null || !base.isThereAt(keyspace.stampOf(floor))) {
+    if (base == null || !base.isThereAt(keyspace.history().stampOf(floor))) {
       base = HistoryEvent.absence(floor);
     }
     return isWhole && goesOn[0] && (newer[0] == null || visitor.test(newer[0], base));
@@ -242,7 +242,7 @@ final class UndoneKey {
   }
 
   Version at(long revision) {
-    return at(revision, keyspace.stampOf(revision));
+    return at(revision, keyspace.history().stampOf(revision));
   }
 
   /** The key just before the first bad write of a run. */
@@ -252,7 +252,9 @@ final class UndoneKey {
 
   /** The time of a run's first bad write; that of TO if all writes of the interval are bad. */
   long damageMillis(WriteRun run) {
-    return scope.isSelective() ? keyspace.stampOf(run.before() + 1) : scope.toStampMillis();
+    return scope.isSelective()
+        ? keyspace.history().stampOf(run.before() + 1)
+        : scope.toStampMillis();
   }
 
   /**
@@ -291,7 +293,7 @@ final class UndoneKey {
   }
 
   @Nullable KeyType typeOf(long code) {
-    for (KeyType each : keyspace.types()) {
+    for (KeyType each : keyspace.types().all()) {
       if (each.code() == code) {
         return each;
       }
@@ -367,7 +369,7 @@ final class UndoneKey {
    */
   @Nullable KeyEntry revived(KeyType type) {
     KeyEntry entry =
-        revivedUntilMillis == 0 ? null : mergedAt(keyspace.lastRevision(), type).entry();
+        revivedUntilMillis == 0 ? null : mergedAt(keyspace.history().lastRevision(), type).entry();
     return entry != null && revives(entry.goneAt()) ? entry : null;
   }
 

@@ -101,7 +101,7 @@ final class UnitMerge implements Merge {
     this.keyspace = past.keyspace;
     this.place = place;
     this.type = type;
-    top = keyspace.lastRevision();
+    top = keyspace.history().lastRevision();
     Units now = past.unitsAt(top, type);
     objectId = now.entry.hasElementRows() ? now.entry.objectId() : KeyEntry.NO_OBJECT;
     draft = keyspace.writer().draft(keyspace.find(past.key), new byte[0]);
@@ -247,7 +247,7 @@ final class UnitMerge implements Merge {
         if (needsJournal()) {
           return takeUnlinked(now, slice) && takeJournal(now, slice);
         }
-        if (window.top == keyspace.lastRevision() || place.isDryRun()) {
+        if (window.top == keyspace.history().lastRevision() || place.isDryRun()) {
           return isCurrent(now);
         }
         next = window.since(past);
@@ -371,7 +371,10 @@ final class UnitMerge implements Merge {
     byte[] rawKey = Units.rawKey(type, objectId, unit.id());
     long youngerBorn = Past.Versions.ALIVE;
     try (Past.Versions versions =
-        keyspace.past().versions(rawKey, unit.revision() - 1, keyspace.lastRevision())) {
+        keyspace
+            .history()
+            .past()
+            .versions(rawKey, unit.revision() - 1, keyspace.history().lastRevision())) {
       while (youngerBorn >= unit.revision() && versions.next()) {
         slice.takeRows(1, 0);
         if (versions.died() != youngerBorn
@@ -431,7 +434,7 @@ final class UnitMerge implements Merge {
     if (place.isDryRun()) {
       return;
     }
-    long bytes = keyspace.writes().bytes();
+    long bytes = keyspace.command().writes().bytes();
     if (unit != null) {
       if (!type.putUnit(keyspace, draft, unit, source.keyspace, source.entry)) {
         throw new NotMergeableException();
@@ -439,7 +442,7 @@ final class UnitMerge implements Merge {
     } else if (drafted != null) {
       type.removeUnit(keyspace, draft, drafted);
     }
-    slice.takeRows(0, Math.max(0, keyspace.writes().bytes() - bytes));
+    slice.takeRows(0, Math.max(0, keyspace.command().writes().bytes() - bytes));
   }
 
   @Override

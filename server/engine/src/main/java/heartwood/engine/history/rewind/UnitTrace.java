@@ -121,7 +121,7 @@ final class UnitTrace {
 
   /** A trace of the units that were written after this trace's {@link #top}. */
   UnitTrace since(UndoneKey past) {
-    long last = past.keyspace.lastRevision();
+    long last = past.keyspace.history().lastRevision();
     UnitTrace next =
         new UnitTrace(top, last, capacity, false, Units.FIRST, WriteRun.of(past.scope));
     return isClosed ? next.closedWith(runs.keySet()) : next;
@@ -325,7 +325,7 @@ final class UnitTrace {
    */
   private boolean takeRows(
       UndoneKey past, UnitType type, long objectId, long first, long last, Slice slice) {
-    Past history = past.keyspace.past();
+    Past history = past.keyspace.history().past();
     UnlinkSearch unlinks = new UnlinkSearch(past, type, first, last);
     if (Arrays.compareUnsigned(unlinks.firstId(), end) >= 0) {
       return true;
@@ -380,7 +380,7 @@ final class UnitTrace {
             && older.entry.isPacked()
             && older.entry.objectId() == newer.entry.objectId();
     long goneAt = older.entry.goneAt();
-    boolean hasExpired = past.revives(goneAt) && goneAt <= past.keyspace.stampOf(written);
+    boolean hasExpired = past.revives(goneAt) && goneAt <= past.keyspace.history().stampOf(written);
     Set<byte[]> ids = new TreeSet<>(Arrays::compareUnsigned);
     if (isClosed) {
       ids.addAll(runs.tailMap(position).keySet());
@@ -400,7 +400,7 @@ final class UnitTrace {
       // A write counts even if the field has expired by now.
       long stampMillis =
           past.rules.seesExpiredUnits()
-              ? past.keyspace.stampOf(written)
+              ? past.keyspace.history().stampOf(written)
               : past.keyspace.clock().expiredUntilMillis();
       Unit is = newer.get(id, stampMillis, slice);
       Unit was = older.get(id, stampMillis, slice);

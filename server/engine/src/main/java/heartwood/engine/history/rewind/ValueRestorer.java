@@ -208,7 +208,7 @@ public final class ValueRestorer {
 
   private void countChange() {
     int database = keyspace.databases().selected();
-    keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
+    keyspace.participants().destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
   }
 
   /** About the most bytes that rewinding a key writes, not counting its elements. */

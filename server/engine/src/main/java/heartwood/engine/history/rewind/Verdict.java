@@ -110,7 +110,7 @@ enum Verdict {
               return false;
             }
             // A later write may have built on a field that has expired by now.
-            long stampMillis = past.keyspace.stampOf(revision);
+            long stampMillis = past.keyspace.history().stampOf(revision);
             return Unit.isSame(
                 past.unitsAt(run.before(), type).get(id, stampMillis, slice),
                 past.unitsAt(revision, type).get(id, stampMillis, slice));

@@ -94,7 +94,7 @@ final class WholeTrace {
   WholeTrace(UndoneKey past, @Nullable KnownMoves known) {
     this.past = past;
     rules = past.rules;
-    top = past.keyspace.lastRevision();
+    top = past.keyspace.history().lastRevision();
     revision = top;
     followedTop = top;
     past.undos.closedUntil = 0;
@@ -318,7 +318,8 @@ final class WholeTrace {
    */
   private boolean endsWithGoodExpiry() {
     long last =
-        LaterWrites.last(past.keyspace, past.key, key.after(), past.keyspace.lastRevision());
+        LaterWrites.last(
+            past.keyspace, past.key, key.after(), past.keyspace.history().lastRevision());
     if (last == 0 || key.isInDoubt() || past.operations.isRewind(past.recorded.commandOf(last))) {
       return false;
     }
@@ -432,7 +433,7 @@ final class WholeTrace {
       past.revivedUntilMillis = expirations.revivedUntilMillis();
     }
     if (!past.isThereAt(older, written)) {
-      expirations.onValue(older, past.keyspace.stampOf(written));
+      expirations.onValue(older, past.keyspace.history().stampOf(written));
     }
     boolean hasUnits = past.mergedType(typeCode) != null;
     if (hasUnits && rules.findsDoubts()) {
@@ -502,7 +503,7 @@ final class WholeTrace {
    * expiry and misses no doubt. Returns false if the slice is used up first.
    */
   boolean follow(Slice slice) {
-    long last = past.keyspace.lastRevision();
+    long last = past.keyspace.history().lastRevision();
     do {
       long floor = followedTop;
       followedTop = Math.min(last, floor + FOLLOWED_REVISIONS);
@@ -594,7 +595,7 @@ final class WholeTrace {
     KeyType last = past.typeOf(typeCode);
     last = last != null ? last : past.at(scope.untilRevision(), 0).entry().type();
     last = last != null ? last : past.at(scope.toRevision(), 0).entry().type();
-    for (KeyType each : last != null ? List.of(last) : past.keyspace.types()) {
+    for (KeyType each : last != null ? List.of(last) : past.keyspace.types().all()) {
       if (each instanceof QueueType queues) {
         return queues;
       }

@@ -36,7 +36,7 @@ final class EditMarks {
     List<byte[]> marks = new ArrayList<>();
     long youngerBorn = Past.Versions.ALIVE;
     long left = Math.min(MAX_MARKS, is.size());
-    try (Past.Versions versions = present.past().versions(rawKey, first, last)) {
+    try (Past.Versions versions = present.history().past().versions(rawKey, first, last)) {
       while (versions.next() && left-- > 0) {
         if (versions.died() <= last && versions.died() != youngerBorn) {
           // The key was absent for a while, so its value may have been edited under another name.
@@ -46,7 +46,7 @@ final class EditMarks {
         }
         youngerBorn = versions.born();
         Row row = new Row(youngerBorn, versions.value());
-        KeyEntry entry = present.decode(is.key, rawKey, row, 0);
+        KeyEntry entry = present.types().decode(is.key, rawKey, row, 0);
         boolean isEdit =
             entry.objectId() == is.objectId()
                 && !((DiffType) entry.requireType()).isRewrittenIn(entry, youngerBorn);

@@ -126,7 +126,8 @@ public final class KeyWalk {
             until,
             true);
     int database = present.databases().selected();
-    boolean isFlushed = Namespaces.spans(present.past(), database, from, until).size() > 1;
+    boolean isFlushed =
+        Namespaces.spans(present.history().past(), database, from, until).size() > 1;
     Set<ByteBuffer> transients = new HashSet<>();
     diff.visitWritten(
         key -> {

@@ -149,7 +149,7 @@ public final class NetChanges implements ChangeSource {
     /** The older version, or the key's absence if it had expired when the newer one was written. */
     private KeyVersion seenBy(KeyVersion newer, KeyVersion older) {
       boolean mayExpire = older.event.goneAt() != KeyEntry.NO_EXPIRY;
-      return mayExpire ? older.at(present.stampOf(newer.revision)) : older;
+      return mayExpire ? older.at(present.history().stampOf(newer.revision)) : older;
     }
 
     private boolean isDeletionOfList(KeyVersion newer, KeyVersion older) {

@@ -98,7 +98,8 @@ public final class UndoPreview implements ChangeSource {
   }
 
   private KeyVersion now(byte[] key) {
-    return KeyVersions.at(present, key, present.lastRevision()).at(present.context().stampMillis());
+    return KeyVersions.at(present, key, present.history().lastRevision())
+        .at(present.context().stampMillis());
   }
 
   private void expand(

@@ -72,7 +72,10 @@ final class WriteFacts {
       }
       boolean isNext = revision > lastReadRevision && revision - lastReadRevision < READ_AHEAD;
       try (Past.Changes changes =
-          present.past().changes(revision - 1, isNext ? present.lastRevision() : revision)) {
+          present
+              .history()
+              .past()
+              .changes(revision - 1, isNext ? present.history().lastRevision() : revision)) {
         for (int left = isNext ? READ_AHEAD : 1; left > 0 && changes.next(); left--) {
           lastReadRevision = changes.revision();
           senders.put(lastReadRevision, changes.sender());
@@ -120,7 +123,7 @@ final class WriteFacts {
 
   private Commands read(long revision) {
     int first;
-    try (Past.Changes changes = present.past().changes(revision - 1, revision)) {
+    try (Past.Changes changes = present.history().past().changes(revision - 1, revision)) {
       first = changes.next() ? changes.operation() : 0;
       if (!changes.next()) {
         return new Commands(first, Map.of());

@@ -55,7 +55,7 @@ public final class MissingKeyCheck {
   }
 
   public Progress step(Keyspace present, int maxChanges) {
-    long horizon = present.past().horizon();
+    long horizon = present.history().past().horizon();
     if (deletion.lastRevision() <= horizon) {
       return Progress.NONE_IS_MISSING;
     }
@@ -89,8 +89,9 @@ public final class MissingKeyCheck {
   static Outcome outcomeOf(ChangeScan removal, Keyspace present, IntPredicate isRewind) {
     long revision = removal.id().revision();
     byte[] rawKey = removal.rawKey();
-    Past past = present.past();
-    try (Past.Versions versions = past.versions(rawKey, revision, present.lastRevision())) {
+    Past past = present.history().past();
+    try (Past.Versions versions =
+        past.versions(rawKey, revision, present.history().lastRevision())) {
       boolean isWritten = false;
       for (int i = 0; i < MAX_VERSIONS && versions.next(); i++) {
         if (i == 0
@@ -111,7 +112,7 @@ public final class MissingKeyCheck {
     boolean isLost =
         old == null
             || present.clock().isDue(goneAt)
-            || new MomentGuard(present, revision - 1)
+            || new MomentGuard(present.history(), revision - 1)
                 .hides(past.at(revision - 1), rawKey, removal.key());
     // A flush gives a database a new key prefix, so the key may exist again under another row.
     return isLost || present.find(removal.database(), removal.key()).exists()

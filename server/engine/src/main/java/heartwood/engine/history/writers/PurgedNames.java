@@ -19,7 +19,7 @@ final class PurgedNames {
 
   PurgedNames(Keyspace present) {
     byte[] from = KeyLayout.floorKey(new byte[] {KeyLayout.DIRECTORY});
-    try (Cursor floors = present.latest().scan(from, KeyLayout.after(from))) {
+    try (Cursor floors = present.history().latest().scan(from, KeyLayout.after(from))) {
       while (floors.next()) {
         present.budget().onRow();
         ByteBuffer row = floors.key();

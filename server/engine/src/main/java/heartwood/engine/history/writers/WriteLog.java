@@ -99,15 +99,15 @@ public final class WriteLog {
     this.access = access;
     this.match = match;
     purged = new PurgedNames(present);
-    excludesKeys = !present.history().exclusions().isEmpty();
+    excludesKeys = !present.history().rules().exclusions().isEmpty();
   }
 
   long horizon() {
-    return present.past().horizon();
+    return present.history().past().horizon();
   }
 
   long lastRevision() {
-    return present.lastRevision();
+    return present.history().lastRevision();
   }
 
   /** Whether history knows all commands that a transaction ran on a key. */
@@ -126,7 +126,8 @@ public final class WriteLog {
   boolean hadListBefore(long revision, int database) {
     byte[] from =
         KeyLayout.namespacePosition(KeyLayout.DIRECTORY, before(revision, database).namespace());
-    try (Cursor rows = present.past().at(revision - 1).scan(from, KeyLayout.after(from))) {
+    try (Cursor rows =
+        present.history().past().at(revision - 1).scan(from, KeyLayout.after(from))) {
       for (int i = 0; rows.next(); i++) {
         if (i == WriterRow.MAX_LOOKUPS || isList(KeyLayout.bytes(rows.key()), rows.value())) {
           return true;
@@ -140,6 +141,7 @@ public final class WriteLog {
     present.budget().onSteps(ReadBudget.STEPS_A_ROW);
     byte[] name = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row);
     return present
+        .types()
         .decode(name, rawKey, new Row(0, row), 0)
         .requireType()
         .redisName()
@@ -147,11 +149,11 @@ public final class WriteLog {
   }
 
   long stampOf(long revision) {
-    return present.stampOf(revision);
+    return present.history().stampOf(revision);
   }
 
   long revisionAt(long millis) {
-    return present.past().revisionAt(millis);
+    return present.history().past().revisionAt(millis);
   }
 
   /** Whether a database had no key just before a revision. False if the user may not know that. */
@@ -175,13 +177,12 @@ public final class WriteLog {
   }
 
   private boolean hasHistory(long revision, int database, byte[] key) {
-    return !excludesKeys
-        || present.history().exclusions().floorAfter(revision - 1, database, key, present) == null;
+    return !excludesKeys || present.history().floorOfExclusion(revision - 1, database, key) == null;
   }
 
   private FlushedDatabase before(long revision, int database) {
     Namespaces.Span span =
-        Namespaces.spans(present.past(), database, revision - 1, revision - 1).get(0);
+        Namespaces.spans(present.history().past(), database, revision - 1, revision - 1).get(0);
     return new FlushedDatabase(present, revision, database, span.namespace());
   }
 
@@ -272,7 +273,8 @@ public final class WriteLog {
       if (isFlush) {
         return hadListBefore(revision, database);
       }
-      Row old = isRemoval() ? present.past().at(revision - 1).get(changes.rawKey()) : null;
+      Row old =
+          isRemoval() ? present.history().past().at(revision - 1).get(changes.rawKey()) : null;
       return old != null && isList(changes.rawKey(), old.value());
     }
 

@@ -127,7 +127,7 @@ public final class MemberScan {
       if (filter == EVERY || filter.passes(cursor.value())) {
         return true;
       }
-      keyspace.onExpiredRows(1);
+      keyspace.command().onExpiredRows(1);
     }
     return false;
   }

@@ -38,15 +38,18 @@ public final class PackedLayout {
    * Makes the entry a new value without elements, which is packed if the cluster version allows.
    */
   public void create(KeyType type) {
-    entry.setObject(type, keyspace.writer().newObjectId());
+    entry.setObject(type, keyspace.writer().rows().newObjectId());
     if (keyspace.has(Feature.PACKED_COLLECTIONS)) {
-      entry.setPacked(PackedElements.empty(keyspace.writes().revision()));
+      entry.setPacked(PackedElements.empty(keyspace.command().writes().revision()));
     }
   }
 
   /** Adds an element before the one at a position, or at the end. */
   public void insert(int position, byte[] name, byte[] value) {
-    change(entry.packed().with(position, position, name, value, keyspace.writes().revision()));
+    change(
+        entry
+            .packed()
+            .with(position, position, name, value, keyspace.command().writes().revision()));
     entry.setSize(entry.size() + 1);
   }
 
@@ -54,7 +57,11 @@ public final class PackedLayout {
     PackedElements elements = entry.packed();
     change(
         elements.with(
-            position, elements.next(position), name, value, keyspace.writes().revision()));
+            position,
+            elements.next(position),
+            name,
+            value,
+            keyspace.command().writes().revision()));
   }
 
   /** Removes an element, and the key with its last one. Returns whether the element existed. */
@@ -79,7 +86,7 @@ public final class PackedLayout {
 
   private void change(PackedElements changed) {
     keyspace.writer().touch(entry);
-    keyspace.writer().onWrite();
+    keyspace.writer().rows().onWrite();
     changed.storeIn(entry);
   }
 
@@ -93,7 +100,7 @@ public final class PackedLayout {
 
   /** The flags for the row of an unpacked element. */
   public int flagsOf(PackedElements elements, int position) {
-    return elements.revision(position) < keyspace.writes().revision() ? IS_CARRIED : 0;
+    return elements.revision(position) < keyspace.command().writes().revision() ? IS_CARRIED : 0;
   }
 
   public static boolean isCarried(ByteBuffer row) {

@@ -1,9 +1,9 @@
 package heartwood.engine.keyspace.collection;
 
 import heartwood.engine.keyspace.KeyEntry;
-import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.KeyWriter;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.ValueOperations;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Its raw key after the object id must be the same in every object. The merge finds the history of
  * a unit by that row. It builds the result in a draft, which is an entry that no key has yet.
  */
-public interface UnitType extends KeyType {
+public interface UnitType extends ValueOperations {
   /** The units' rows are all rows whose kind is from this one to {@link #lastUnitKind}. */
   byte firstUnitKind();
 

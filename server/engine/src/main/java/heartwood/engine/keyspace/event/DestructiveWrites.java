@@ -1,5 +1,6 @@
 package heartwood.engine.keyspace.event;
 
+import heartwood.engine.keyspace.revision.RevisionParticipant;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Collects the flushes, rewinds and purges of one revision, for the node's events. It only
  * observes, so no result depends on it. Confined to the thread of its keyspace.
  */
-public final class DestructiveWrites {
+public final class DestructiveWrites implements RevisionParticipant {
   /** The kinds of writes that are collected. */
   public enum Kind {
     FLUSH,
@@ -141,7 +142,8 @@ public final class DestructiveWrites {
     return taken;
   }
 
-  public void discard() {
+  @Override
+  public void onDiscard() {
     completedUndo = null;
     undecided = null;
     totals.clear();

@@ -1,5 +1,6 @@
 package heartwood.engine.keyspace.event;
 
+import heartwood.engine.keyspace.revision.RevisionParticipant;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Unlike {@code KeyspaceEvents}, this class also reports the entries that a node replays at
  * startup. An unnecessary invalidation only costs the client another read.
  */
-public final class KeyspaceChanges {
+public final class KeyspaceChanges implements RevisionParticipant {
   /** The author of a change that is not attributed to a client. */
   public static final long NO_AUTHOR = 0;
 
@@ -79,7 +80,9 @@ public final class KeyspaceChanges {
   }
 
   /** Reports the reads of a snapshot to the listener of the keyspace that it was taken from. */
-  public void followSnapshotOf(KeyspaceChanges source) {
+  @Override
+  public void onReaderSnapshot(RevisionParticipant ofWriter) {
+    KeyspaceChanges source = (KeyspaceChanges) ofWriter;
     listener = source.listener;
     isOfSnapshot = true;
   }
@@ -152,7 +155,8 @@ public final class KeyspaceChanges {
     areAll = true;
   }
 
-  public void keep() {
+  @Override
+  public void afterCommit() {
     Listener present = listener;
     if (present != null && areAll) {
       present.onAllChanged();
@@ -160,10 +164,11 @@ public final class KeyspaceChanges {
       present.onChanged(keys, author);
     }
     hasKeptFlushAll |= hasFlushAll;
-    discard();
+    onDiscard();
   }
 
-  public void discard() {
+  @Override
+  public void onDiscard() {
     keys.clear();
     bytes = 0;
     areAll = false;

@@ -140,7 +140,7 @@ public final class Job {
   public void savePart(int number, Part part) {
     ByteBuffer row = ByteBuffer.allocate(PART_BYTES + part.bytes().remaining());
     row.put(FORMAT).putLong(part.objectId()).put(part.bytes());
-    keyspace.writer().putRow(KeyLayout.jobKey(id, number), row.array());
+    keyspace.writer().rows().putRow(KeyLayout.jobKey(id, number), row.array());
   }
 
   /**
@@ -153,12 +153,12 @@ public final class Job {
     ByteBuffer row = ByteBuffer.allocate(HEAD_BYTES + ownerBytes.remaining());
     row.put(FORMAT).putLong(deadline).putLong(pinnedRevision);
     row.putInt(limits.sliceBytes()).putInt(limits.idleMillis()).put(ownerBytes);
-    keyspace.writer().putRow(KeyLayout.jobKey(id), row.array());
+    keyspace.writer().rows().putRow(KeyLayout.jobKey(id), row.array());
   }
 
   /** Queues an object that no key will get. No moment refers to it, so it is swept at once. */
   public void drop(long objectId) {
-    keyspace.writer().dropObject(objectId);
+    keyspace.writer().rows().dropObject(objectId);
   }
 
   /** Deletes the rows of a finished job. Each of its objects must have a key, or be dropped. */
@@ -167,12 +167,12 @@ public final class Job {
       return;
     }
     for (int i = 0; i < partCount; i++) {
-      keyspace.writer().deleteRow(KeyLayout.jobKey(id, i));
+      keyspace.writer().rows().deleteRow(KeyLayout.jobKey(id, i));
     }
     if (hasParts()) {
       save(ByteBuffer.allocate(0), false); // The sweep removes a journal that is no longer needed.
     } else {
-      keyspace.writer().deleteRow(KeyLayout.jobKey(id));
+      keyspace.writer().rows().deleteRow(KeyLayout.jobKey(id));
     }
   }
 

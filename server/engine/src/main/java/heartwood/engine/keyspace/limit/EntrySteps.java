@@ -1,5 +1,6 @@
 package heartwood.engine.keyspace.limit;
 
+import heartwood.engine.keyspace.revision.RevisionParticipant;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
@@ -22,7 +23,7 @@ import java.nio.ByteBuffer;
  * leader logs it again, in its client's order. The first command after a resume always runs, unless
  * it passes its cap.
  */
-public final class EntrySteps {
+public final class EntrySteps implements RevisionParticipant {
   public static final long NO_CAP = Long.MAX_VALUE;
 
   private static final int STEPS_A_ROW = 100;
@@ -42,14 +43,16 @@ public final class EntrySteps {
   private long scriptSteps;
   private long capSteps = NO_CAP;
 
-  public void load(ReadTxn txn) {
+  @Override
+  public void onLoad(ReadTxn txn) {
     Row row = txn.get(CUT_KEY);
     cutTerm = row == null ? 0 : row.value().getLong(row.value().position() + 1);
     storedCutTerm = cutTerm;
   }
 
   /** Stores the cut, if the entry has changed it. */
-  public void write(WriteTxn txn) {
+  @Override
+  public void onEntryEnd(WriteTxn txn) {
     if (cutTerm != storedCutTerm) {
       txn.put(CUT_KEY, ByteBuffer.allocate(1 + Long.BYTES).put(FORMAT).putLong(cutTerm).array());
       storedCutTerm = cutTerm;

@@ -118,8 +118,8 @@ public final class FunctionLibraries {
 
   /** Stores a library. Neither its name nor those of its functions may be in use. */
   public void add(Library library) {
-    keyspace.changes().onLibraryChange();
-    keyspace.scripts().onLibraryChange();
+    keyspace.participants().changes().onLibraryChange();
+    keyspace.participants().scripts().onLibraryChange();
     byte[] name = library.name().getBytes(UTF_8);
     byte[] owner = ByteBuffer.allocate(1 + name.length).put(FORMAT).put(name).array();
     long size = 1L + 2 * Integer.BYTES + library.code().length;
@@ -130,7 +130,7 @@ public final class FunctionLibraries {
               + function.name().length()
               + 2L
               + (description == null ? 0 : Integer.BYTES + (long) description.length);
-      keyspace.writer().putRow(functionKey(function), owner);
+      keyspace.writer().rows().putRow(functionKey(function), owner);
     }
     keyspace.meter().requireFree(size);
     ByteBuffer row = ByteBuffer.allocate(Math.toIntExact(size)).put(FORMAT);
@@ -143,17 +143,19 @@ public final class FunctionLibraries {
         putText(row, description);
       }
     }
-    keyspace.writer().putRow(key(KeyLayout.FUNCTION_LIBRARY, library.name()), row.array());
+    keyspace.writer().rows().putRow(key(KeyLayout.FUNCTION_LIBRARY, library.name()), row.array());
   }
 
   /** Removes a library with its functions. Returns whether it existed. */
   public boolean remove(String name) {
     Library library = find(name);
     if (library != null) {
-      keyspace.changes().onLibraryChange();
-      keyspace.scripts().onLibraryChange();
-      library.functions().forEach(function -> keyspace.writer().deleteRow(functionKey(function)));
-      keyspace.writer().deleteRow(key(KeyLayout.FUNCTION_LIBRARY, name));
+      keyspace.participants().changes().onLibraryChange();
+      keyspace.participants().scripts().onLibraryChange();
+      library
+          .functions()
+          .forEach(function -> keyspace.writer().rows().deleteRow(functionKey(function)));
+      keyspace.writer().rows().deleteRow(key(KeyLayout.FUNCTION_LIBRARY, name));
     }
     return library != null;
   }
@@ -187,7 +189,7 @@ public final class FunctionLibraries {
   }
 
   private ReadTxn rows() {
-    return keyspace.present().latest();
+    return keyspace.present().history().latest();
   }
 
   private static byte[] functionKey(Definition function) {

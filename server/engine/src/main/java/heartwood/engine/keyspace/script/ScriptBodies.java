@@ -67,7 +67,7 @@ public final class ScriptBodies {
   }
 
   private ReadTxn rows() {
-    return keyspace.present().latest();
+    return keyspace.present().history().latest();
   }
 
   private static boolean isLoaded(ByteBuffer row) {
@@ -76,7 +76,7 @@ public final class ScriptBodies {
 
   /** The number of scripts. Only the keyspace that applies the log counts them. */
   public long count() {
-    return keyspace.scripts().count();
+    return keyspace.participants().scripts().count();
   }
 
   /** Keeps a script until {@link #clear}. */
@@ -84,9 +84,9 @@ public final class ScriptBodies {
     ByteBuffer stored = row(sha1);
     if (stored == null || !isLoaded(stored)) {
       put(sha1, LOADED, text);
-      keyspace.scripts().add(stored == null ? 1 : 0);
+      keyspace.participants().scripts().add(stored == null ? 1 : 0);
       if (stored != null && keyspace.has(Feature.SCRIPT_LRU)) {
-        keyspace.scripts().places().remove(sha1);
+        keyspace.participants().scripts().places().remove(sha1);
       }
     }
   }
@@ -102,11 +102,12 @@ public final class ScriptBodies {
       addPassing(sha1, text);
     }
     if (keyspace.has(Feature.SCRIPT_LRU)) {
-      boolean isRenewed = keyspace.isWriting() && keyspace.scripts().places().tryRenew(sha1);
+      boolean isRenewed =
+          keyspace.isWriting() && keyspace.participants().scripts().places().tryRenew(sha1);
       if (isRenewed || !isStored || (!keyspace.isWriting() && isPassing(sha1))) {
-        keyspace.present().scripts().onUsed(sha1, text, isRenewed);
+        keyspace.present().participants().scripts().onUsed(sha1, text, isRenewed);
       } else {
-        keyspace.present().scripts().onUsedLoaded(sha1);
+        keyspace.present().participants().scripts().onUsedLoaded(sha1);
       }
     }
   }
@@ -115,7 +116,7 @@ public final class ScriptBodies {
   public void cache(byte[] sha1) {
     ByteBuffer text = isPassing(sha1) ? find(sha1) : null;
     if (text != null) {
-      keyspace.scripts().onUsed(sha1, KeyLayout.bytes(text), false);
+      keyspace.participants().scripts().onUsed(sha1, KeyLayout.bytes(text), false);
     }
   }
 
@@ -126,7 +127,7 @@ public final class ScriptBodies {
 
   private void addPassing(byte[] sha1, byte[] text) {
     if (keyspace.has(Feature.SCRIPT_LRU)) {
-      byte[] evicted = keyspace.scripts().places().add(sha1);
+      byte[] evicted = keyspace.participants().scripts().places().add(sha1);
       if (evicted != null) {
         removePassing(evicted);
       }
@@ -134,7 +135,7 @@ public final class ScriptBodies {
       addToRing(sha1);
     }
     put(sha1, PASSING, text);
-    keyspace.scripts().add(1);
+    keyspace.participants().scripts().add(1);
   }
 
   private void addToRing(byte[] sha1) {
@@ -146,16 +147,16 @@ public final class ScriptBodies {
     if (former != null) {
       removePassing(KeyLayout.bytes(former.value()));
     }
-    keyspace.writer().putRow(placeKey, sha1);
+    keyspace.writer().rows().putRow(placeKey, sha1);
     byte[] following = new byte[4];
     KeyLayout.putInt(following, 0, (place + 1) % MAX_PASSING);
-    keyspace.writer().putRow(nextKey, following);
+    keyspace.writer().rows().putRow(nextKey, following);
   }
 
   private void removePassing(byte[] sha1) {
     if (isPassing(sha1)) {
-      keyspace.writer().deleteRow(KeyLayout.scriptKey(sha1));
-      keyspace.scripts().onEvicted();
+      keyspace.writer().rows().deleteRow(KeyLayout.scriptKey(sha1));
+      keyspace.participants().scripts().onEvicted();
     }
   }
 
@@ -164,7 +165,7 @@ public final class ScriptBodies {
     row[0] = FORMAT;
     row[1] = origin;
     System.arraycopy(text, 0, row, HEAD_BYTES, text.length);
-    keyspace.writer().putRow(KeyLayout.scriptKey(sha1), row);
+    keyspace.writer().rows().putRow(KeyLayout.scriptKey(sha1), row);
   }
 
   /** Removes all scripts. */
@@ -177,10 +178,10 @@ public final class ScriptBodies {
         keys.add(KeyLayout.bytes(cursor.key()));
       }
     }
-    keys.forEach(keyspace.writer()::deleteRow);
-    keyspace.scripts().add(-count());
+    keys.forEach(keyspace.writer().rows()::deleteRow);
+    keyspace.participants().scripts().add(-count());
     if (keyspace.has(Feature.SCRIPT_LRU)) {
-      keyspace.scripts().onFlushed();
+      keyspace.participants().scripts().onFlushed();
     }
   }
 }

@@ -46,7 +46,8 @@ public final class TtlSampler {
     if (counts.expiring() == 0) {
       average.ttlMillis = 0;
     } else if (counts.expiring() + counts.elementsExpiring() <= SAMPLE_ROWS) {
-      average.ttlMillis = Math.max(0, ExpiryIndex.KEYS.meanExpiry(keyspace, counts) - nowMillis);
+      average.ttlMillis =
+          Math.max(0, ExpiryIndex.KEYS.meanExpiry(keyspace.reads(), counts) - nowMillis);
     } else {
       sampleRows(keyspace, counts.namespace, average, nowMillis);
     }

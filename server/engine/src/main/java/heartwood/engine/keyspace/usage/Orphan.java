@@ -56,17 +56,18 @@ public final class Orphan {
 
   /** Raises the floor of its rows, and has the next sweeps delete them. It may be repeated. */
   public void purge(Keyspace keyspace) {
-    RaisedFloors floors = new RaisedFloors(keyspace, FloorReason.PURGED);
+    RaisedFloors floors =
+        new RaisedFloors(keyspace.history(), keyspace.writer().rows(), FloorReason.PURGED);
     if (isObject()) {
       floors.addObject(number(), died);
     } else if (isQueued(keyspace)) {
       for (FlushedKey key : flushedKeys(keyspace)) {
         floors.addRows(key.rawKey, keyspace.context().revision());
-        keyspace.writes().forget(key.rawKey);
+        keyspace.command().writes().forget(key.rawKey);
         if (key.objectId != KeyEntry.NO_OBJECT) {
           // MOVE may have brought it from a key that keeps its history. If not, it is an orphan
           // now.
-          GarbageQueue.addObject(keyspace.writer(), died, key.objectId);
+          GarbageQueue.addObject(keyspace.writer().rows(), died, key.objectId);
         }
       }
     }

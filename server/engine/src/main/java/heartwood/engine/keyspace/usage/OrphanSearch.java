@@ -43,7 +43,7 @@ public final class OrphanSearch {
 
   public OrphanSearch(Keyspace keyspace, Consumer<Orphan> found) {
     this.keyspace = keyspace;
-    this.past = keyspace.past();
+    this.past = keyspace.history().past();
     this.found = found;
   }
 
@@ -52,7 +52,7 @@ public final class OrphanSearch {
     forEachQueued(
         KeyLayout.DEAD_NAMESPACE,
         (died, namespace) -> {
-          if (keyspace.namespacesAt(died - 1).databaseOf((int) namespace)
+          if (keyspace.history().namespacesAt(died - 1).databaseOf((int) namespace)
               == Namespaces.NO_DATABASE) {
             findKeysOf((int) namespace, died);
           }
@@ -112,7 +112,7 @@ public final class OrphanSearch {
 
   private void markOfKey(byte[] rawKey) {
     try (Past.Versions versions =
-        past.versions(rawKey, firstReadable(keyspace, rawKey), keyspace.lastRevision())) {
+        past.versions(rawKey, firstReadable(keyspace, rawKey), keyspace.history().lastRevision())) {
       while (versions.next()) {
         long objectId = MetadataRow.objectIdOf(versions.value());
         if (isUnmarked(objectId)
@@ -144,7 +144,8 @@ public final class OrphanSearch {
     for (int i = marked.nextClearBit(0); i < objectIds.length; i = marked.nextClearBit(i + 1)) {
       byte[] position = KeyLayout.objectPosition(objectIds[i]);
       long first = firstReadable(keyspace, position);
-      if (!past.keys(position, KeyLayout.after(position), first, keyspace.lastRevision(), 1)
+      if (!past.keys(
+              position, KeyLayout.after(position), first, keyspace.history().lastRevision(), 1)
           .isEmpty()) {
         found.accept(new Orphan(GarbageQueue.PURGED, position));
       }
@@ -167,7 +168,7 @@ public final class OrphanSearch {
   /** The next rows of the same table that have a version since the horizon. */
   private List<byte[]> keysFrom(byte[] from, int max) {
     byte[] end = {(byte) (from[0] + 1)};
-    return past.keys(from, end, past.horizon(), keyspace.lastRevision(), max);
+    return past.keys(from, end, past.horizon(), keyspace.history().lastRevision(), max);
   }
 
   @FunctionalInterface
@@ -193,7 +194,7 @@ public final class OrphanSearch {
 
   /** The first revision at which the rows with a prefix can be read. */
   static long firstReadable(Keyspace keyspace, byte[] prefix) {
-    Floor floor = keyspace.floor(prefix);
-    return Math.max(keyspace.past().horizon(), floor == null ? 0 : floor.revision());
+    Floor floor = keyspace.history().floor(prefix);
+    return Math.max(keyspace.history().past().horizon(), floor == null ? 0 : floor.revision());
   }
 }

@@ -6,6 +6,7 @@ import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.MetadataRow;
 import heartwood.engine.keyspace.Namespaces;
+import heartwood.engine.keyspace.RowSize;
 import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import java.nio.ByteBuffer;
@@ -94,7 +95,7 @@ public final class UsageScan {
 
   public UsageScan(Keyspace keyspace, Predicate<byte[]> isWanted, Consumer<Usage> found) {
     this.keyspace = keyspace;
-    this.past = keyspace.past();
+    this.past = keyspace.history().past();
     this.isWanted = isWanted;
     this.found = found;
   }
@@ -111,7 +112,10 @@ public final class UsageScan {
     }
     List<Namespaces.Span> spans =
         Namespaces.spans(
-            past, keyspace.databases().selected(), past.horizon(), keyspace.lastRevision());
+            past,
+            keyspace.databases().selected(),
+            past.horizon(),
+            keyspace.history().lastRevision());
     int current = spans.get(0).namespace();
     // After SWAPDB, a namespace counts for the database that had it last.
     int[] namespaces =
@@ -257,7 +261,7 @@ public final class UsageScan {
     boolean isRow = version.died() == Past.Versions.ALIVE;
     long bytes =
         isRow
-            ? GarbageSize.storedBytes(rawKey.length, version.value().remaining())
+            ? RowSize.storedBytes(rawKey.length, version.value().remaining())
             : version.storedBytes();
     if (isRow && isKeyCurrent) {
       usage.bytes += bytes;

@@ -26,7 +26,7 @@ final class VersionedRows implements AutoCloseable {
   private byte[] changedKey = key;
 
   VersionedRows(Keyspace keyspace, byte[] from, byte[] to) {
-    past = keyspace.past();
+    past = keyspace.history().past();
     changed = past.changedKeys(from, to);
     current = keyspace.reads().scan(from, to);
   }

@@ -112,7 +112,7 @@ final class AggregateCommand implements CursorCommand {
     return new Cursors.Owner(
         keyspace.rights().user(),
         index.id(),
-        PurgedSlots.lastPurge(keyspace.latest(), PurgedSlots.ANY));
+        PurgedSlots.lastPurge(keyspace.history().latest(), PurgedSlots.ANY));
   }
 
   private static void write(Cursors.Page page, ReplySink reply) {

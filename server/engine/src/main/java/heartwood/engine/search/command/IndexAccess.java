@@ -87,7 +87,7 @@ final class IndexAccess {
   private static Catalog today(Keyspace keyspace) {
     Keyspace present = keyspace.present();
     return new Catalog(
-        present.latest(), present.databases().namespace(keyspace.databases().selected()));
+        present.history().latest(), present.databases().namespace(keyspace.databases().selected()));
   }
 
   /** An index that the user may change. That needs write access, since it slows others' writes. */

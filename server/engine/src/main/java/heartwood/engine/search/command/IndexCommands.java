@@ -37,7 +37,7 @@ final class IndexCommands {
 
   /** FT.CREATE index [option ...] SCHEMA field ... Some clients repeat it before every write. */
   private static void create(Arguments args, Keyspace keyspace, ReplySink reply) {
-    if (keyspace.importMode().trustsSource()) {
+    if (keyspace.participants().importMode().trustsSource()) {
       dropNamesake(args, keyspace);
     }
     if (Catalog.of(keyspace).isTaken(ByteStrings.of(args, 1))) {

@@ -31,7 +31,7 @@ final class QueryOptions {
   QueryOptions(Keyspace keyspace, SearchMeter meter) {
     this.keyspace = keyspace;
     this.meter = meter;
-    dialect = (int) SharedLimit.SEARCH_DIALECT.read(keyspace.present().latest());
+    dialect = (int) SharedLimit.SEARCH_DIALECT.read(keyspace.present().history().latest());
   }
 
   /** Takes the next option with its values, if it is one of these. */

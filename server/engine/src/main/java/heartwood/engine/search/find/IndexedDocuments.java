@@ -36,7 +36,7 @@ final class IndexedDocuments {
     this.head = head;
     this.staleKeys = staleKeys;
     meter = keys.meter();
-    ReadTxn latest = keys.keyspace().present().latest();
+    ReadTxn latest = keys.keyspace().present().history().latest();
     rows = new IndexRows(latest, index, meter::steps);
     copy = VectorScan.Source.of(keys.keyspace(), index, head);
     planner = new Planner(latest, index, meter, copy);

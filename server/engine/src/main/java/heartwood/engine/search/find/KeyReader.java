@@ -45,7 +45,7 @@ record KeyReader(Keyspace keyspace, IndexDefinition definition, SearchMeter mete
 
   /** Throws if the history of a covered key may be trimmed or excluded at this moment. */
   void requireHistory() {
-    MomentGuard guard = keyspace.guard();
+    MomentGuard guard = keyspace.history().guard();
     if (guard != null) {
       guard.requireKept(
           namespace(),
@@ -59,11 +59,11 @@ record KeyReader(Keyspace keyspace, IndexDefinition definition, SearchMeter mete
 
   /** Whether purges may hide keys, even unchanged ones. */
   boolean mayHide() {
-    return keyspace.guard() != null;
+    return keyspace.history().guard() != null;
   }
 
   boolean isHidden(byte[] key) {
-    MomentGuard guard = keyspace.guard();
+    MomentGuard guard = keyspace.history().guard();
     if (guard == null) {
       return false;
     }
@@ -114,7 +114,8 @@ record KeyReader(Keyspace keyspace, IndexDefinition definition, SearchMeter mete
 
   private KeyEntry decode(byte[] key, byte[] rawKey, Row row) {
     meter.steps(STEPS_A_KEY + key.length);
-    KeyEntry entry = keyspace.decode(key, rawKey, row, keyspace.clock().expiredUntilMillis());
+    KeyEntry entry =
+        keyspace.types().decode(key, rawKey, row, keyspace.clock().expiredUntilMillis());
     if (entry.exists() && entry.goneAt() != KeyEntry.NO_EXPIRY) {
       keyspace.clock().dependOn(entry.goneAt());
     }

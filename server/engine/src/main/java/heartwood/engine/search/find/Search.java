@@ -61,7 +61,7 @@ public final class Search {
     meter = new SearchMeter(keyspace);
     keys = new KeyReader(keyspace, index.definition(), meter);
     keys.requireHistory();
-    ReadTxn latest = keyspace.present().latest();
+    ReadTxn latest = keyspace.present().history().latest();
     readyFields = Rebuild.of(keyspace, index).readyFields();
     // New fields can change scores and failures, and an answer about the past must never change.
     boolean hasRows =

@@ -86,7 +86,7 @@ final class StaleKeys {
   /** The current expiries also serve the past, because a key whose expiry differs has changed. */
   private boolean tryListDue(byte table) {
     byte[] from = KeyLayout.namespacePosition(table, keys.namespace());
-    try (Cursor cursor = keyspace.present().latest().scan(from, KeyLayout.after(from))) {
+    try (Cursor cursor = keyspace.present().history().latest().scan(from, KeyLayout.after(from))) {
       while (cursor.next()) {
         keys.meter().onRow();
         long expiry = ExpiryIndex.expiryOf(cursor);
@@ -108,7 +108,7 @@ final class StaleKeys {
   private boolean tryListChanged() {
     long keyCount = Math.max(FEW_KEYS, keyspace.databases().rowCount());
     int namespace = keys.namespace();
-    Past past = keyspace.present().past();
+    Past past = keyspace.present().history().past();
     try (Past.Changes changes = past.changes(keyspace.context().revision(), Long.MAX_VALUE)) {
       for (long count = 0; changes.next(); count++) {
         keys.meter().onRow();

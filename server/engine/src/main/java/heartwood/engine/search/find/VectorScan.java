@@ -55,7 +55,7 @@ final class VectorScan {
   record Source(VectorCopy.Snapshot copy, Index index, IndexSummary head) {
     /** Null except in a long read of the present. Short reads take a millisecond at most. */
     static @Nullable Source of(Keyspace keyspace, Index index, IndexSummary head) {
-      return keyspace.indexes() instanceof VectorCopy.Snapshot copy
+      return keyspace.participants().indexes() instanceof VectorCopy.Snapshot copy
               && copy.isOn()
               && keyspace.budget().maxRows() == Long.MAX_VALUE
           ? new Source(copy, index, head)

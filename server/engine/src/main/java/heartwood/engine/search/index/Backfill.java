@@ -42,7 +42,7 @@ public final class Backfill {
 
   /** Whether {@link #run} has work. */
   public boolean isDue() {
-    return !keyspace.indexes().isEmpty() && oldestUnfinished() != null;
+    return !keyspace.participants().indexes().isEmpty() && oldestUnfinished() != null;
   }
 
   /** Does about this many rows of work, and at least one key. */
@@ -55,13 +55,13 @@ public final class Backfill {
 
   /** Does the first slice of a new or altered index. */
   public void begin(Index index) {
-    if (!keyspace.importMode().isOn()) {
+    if (!keyspace.participants().importMode().isOn()) {
       Indexer.of(keyspace).metered(() -> advance(index, FIRST_SLICE_ROWS));
     }
   }
 
   private @Nullable Index oldestUnfinished() {
-    if (keyspace.importMode().isOn()) {
+    if (keyspace.participants().importMode().isOn()) {
       return null;
     }
     // Indexes that lack documents or fields come first, because their queries are slow.
@@ -77,7 +77,7 @@ public final class Backfill {
   }
 
   private boolean isIncomplete(Index index) {
-    return new IndexRows(keyspace.latest(), index, steps -> {}).head().position() != null
+    return new IndexRows(keyspace.history().latest(), index, steps -> {}).head().position() != null
         || Rebuild.of(keyspace, index).readyFields() < index.definition().fields().size();
   }
 

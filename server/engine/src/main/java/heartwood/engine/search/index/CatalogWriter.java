@@ -49,7 +49,7 @@ public final class CatalogWriter {
   }
 
   CatalogWriter(Keyspace keyspace, int namespace) {
-    keyspace.importMode().requireWritable();
+    keyspace.participants().importMode().requireWritable();
     this.keyspace = keyspace;
     indexer = Indexer.of(keyspace);
     catalog = new Catalog(keyspace.reads(), namespace);
@@ -107,19 +107,21 @@ public final class CatalogWriter {
     }
     Index index = new Index(old.id(), old.namespace(), definition);
     indexer.edit().replaceAll(each -> each.id() == index.id() ? index : each);
-    keyspace.writer().putRow(catalog.indexKey(index.name()), Catalog.encode(index));
+    keyspace.writer().rows().putRow(catalog.indexKey(index.name()), Catalog.encode(index));
     Rebuild.of(keyspace, old).restarted(index).write(keyspace, index);
     return index;
   }
 
   private Index add(IndexDefinition definition) {
     KeyWriter writer = keyspace.writer();
-    Index index = new Index(writer.newObjectId(), catalog.namespace(), definition);
+    Index index = new Index(writer.rows().newObjectId(), catalog.namespace(), definition);
     indexer.edit().add(index);
-    writer.putRow(catalog.indexKey(index.name()), Catalog.encode(index));
+    writer.rows().putRow(catalog.indexKey(index.name()), Catalog.encode(index));
     byte[] start = KeyLayout.directoryPosition(index.namespace(), 0, 0);
-    writer.putIndexRow(
-        IndexLayout.of(index, IndexLayout.HEAD), new IndexSummary(0, 0, 0, 1, start).encode());
+    writer
+        .rows()
+        .putIndexRow(
+            IndexLayout.of(index, IndexLayout.HEAD), new IndexSummary(0, 0, 0, 1, start).encode());
     if (keyspace.has(Feature.INCREMENTAL_INDEXES)) {
       Rebuild.finished(index).write(keyspace, index);
     }
@@ -130,13 +132,13 @@ public final class CatalogWriter {
   public void drop(Index index) {
     dropRows(index);
     catalog.aliasesOf(index).forEach(this::dropAlias);
-    keyspace.writer().deleteRow(catalog.indexKey(index.name()));
+    keyspace.writer().rows().deleteRow(catalog.indexKey(index.name()));
   }
 
   private void dropRows(Index index) {
     indexer.edit().removeIf(each -> each.id() == index.id());
     indexer.vectors().drop(index.id());
-    GarbageQueue.addIndex(keyspace.writes(), index.id());
+    GarbageQueue.addIndex(keyspace.command().writes(), index.id());
   }
 
   /** Adds or moves an alias, which must not be the name of an index. */
@@ -149,11 +151,11 @@ public final class CatalogWriter {
     if (count >= MAX_ALIASES && !catalog.isTaken(alias)) {
       throw new CommandException("ERR a database can have at most " + MAX_ALIASES + " aliases");
     }
-    keyspace.writer().putRow(catalog.aliasKey(alias), Catalog.encodeAlias(alias, name));
+    keyspace.writer().rows().putRow(catalog.aliasKey(alias), Catalog.encodeAlias(alias, name));
   }
 
   public void dropAlias(String alias) {
-    keyspace.writer().deleteRow(catalog.aliasKey(alias));
+    keyspace.writer().rows().deleteRow(catalog.aliasKey(alias));
   }
 
   /** See {@link KeyIndexes#restore}. */

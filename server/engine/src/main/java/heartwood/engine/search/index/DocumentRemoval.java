@@ -49,7 +49,7 @@ public final class DocumentRemoval {
     if (entry.exists()) {
       keyspace.writer().remove(entry);
       keyspace.events().ofKey(NotificationClass.GENERIC, "del", entry);
-      keyspace.indexes().update();
+      keyspace.participants().indexes().update();
     }
   }
 }

@@ -81,7 +81,8 @@ final class IndexWriter {
     Row row = keyspace.reads().get(rawKey);
     return row == null
         ? null
-        : Documents.extract(index.definition(), keyspace, keyspace.decode(key, rawKey, row, 0));
+        : Documents.extract(
+            index.definition(), keyspace, keyspace.types().decode(key, rawKey, row, 0));
   }
 
   private void writeDocument(
@@ -177,9 +178,9 @@ final class IndexWriter {
 
   private void write(byte[] rawKey, byte @Nullable [] value) {
     if (value == null) {
-      keyspace.writer().deleteRow(rawKey);
+      keyspace.writer().rows().deleteRow(rawKey);
     } else {
-      keyspace.writer().putIndexRow(rawKey, value);
+      keyspace.writer().rows().putIndexRow(rawKey, value);
     }
   }
 }

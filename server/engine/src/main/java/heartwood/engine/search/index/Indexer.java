@@ -12,6 +12,7 @@ import heartwood.engine.search.schema.Documents;
 import heartwood.engine.search.schema.Field;
 import heartwood.engine.search.vector.VectorCopy;
 import heartwood.engine.version.Feature;
+import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -66,12 +67,12 @@ public final class Indexer implements KeyIndexes {
   }
 
   static Indexer of(Keyspace keyspace) {
-    return (Indexer) keyspace.indexes();
+    return (Indexer) keyspace.participants().indexes();
   }
 
   List<Index> all() {
     if (indexes == null) {
-      indexes = Catalog.readAll(keyspace.latest());
+      indexes = Catalog.readAll(keyspace.history().latest());
       indexes.sort(Comparator.comparingLong(Index::id));
     }
     return indexes;
@@ -230,13 +231,13 @@ public final class Indexer implements KeyIndexes {
   }
 
   @Override
-  public void keep() {
+  public void afterCommit() {
     steps = 0;
     keptIndexes = null;
   }
 
   @Override
-  public void discard() {
+  public void onDiscard() {
     steps = 0;
     noted.clear();
     if (keptIndexes != null) {
@@ -247,7 +248,8 @@ public final class Indexer implements KeyIndexes {
   }
 
   @Override
-  public void reload() {
+  public void onLoad(ReadTxn txn) {
+    onDiscard();
     vectors.clear();
     coverage = null;
     indexes = null;

@@ -25,7 +25,7 @@ public record Rebuild(int readyFields, byte @Nullable [] position) {
     if (!keyspace.has(Feature.INCREMENTAL_INDEXES)) {
       return finished(index);
     }
-    Row row = keyspace.present().latest().get(IndexLayout.of(index, IndexLayout.REBUILD));
+    Row row = keyspace.present().history().latest().get(IndexLayout.of(index, IndexLayout.REBUILD));
     if (row == null) {
       return finished(index).restarted(index);
     }
@@ -50,6 +50,6 @@ public record Rebuild(int readyFields, byte @Nullable [] position) {
     byte[] rest = position == null ? new byte[0] : position;
     ByteBuffer row =
         ByteBuffer.allocate(Short.BYTES + rest.length).putShort((short) readyFields).put(rest);
-    keyspace.writer().putIndexRow(IndexLayout.of(index, IndexLayout.REBUILD), row.array());
+    keyspace.writer().rows().putIndexRow(IndexLayout.of(index, IndexLayout.REBUILD), row.array());
   }
 }

@@ -22,6 +22,6 @@ final class RowMeter {
 
   private long total() {
     return keyspace.budget().visitedRows()
-        + keyspace.writer().writtenBytes() / KeyIndexes.ROW_BYTES;
+        + keyspace.writer().rows().writtenBytes() / KeyIndexes.ROW_BYTES;
   }
 }

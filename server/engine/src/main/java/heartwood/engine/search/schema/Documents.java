@@ -22,7 +22,7 @@ public final class Documents {
    * @throws CommandException if a path of the definition is malformed
    */
   public static void requireIdentifiers(IndexDefinition definition, Keyspace keyspace) {
-    for (KeyType type : keyspace.types()) {
+    for (KeyType type : keyspace.types().all()) {
       if (definition.keyType().is(type)) {
         definition
             .fields()

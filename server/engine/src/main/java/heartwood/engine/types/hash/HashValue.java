@@ -146,7 +146,7 @@ public final class HashValue extends MemberValue<HashValue.Visitor> {
   }
 
   private void onEdit(byte[] field) {
-    if (!keyspace.indexes().isEmpty()) { // Saves an allocation otherwise.
+    if (!keyspace.participants().indexes().isEmpty()) { // Saves an allocation otherwise.
       entry.onEdit(field);
     }
   }

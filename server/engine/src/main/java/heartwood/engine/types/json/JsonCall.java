@@ -72,7 +72,7 @@ record JsonCall(Arguments args, Keyspace keyspace, JsonMeter meter, StepLimit li
   }
 
   JsonPath path(int argument) {
-    return JsonPath.parse(pathText(argument), keyspace.clusterVersion(), limit);
+    return JsonPath.parse(pathText(argument), keyspace.command().clusterVersion(), limit);
   }
 
   List<JsonValue> matches(JsonDocument document, int argument) {

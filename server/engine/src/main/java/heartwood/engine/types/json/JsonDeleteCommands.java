@@ -44,7 +44,7 @@ final class JsonDeleteCommands {
   private static boolean keepsRoot(Arguments args, Keyspace keyspace) {
     return args.count() == 4
         && args.is(3, "keeproot")
-        && keyspace.importMode().trustsSource()
+        && keyspace.participants().importMode().trustsSource()
         && keyspace.has(Feature.IMPORTED_EMPTY_ROOTS);
   }
 

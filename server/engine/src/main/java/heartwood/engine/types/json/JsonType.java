@@ -105,7 +105,7 @@ public enum JsonType implements DataType, TreeType, DocumentType {
   @Override
   public Selector selector(Keyspace keyspace, byte[] text) {
     JsonMeter meter = new StepLimit(keyspace);
-    JsonPath path = JsonPath.parse(text, keyspace.clusterVersion(), meter);
+    JsonPath path = JsonPath.parse(text, keyspace.command().clusterVersion(), meter);
     return (then, entry) -> {
       List<JsonValue> matches = path.find(new JsonDocument(then, entry, this, meter).root(), meter);
       if (matches.isEmpty()) {
@@ -127,7 +127,8 @@ public enum JsonType implements DataType, TreeType, DocumentType {
 
   @Override
   public List<GlobPattern> stepsOf(Keyspace keyspace, byte[] path) {
-    return JsonPath.parse(path, keyspace.clusterVersion(), new StepLimit(keyspace)).namePatterns();
+    return JsonPath.parse(path, keyspace.command().clusterVersion(), new StepLimit(keyspace))
+        .namePatterns();
   }
 
   @Override

@@ -105,7 +105,7 @@ final class ListCommands {
 
   private static ListValue openToPop(Keyspace keyspace, byte[] key) {
     ListValue list = ListValue.open(keyspace, key);
-    keyspace.cache().onPop(list.entry());
+    keyspace.participants().cache().onPop(list.entry());
     return list;
   }
 

@@ -255,7 +255,7 @@ public final class ListValue implements Value {
   /** Adds elements at an end, one after the other. */
   public void push(ListEnd end, List<ByteBuffer> elements) {
     if (!entry.exists()) {
-      entry.setObject(ListType.LIST, keyspace.writer().newObjectId());
+      entry.setObject(ListType.LIST, keyspace.writer().rows().newObjectId());
       tree = new ListTree(keyspace, entry, new ListRoot());
     }
     keyspace.writer().touch(entry);
@@ -317,7 +317,7 @@ public final class ListValue implements Value {
     }
     ListWalk walk = new ListWalk(tree);
     keyspace.writer().touch(entry);
-    entry.setObjectId(keyspace.writer().newObjectId());
+    entry.setObjectId(keyspace.writer().rows().newObjectId());
     tree = new ListTree(keyspace, entry, new ListRoot());
     for (long i = from; i < to; i = walk.to()) {
       walk.moveTo(i);

@@ -71,7 +71,7 @@ final class SortPattern {
     if (!namesKeys()) {
       return null;
     }
-    keyspace.onRepeatedName(pattern.length);
+    keyspace.command().onRepeatedName(pattern.length);
     KeyEntry entry = keyspace.find(keyFor(element));
     if (keyEnd < pattern.length) {
       return entry.type() == HashType.HASH

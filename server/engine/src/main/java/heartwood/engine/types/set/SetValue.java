@@ -195,7 +195,7 @@ public final class SetValue extends MemberValue<Consumer<byte[]>> {
   private void moveToNewObject() {
     List<byte[]> members = new ArrayList<>();
     scan().all(each(members::add));
-    entry.setObjectId(keyspace.writer().newObjectId());
+    entry.setObjectId(keyspace.writer().rows().newObjectId());
     for (byte[] member : members) {
       byte[] rawKey = rawKey(member);
       keyspace.writer().putElement(entry, rawKey, encode(rawKey, member));
@@ -218,7 +218,7 @@ public final class SetValue extends MemberValue<Consumer<byte[]>> {
     }
     MemberScan old = scan();
     keyspace.writer().touch(entry);
-    entry.setObjectId(keyspace.writer().newObjectId());
+    entry.setObjectId(keyspace.writer().rows().newObjectId());
     entry.setSize(kept);
     int[] next = {0}; // A draw of so many members lists them in the order of their rows.
     walk(

@@ -20,7 +20,7 @@ record ConsumerArrival(StreamRequest request) implements BlockingRequest.Arrival
   public boolean isDue(Arguments args, Keyspace keyspace) {
     long staleMillis = keyspace.context().clockMillis() - REFRESH_MILLIS;
     return keyspace.has(Feature.WAITING_CONSUMERS)
-        && !keyspace.importMode().isOn()
+        && !keyspace.participants().importMode().isOn()
         && IntStream.range(0, request.keyCount())
             .mapToObj(i -> request.requireGroup(args, i, keyspace).consumer(request.consumer(args)))
             .anyMatch(consumer -> consumer == null || consumer.seenMillis() <= staleMillis);

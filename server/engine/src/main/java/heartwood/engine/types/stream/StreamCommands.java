@@ -208,7 +208,10 @@ final class StreamCommands {
     }
     StreamId deletedSoFar = stream.highestDeletedId();
     if (deletedSoFar.isAfter(last)) {
-      if (!keyspace.importMode().trustsSource()) { // Redis 6.2 does not remember deleted ids.
+      if (!keyspace
+          .participants()
+          .importMode()
+          .trustsSource()) { // Redis 6.2 does not remember deleted ids.
         throw tooSmall("current max_deleted_entry_id");
       }
       deletedSoFar = last;

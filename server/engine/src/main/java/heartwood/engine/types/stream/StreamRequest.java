@@ -176,7 +176,7 @@ record StreamRequest(
 
   /** For XREADGROUP: the group of a stream. */
   StreamGroup requireGroup(Arguments args, int index, Keyspace keyspace) {
-    keyspace.onRepeatedName(args.length(group) + args.length(group + 1));
+    keyspace.command().onRepeatedName(args.length(group) + args.length(group + 1));
     StreamGroup found =
         StreamValue.open(keyspace, args.bytes(key(index))).onlyGroup(args.bytes(group));
     if (found == null) {

@@ -265,7 +265,7 @@ public final class StreamValue implements Value {
   /** Makes an empty stream if there is none. */
   public void create() {
     if (!entry.exists()) {
-      entry.setObject(StreamType.STREAM, keyspace.writer().newObjectId());
+      entry.setObject(StreamType.STREAM, keyspace.writer().rows().newObjectId());
       save(0);
     }
   }
@@ -477,7 +477,7 @@ public final class StreamValue implements Value {
             : StreamLayout.entryKey(oldObject, first.id());
     KeyCopy copy = new KeyCopy(keyspace, linkedRows());
     keyspace.writer().touch(entry);
-    entry.setObjectId(keyspace.writer().newObjectId());
+    entry.setObjectId(keyspace.writer().rows().newObjectId());
     copy.copyElements(oldObject, from, entry);
     head.hasUnlinkedRows = false;
     head.lastUnlinked = StreamId.ZERO;

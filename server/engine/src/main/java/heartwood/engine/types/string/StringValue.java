@@ -332,7 +332,7 @@ public final class StringValue implements Value {
     if (length <= MAX_INLINE_BYTES) {
       entry.setInline(StringType.STRING, new byte[(int) length], 0, (int) length);
     } else {
-      entry.setObject(StringType.STRING, keyspace.writer().newObjectId());
+      entry.setObject(StringType.STRING, keyspace.writer().rows().newObjectId());
       entry.setSize(length);
     }
     entry.setLarge(true);
@@ -365,7 +365,7 @@ public final class StringValue implements Value {
         && (length - 1) / CHUNK_BYTES >= (entry.size() - 1) / CHUNK_BYTES) {
       rewrite(array, offset, length);
     } else {
-      entry.setObject(StringType.STRING, keyspace.writer().newObjectId());
+      entry.setObject(StringType.STRING, keyspace.writer().rows().newObjectId());
       writeChunks(0, array, offset, length);
       entry.setSize(length);
     }
@@ -417,7 +417,7 @@ public final class StringValue implements Value {
         keyspace.writer().save(entry);
         return;
       }
-      entry.setObject(StringType.STRING, keyspace.writer().newObjectId());
+      entry.setObject(StringType.STRING, keyspace.writer().rows().newObjectId());
       entry.setSize(oldSize);
       writeChunks(0, inline, 0, oldSize);
       writeChunks(position, array, offset, length);

@@ -82,7 +82,7 @@ final class ScoreTree {
   /** Gives the key a new object with an empty tree. Returns the old tree, for reading. */
   ScoreTree renew() {
     long oldId = entry.objectId();
-    entry.setObjectId(keyspace.writer().newObjectId());
+    entry.setObjectId(keyspace.writer().rows().newObjectId());
     entry.setPayload(new byte[0], 0, 0);
     return new ScoreTree(keyspace, entry, () -> oldId);
   }

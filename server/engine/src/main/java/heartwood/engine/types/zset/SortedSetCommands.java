@@ -51,7 +51,7 @@ public final class SortedSetCommands {
     }
     SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(1));
     if (update.isIncrement()) {
-      keyspace.markAmending(ZADD);
+      keyspace.writer().markAmending(ZADD);
       increment(set, args.bytes(first + 1), scores[0], update, keyspace, reply);
       return;
     }

@@ -96,7 +96,7 @@ public final class SortedSetValue extends MemberValue<Consumer<ScoredMember>> {
 
   private Lookup lookUp(byte[] member) {
     Lookup last = lastLookup;
-    long writeCount = keyspace.writer().writeCount();
+    long writeCount = keyspace.writer().rows().writeCount();
     if (last == null || last.writeCount() != writeCount || !Arrays.equals(last.member(), member)) {
       byte[] rawKey = rawKey(member);
       last = new Lookup(member, rawKey, score(rawKey, member), writeCount);
@@ -199,7 +199,7 @@ public final class SortedSetValue extends MemberValue<Consumer<ScoredMember>> {
     }
     List<ScoredMember> sorted = new ArrayList<>(members);
     sorted.sort(ORDER);
-    entry.setObject(SortedSetType.SORTED_SET, keyspace.writer().newObjectId());
+    entry.setObject(SortedSetType.SORTED_SET, keyspace.writer().rows().newObjectId());
     keyspace.writer().touch(entry);
     ScoreTreeBuilder builder = new ScoreTreeBuilder(order);
     sorted.forEach(each -> append(new ScoredMember(each.member(), each.score() + 0.0), 0, builder));

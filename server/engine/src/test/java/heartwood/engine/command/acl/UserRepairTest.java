@@ -16,7 +16,7 @@ class UserRepairTest {
     DataServer server = new DataServer();
     Keyspace keyspace = server.keyspace;
     server.revision++;
-    keyspace.begin(server.store.write(server.revision), server.context());
+    server.lifecycle.begin(server.store.write(server.revision), server.context());
     UserRows.put(keyspace, "zoe", UserFormat.encode(User.empty(7, "zoe").with(List.of("on"))));
     if (hasHead) {
       UserRows.markChanged(keyspace, 7);

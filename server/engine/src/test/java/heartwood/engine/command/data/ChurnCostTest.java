@@ -3,7 +3,7 @@ package heartwood.engine.command.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.DataServer;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
@@ -25,7 +25,7 @@ class ChurnCostTest {
   private static final class Node implements AutoCloseable {
     final VersionedStore store =
         VersionedStore.open(
-            new MemoryTables(), Keyspace.rowKinds(), 1L << 30, () -> Long.MAX_VALUE);
+            new MemoryTables(), KeyspaceLifecycle.rowKinds(), 1L << 30, () -> Long.MAX_VALUE);
     final DataServer server;
 
     Node() {

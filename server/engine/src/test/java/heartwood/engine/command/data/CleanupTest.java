@@ -41,7 +41,7 @@ class CleanupTest extends SteppedServer {
 
     assertThat(call(command)).isEqualTo(reply);
 
-    assertThat(server.keyspace.writer().writeCount()).isLessThan(10);
+    assertThat(server.keyspace.writer().rows().writeCount()).isLessThan(10);
     assertThat(server.keyspace.budget().visitedRows()).isLessThan(400);
     assertThat(call("XLEN s")).isEqualTo(length);
     assertThat(at(before, "XPENDING s g")).startsWith("[8000, ");
@@ -111,7 +111,7 @@ class CleanupTest extends SteppedServer {
     assertThat(call("XGROUP DELCONSUMER s g ann"))
         .startsWith(OVER_BUDGET)
         .contains("XAUTOCLAIM", "XGROUP DESTROY");
-    assertThat(server.keyspace.writer().writeCount()).isZero();
+    assertThat(server.keyspace.writer().rows().writeCount()).isZero();
 
     run("XAUTOCLAIM s g bob 0 0 COUNT 50");
     assertThat(call("XGROUP DELCONSUMER s g ann")).isEqualTo("3150");
@@ -175,6 +175,6 @@ class CleanupTest extends SteppedServer {
 
     server.setBudget(fitting * 3 / 4);
     assertThat(call(command)).endsWith("in parts, or raise command-budget");
-    assertThat(server.keyspace.writer().writeCount()).isZero();
+    assertThat(server.keyspace.writer().rows().writeCount()).isZero();
   }
 }

@@ -6,7 +6,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.DataServer;
 import heartwood.engine.command.RealRedis;
 import heartwood.engine.command.data.CollectionTemplates.Round;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.storage.Cursor;
 import heartwood.storage.Directories;
 import heartwood.storage.lmdb.LmdbOptions;
@@ -57,7 +57,7 @@ final class CollectionSample implements AutoCloseable {
     store =
         VersionedStore.openStepped(
             tables,
-            Keyspace.rowKinds(),
+            KeyspaceLifecycle.rowKinds(),
             VersionedStore.DEFAULT_OVERLAY_BYTES,
             () -> Long.MAX_VALUE);
     store.takeRules(VersionedStore.LAST_RULES);

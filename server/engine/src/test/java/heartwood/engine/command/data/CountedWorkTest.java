@@ -124,6 +124,6 @@ class CountedWorkTest extends DataRig.OfTexts {
   private long steps(int version, String words) {
     server.store.rules = version;
     call("EVAL \"return redis.pcall(" + words + ")\" 0");
-    return server.keyspace.chargeSteps();
+    return server.lifecycle.chargeSteps();
   }
 }

@@ -142,7 +142,7 @@ class DifferentialTest {
   }
 
   private static boolean isPacked(DataServer server, String key) {
-    server.keyspace.begin(server.store.read(), server.context());
+    server.lifecycle.begin(server.store.read(), server.context());
     return server.keyspace.find(key.getBytes(StandardCharsets.ISO_8859_1)).isPacked();
   }
 

@@ -17,6 +17,7 @@ import heartwood.engine.command.transaction.TransactionCommands;
 import heartwood.engine.command.transaction.TransactionRequest;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.limit.StoppedWriteException;
 import heartwood.engine.search.index.Indexer;
 import heartwood.engine.types.DataTypes;
@@ -122,17 +123,18 @@ class EveryWriteBudgetTest extends SteppedServer {
           }
         };
     try (StoreSnapshot rows = store.snapshot(watch)) {
-      Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
-      keyspace.load(rows, rows.past(), store::rules);
+      KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL, Indexer::new);
+      Keyspace keyspace = lifecycle.keyspace();
+      lifecycle.load(rows, rows.past(), store::rules);
       long revision = server.revision + 1;
-      keyspace.begin(
+      lifecycle.begin(
           rows.writePrivately(revision, spec.id()),
           new CommandContext(server.context().stampMillis(), 1, revision));
       keyspace.budget().watchSteps(watch);
       left.set(stop);
       TreeSink sink = new TreeSink();
       try {
-        assertThat(new CommandExecutor(keyspace).run(spec.keyspaceCommand(), args, 0, sink))
+        assertThat(new CommandExecutor(lifecycle).run(spec.keyspaceCommand(), args, 0, sink))
             .isTrue();
       } catch (StoppedWriteException e) {
         return true;
@@ -159,19 +161,19 @@ class EveryWriteBudgetTest extends SteppedServer {
     long digestBefore = store.digest();
     TreeSink sink = new TreeSink();
     WriteTxn txn = store.write(++server.revision, spec.id());
-    server.executor.begin(txn, server.context());
+    server.executor.lifecycle().begin(txn, server.context());
     boolean isSound = server.executor.run(spec.keyspaceCommand(), args, 0, sink);
     String reply = sink.take().toString();
     if (isSound) {
       assertThat(txn.bytes()).isLessThanOrEqualTo(BUDGET_BYTES);
       assertThat(reply).doesNotContain("-ERR", "-WRONGTYPE", "-NO", "-BUSYGROUP");
-      server.executor.commit();
+      server.executor.lifecycle().commit();
     } else {
       assertThat(txn.bytes())
           .as("stops at the first row too many")
           .isLessThan(BUDGET_BYTES + 5_000);
       assertThat(reply).startsWith("-ERR").endsWith("nothing was written");
-      server.executor.discard();
+      server.executor.lifecycle().discard();
       assertThat(store.digest()).isEqualTo(digestBefore);
     }
     server.endEntry();

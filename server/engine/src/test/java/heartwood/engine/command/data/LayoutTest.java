@@ -165,7 +165,7 @@ class LayoutTest extends DataRig.OfTrees {
     call("PEXPIREAT other 1700000000001");
     server.stampMillis += 1;
 
-    server.keyspace.begin(server.store.read(), server.context());
+    server.lifecycle.begin(server.store.read(), server.context());
 
     assertThat(server.keyspace.find(new byte[] {'h'}).version()).isEqualTo(written);
     assertThat(server.keyspace.find("other".getBytes(UTF_8)).version()).isZero();
@@ -323,19 +323,19 @@ class LayoutTest extends DataRig.OfTrees {
     TreeSink sink = new TreeSink();
 
     server.revision++;
-    server.executor.begin(server.store.write(server.revision), server.context());
+    server.executor.lifecycle().begin(server.store.write(server.revision), server.context());
     assertThat(server.executor.run(command("hset"), hset, 0, sink)).isTrue();
     assertThat(sink.take()).isEqualTo("1");
     assertThat(server.executor.run(command("hincrby"), hincrby, 0, sink)).isTrue();
     assertThat(sink.take()).isEqualTo("-ERR hash value is not an integer");
-    server.executor.commit();
+    server.executor.lifecycle().commit();
 
     server.revision++;
-    server.executor.begin(server.store.write(server.revision), server.context());
+    server.executor.lifecycle().begin(server.store.write(server.revision), server.context());
     server.executor.run(command("rename"), Arguments.of("rename", "h", "g"), 0, sink);
     server.executor.run(command("flushall"), Arguments.of("flushall"), 0, sink);
     server.executor.run(command("hset"), hset, 0, sink);
-    server.executor.discard();
+    server.executor.lifecycle().discard();
 
     assertThat(call("HGETALL h")).isEqualTo(List.of("\"f\"", "\"v\""));
     assertThat(call("EXISTS g")).isEqualTo("0");

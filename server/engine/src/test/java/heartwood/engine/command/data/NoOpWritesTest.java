@@ -157,7 +157,8 @@ class NoOpWritesTest {
     String reply = server.call(command).toString();
 
     String what = Arguments.of(command).text(0) + " replies " + reply;
-    boolean isUnchanged = server.keyspace.writer().writeCount() == 0 && eventCount == eventsBefore;
+    boolean isUnchanged =
+        server.keyspace.writer().rows().writeCount() == 0 && eventCount == eventsBefore;
     if (isNoOp) {
       noOpCount++;
       assertThat(isUnchanged).as(what).isTrue();
@@ -178,7 +179,7 @@ class NoOpWritesTest {
         requireNonNull(server.table.lookup(args)),
         args,
         server.database,
-        server.keyspace,
+        server.lifecycle,
         server.store.read(),
         new CommandContext(stampMillis, 0, server.revision, stampMillis + lagMillis),
         reply);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.OnceToken;
 import heartwood.engine.types.DataTypes;
 import heartwood.resp.Bytes;
@@ -25,30 +26,31 @@ class OnceTokensTest {
   /** The state of one node. */
   private static final class Node {
     final VersionedStore store;
-    final Keyspace keyspace = new Keyspace(DataTypes.ALL);
+    final KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL);
+    final Keyspace keyspace = lifecycle.keyspace();
     long revision;
 
     Node() {
       MemoryTables tables = new MemoryTables();
       VersionedStore.initialize(tables, new Applied(0, 0, 0, 0, 0, new byte[0]));
-      store = VersionedStore.openStepped(tables, Keyspace.rowKinds(), 1 << 24, () -> 0);
+      store = VersionedStore.openStepped(tables, KeyspaceLifecycle.rowKinds(), 1 << 24, () -> 0);
       store.takeRules(VersionedStore.LAST_RULES);
       WriteTxn txn = store.write(++revision);
-      Keyspace.initialize(txn, new byte[16], 16);
+      KeyspaceLifecycle.initialize(txn, new byte[16], 16);
       keyspace.meter().writeBudget(txn, 1 << 20);
       txn.commit();
-      keyspace.load(store);
+      lifecycle.load(store);
     }
 
     void begin() {
-      keyspace.begin(store.write(++revision), new CommandContext(NOW_MILLIS, 0, revision));
-      keyspace.beginMetering();
+      lifecycle.begin(store.write(++revision), new CommandContext(NOW_MILLIS, 0, revision));
+      lifecycle.beginMetering();
     }
 
     Node add(int user, byte @Nullable [] reply) {
       begin();
       OnceTokens.add(keyspace, user, TOKEN, reply);
-      keyspace.commit();
+      lifecycle.commit();
       return this;
     }
 

@@ -106,7 +106,7 @@ class ScriptBodiesTest extends DataRig.OfTrees {
   void aScriptThatRanInADiscardedRevisionIsUnknown() {
     String run = "EVALSHA " + sha1("return 1") + " 0";
     TreeSink replies = new TreeSink();
-    server.executor.begin(server.store.write(++server.revision), server.context());
+    server.executor.lifecycle().begin(server.store.write(++server.revision), server.context());
     for (String line : List.of("SCRIPT LOAD \"return 1\"", run)) {
       Arguments args = Arguments.of(CommandLine.parse(line));
       server.executor.run(
@@ -114,7 +114,7 @@ class ScriptBodiesTest extends DataRig.OfTrees {
       assertThat(replies.take().toString()).doesNotStartWith("-");
     }
 
-    server.executor.discard();
+    server.executor.lifecycle().discard();
 
     assertThat(call(run).toString()).startsWith("-NOSCRIPT");
   }
@@ -140,7 +140,7 @@ class ScriptBodiesTest extends DataRig.OfTrees {
     assertThat(call("EVAL \"" + hog + "\" 0").toString()).startsWith("-ERR script used up");
 
     assertThat(call("SCRIPT EXISTS " + sha1(hog)).toString()).isEqualTo("[1]");
-    assertThat(server.keyspace.scripts().count()).isZero();
+    assertThat(server.keyspace.participants().scripts().count()).isZero();
     assertThat(server.executor.internalErrors()).isZero();
   }
 

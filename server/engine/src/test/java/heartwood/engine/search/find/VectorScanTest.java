@@ -12,6 +12,7 @@ import heartwood.engine.command.TreeSink;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.search.index.Catalog;
 import heartwood.engine.search.vector.VectorCopy;
 import heartwood.storage.StorageException;
@@ -32,7 +33,7 @@ class VectorScanTest extends SearchServer {
   private static final String NEAREST = "*=>[KNN 2 @v $b]";
 
   private final VectorCopy copy =
-      ((VectorCopy.Snapshot) server.keyspace.indexes().forSnapshot()).copy();
+      ((VectorCopy.Snapshot) server.keyspace.participants().indexes().forSnapshot()).copy();
 
   @BeforeEach
   void fill() {
@@ -174,7 +175,9 @@ class VectorScanTest extends SearchServer {
   /** A search for the vectors near 0, which takes its snapshot now. */
   private final class Read {
     private final StoreSnapshot snapshot = store.snapshot(() -> {});
-    private final Keyspace view = new Keyspace(server.keyspace.types());
+    private final KeyspaceLifecycle lifecycle =
+        new KeyspaceLifecycle(server.keyspace.types().all());
+    private final Keyspace view = lifecycle.keyspace();
     private final CommandContext context = server.context();
     private final Arguments args;
     private final Object expected;
@@ -190,7 +193,7 @@ class VectorScanTest extends SearchServer {
     Read(byte[][] command, Object expected) {
       args = Arguments.of(command);
       this.expected = expected;
-      view.loadSnapshot(server.keyspace, snapshot, snapshot.past());
+      lifecycle.loadSnapshot(server.keyspace, snapshot, snapshot.past());
     }
 
     /** Runs it, checks its reply, and returns its work. */
@@ -198,7 +201,7 @@ class VectorScanTest extends SearchServer {
       TreeSink reply = new TreeSink();
       KeyspaceCommand search = requireNonNull(server.table.lookup(args)).keyspaceCommand();
       try (snapshot) {
-        new CommandExecutor(view).read(search, args, 0, snapshot, context, reply);
+        new CommandExecutor(lifecycle).read(search, args, 0, snapshot, context, reply);
       }
       assertThat(reply.take()).isEqualTo(expected).asString().contains("p:");
       return view.budget().visitedRows();

@@ -214,9 +214,9 @@ class IndexUpkeepTest extends SteppedServer {
     run("FT.ALTER i SCHEMA ADD u TAG", "FT.CREATE j SCHEMA t TAG", "FT.ALIASUPDATE a j", "DEL d:1");
     server.endEntry();
 
-    server.keyspace.begin(store.write(++server.revision), server.context());
+    server.lifecycle.begin(store.write(++server.revision), server.context());
     new ExactRewind(server.keyspace, moment, server.stampMillis).run(() -> {});
-    server.keyspace.commit();
+    server.lifecycle.commit();
     server.backfill(1000);
 
     assertThat(catalog().all())

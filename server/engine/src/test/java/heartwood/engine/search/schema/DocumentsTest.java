@@ -104,7 +104,7 @@ class DocumentsTest {
       call("HSET", "k", "f", value);
     }
     List<@Nullable Document> found = new ArrayList<>();
-    server.executor.begin(server.store.write(++server.revision), server.context());
+    server.executor.lifecycle().begin(server.store.write(++server.revision), server.context());
     server.executor.run(
         (args, keyspace, reply) ->
             found.add(
@@ -112,7 +112,7 @@ class DocumentsTest {
         Arguments.of("GET", "k"),
         0,
         new TreeSink());
-    server.executor.discard();
+    server.executor.lifecycle().discard();
     return requireNonNull(found.get(0));
   }
 

@@ -11,7 +11,7 @@ import heartwood.engine.command.KeyspaceCommand;
 import heartwood.engine.command.TreeSink;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.ExpirySweep;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.statistics.KeyspaceSizes;
 import heartwood.engine.types.DataTypes;
 import heartwood.storage.ReadTxn;
@@ -206,7 +206,7 @@ class FieldExpiryTest extends DataRig.OfTrees {
   }
 
   private List<KeyspaceSizes> sizes() {
-    server.keyspace.begin(server.store.read(), server.context());
+    server.lifecycle.begin(server.store.read(), server.context());
     return KeyspaceSizes.of(server.keyspace, List.of());
   }
 
@@ -308,7 +308,7 @@ class FieldExpiryTest extends DataRig.OfTrees {
 
     server.sweepExpired(9);
 
-    server.keyspace.begin(server.store.read(), server.context());
+    server.lifecycle.begin(server.store.read(), server.context());
     assertThat(server.keyspace.find(new byte[] {'h'}).version()).isEqualTo(server.revision);
   }
 
@@ -377,15 +377,15 @@ class FieldExpiryTest extends DataRig.OfTrees {
 
   private int sweep(int budgetItems) {
     server.revision++;
-    server.keyspace.begin(server.store.write(server.revision), server.context());
+    server.lifecycle.begin(server.store.write(server.revision), server.context());
     int swept = new ExpirySweep(server.keyspace).run(budgetItems);
-    server.keyspace.commit();
+    server.lifecycle.commit();
     server.endEntry();
     return swept;
   }
 
   private long nextExpiry() {
-    server.keyspace.begin(server.store.read(), server.context());
+    server.lifecycle.begin(server.store.read(), server.context());
     return server.keyspace.databases().nextExpiry();
   }
 
@@ -467,11 +467,10 @@ class FieldExpiryTest extends DataRig.OfTrees {
     }
 
     for (int i = 0; i < 300; i++) {
-      Keyspace past = new Keyspace(DataTypes.ALL);
+      KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL);
       ReadTxn rows = requireNonNull(states.get(i));
-      past.load(server.store); // For its cluster version, on which the random fields depend.
-      past.load(rows);
-      assertThat(answers(new CommandExecutor(past), rows, contexts.get(i)))
+      lifecycle.load(rows, null, server.store::rules);
+      assertThat(answers(new CommandExecutor(lifecycle), rows, contexts.get(i)))
           .as("state %d", i)
           .isEqualTo(answers.get(i));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.CommandLine;
 import heartwood.engine.command.DataServer;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
@@ -29,7 +29,9 @@ class SetJoinTest {
 
   SetJoinTest(@TempDir Path directory) {
     tables = LmdbTables.open(directory, LmdbOptions.forState());
-    store = VersionedStore.openStepped(tables, Keyspace.rowKinds(), 16 << 20, () -> Long.MAX_VALUE);
+    store =
+        VersionedStore.openStepped(
+            tables, KeyspaceLifecycle.rowKinds(), 16 << 20, () -> Long.MAX_VALUE);
     store.takeRules(VersionedStore.LAST_RULES);
     server = new DataServer(store);
   }

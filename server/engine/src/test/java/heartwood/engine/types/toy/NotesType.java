@@ -42,7 +42,7 @@ enum NotesType implements DataType, UnitType {
 
     void add(long number, byte[] note) {
       if (!entry.exists()) {
-        entry.setObject(NOTES, keyspace.writer().newObjectId());
+        entry.setObject(NOTES, keyspace.writer().rows().newObjectId());
       }
       keyspace.writer().touch(entry);
       keyspace

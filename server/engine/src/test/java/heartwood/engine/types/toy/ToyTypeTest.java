@@ -15,7 +15,7 @@ import heartwood.engine.command.feed.Effort;
 import heartwood.engine.command.feed.FeedRead;
 import heartwood.engine.command.feed.FeedRequest;
 import heartwood.engine.history.ChangeId;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.Rights;
 import heartwood.engine.keyspace.StrictStore;
 import heartwood.engine.keyspace.job.JobLimits;
@@ -107,7 +107,7 @@ class ToyTypeTest {
 
   @Test
   void twoTypesCannotShareACode() {
-    assertThatThrownBy(() -> new Keyspace(List.of(NotesType.NOTES, NotesType.NOTES)))
+    assertThatThrownBy(() -> new KeyspaceLifecycle(List.of(NotesType.NOTES, NotesType.NOTES)))
         .hasMessage("two types have the code 15");
   }
 

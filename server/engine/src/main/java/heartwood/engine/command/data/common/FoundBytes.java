@@ -25,7 +25,7 @@ public final class FoundBytes {
 
   public FoundBytes(Keyspace keyspace) {
     this.keyspace = keyspace;
-    writesBefore = keyspace.writer().writeCount();
+    writesBefore = keyspace.writer().rows().writeCount();
     isWrite = keyspace.budget().isWrite();
     max = isWrite ? MAX_IN_WRITE : MemoryBounds.MAX_REPLY_BYTES;
   }
@@ -44,7 +44,7 @@ public final class FoundBytes {
       throw new CommandException("ERR the reply is too large for this node's memory");
     }
     String error = "ERR the command needs more than 128 MB for what it takes at once";
-    boolean hasWritten = keyspace.writer().writeCount() != writesBefore;
+    boolean hasWritten = keyspace.writer().rows().writeCount() != writesBefore;
     throw hasWritten && keyspace.has(Feature.DISCARDED_LARGE_RESULTS)
         ? new DiscardException(error)
         : new CommandException(error);

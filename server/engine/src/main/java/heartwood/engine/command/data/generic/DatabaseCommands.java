@@ -6,6 +6,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.RuleChanges;
 import heartwood.resp.ReplySink;
 
 /** Commands on whole databases. */
@@ -37,7 +38,7 @@ public final class DatabaseCommands {
     for (int database = 0; database < keyspace.databases().count(); database++) {
       keyspace.databases().flush(database);
     }
-    keyspace.changes().onFlushAll();
+    keyspace.participants().changes().onFlushAll();
     reply.ok();
   }
 
@@ -68,12 +69,12 @@ public final class DatabaseCommands {
 
   /** A swap must not expose other keys to eviction, nor show cache keys in history. */
   private static void prepareCaches(int first, int second, Keyspace keyspace) {
-    boolean isCache = keyspace.history().cache().hasDatabase(first);
-    if (isCache != keyspace.history().cache().hasDatabase(second)) {
+    boolean isCache = keyspace.history().rules().cache().hasDatabase(first);
+    if (isCache != keyspace.history().rules().cache().hasDatabase(second)) {
       throw new CommandException(
           "ERR SWAPDB is not allowed between a cache and another database, see cache-databases");
     }
-    if (isCache && !keyspace.history().prepareSwap(first, second, keyspace)) {
+    if (isCache && !new RuleChanges(keyspace).prepareSwap(first, second)) {
       throw Errors.tooManyExclusions();
     }
   }

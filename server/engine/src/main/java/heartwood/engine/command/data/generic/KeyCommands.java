@@ -10,6 +10,7 @@ import heartwood.engine.keyspace.EarlyRefusal;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.ValueOperations;
 import heartwood.engine.keyspace.event.NotificationClass;
 import heartwood.resp.ReplySink;
 import java.util.function.Function;
@@ -129,7 +130,7 @@ public final class KeyCommands {
     if (mayCopy) {
       EarlyRefusal.requireRoom(
           keyspace,
-          () -> from.requireType().leastCopyBytes(keyspace, from),
+          () -> ValueOperations.of(from).leastCopyBytes(keyspace, from),
           "copy the elements in parts, or raise command-budget");
       KeyType former = to.type();
       keyspace.writer().copy(from, to);

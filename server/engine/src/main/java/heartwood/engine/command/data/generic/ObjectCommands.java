@@ -7,6 +7,7 @@ import heartwood.engine.command.Errors;
 import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.ValueOperations;
 import heartwood.engine.version.Feature;
 import heartwood.resp.ReplySink;
 
@@ -36,7 +37,7 @@ public final class ObjectCommands {
   private static void encoding(Arguments args, Keyspace keyspace, ReplySink reply) {
     KeyEntry entry = keyspace.peek(args.bytes(2));
     if (entry.exists()) {
-      reply.bulk(keyspace.value(entry).encoding());
+      reply.bulk(ValueOperations.of(entry).open(keyspace, entry).encoding());
     } else {
       reply.nullBulk();
     }
@@ -79,7 +80,10 @@ public final class ObjectCommands {
       reply.nullBulk();
       return;
     }
-    long valueBytes = keyspace.value(entry).estimatedBytes(samples == 0 ? Long.MAX_VALUE : samples);
+    long valueBytes =
+        ValueOperations.of(entry)
+            .open(keyspace, entry)
+            .estimatedBytes(samples == 0 ? Long.MAX_VALUE : samples);
     reply.integer(KEY_OVERHEAD_BYTES + args.length(2) + valueBytes);
   }
 }

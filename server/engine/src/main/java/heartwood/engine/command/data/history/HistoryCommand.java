@@ -190,7 +190,7 @@ public final class HistoryCommand {
   }
 
   private static TreeType treeType(Keyspace keyspace) {
-    for (KeyType each : keyspace.types()) {
+    for (KeyType each : keyspace.types().all()) {
       if (each instanceof TreeType type) {
         return type;
       }
@@ -247,7 +247,7 @@ public final class HistoryCommand {
   private static boolean wasThereAt(
       long horizon, HistoryEvent base, Keyspace keyspace, Options options) {
     boolean isAsked = options.from <= horizon && options.to >= horizon;
-    return isAsked && base.isThereAt(keyspace.stampOf(horizon));
+    return isAsked && base.isThereAt(keyspace.history().stampOf(horizon));
   }
 
   private void reply(
@@ -259,7 +259,7 @@ public final class HistoryCommand {
       ReplySink reply) {
     long revision = event.revision();
     boolean isEarlier = revision <= horizon;
-    boolean isTimeKnown = revision >= keyspace.past().horizon();
+    boolean isTimeKnown = revision >= keyspace.history().past().horizon();
     int operationId = isEarlier ? 0 : new KeyHistory(keyspace, key).operationOf(revision);
     String operation = isEarlier ? "earlier" : RevisionCauses.name(operationId, table);
     byte[] other = null;
@@ -274,7 +274,7 @@ public final class HistoryCommand {
             + (options.hasAuthors ? 2 : 0)
             + (options.hasSenders ? 2 : 0));
     reply.integer(revision);
-    reply.integer(isTimeKnown ? keyspace.stampOf(revision) : UNKNOWN_TIME);
+    reply.integer(isTimeKnown ? keyspace.history().stampOf(revision) : UNKNOWN_TIME);
     reply.bulk(operation);
     KeyType type = event.type();
     reply.bulk(type == null ? "none" : type.redisName());
@@ -328,7 +328,7 @@ public final class HistoryCommand {
       reply.nullBulk();
     } else {
       long revision = Math.max(event.revision(), horizon);
-      Keyspace then = keyspace.at(revision, keyspace.stampOf(revision));
+      Keyspace then = keyspace.at(revision, keyspace.history().stampOf(revision));
       if (event.type() instanceof ScalarType scalar) {
         reply.bulk(scalar.bytesOf(then, then.find(key)));
       } else if (event.type() instanceof MemberType members) {

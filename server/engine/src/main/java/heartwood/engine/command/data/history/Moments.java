@@ -20,7 +20,7 @@ final class Moments {
    * @throws CommandException if the command runs in a view of the past
    */
   Moments(Keyspace keyspace) {
-    if (!keyspace.hasPast()) {
+    if (!keyspace.history().hasPast()) {
       throw new CommandException("ERR this command cannot run in the past");
     }
     this.keyspace = keyspace;
@@ -63,8 +63,8 @@ final class Moments {
     if (!(moment instanceof Moment.Time time)) {
       return find(moment).revision();
     }
-    long horizon = keyspace.past().horizon();
-    if (keyspace.past().revisionAt(time.millis() - 1) < horizon) {
+    long horizon = keyspace.history().past().horizon();
+    if (keyspace.history().past().revisionAt(time.millis() - 1) < horizon) {
       find(moment); // Throws COMPACTED if the moment is before the horizon.
       return horizon;
     }
@@ -73,14 +73,15 @@ final class Moments {
 
   /** Whether a moment is older than the oldest revision that history still keeps. */
   boolean isBeforeHorizon(Moment moment) {
-    long horizon = keyspace.past().horizon();
+    long horizon = keyspace.history().past().horizon();
     if (moment instanceof Moment.Ago ago) {
-      return keyspace.past().revisionAt(keyspace.clock().nowMillis() - ago.millis()) < horizon;
+      return keyspace.history().past().revisionAt(keyspace.clock().nowMillis() - ago.millis())
+          < horizon;
     } else if (moment instanceof Moment.Time time) {
-      return keyspace.past().revisionAt(time.millis()) < horizon;
+      return keyspace.history().past().revisionAt(time.millis()) < horizon;
     }
     return moment instanceof Moment.Revision asked
-        && !asked.isForeign(keyspace.incarnation())
+        && !asked.isForeign(keyspace.history().incarnation())
         && asked.revision() < horizon;
   }
 

@@ -52,7 +52,7 @@ final class PartOptions {
   }
 
   private List<GlobPattern> stepsOf(byte[] path) {
-    for (KeyType type : keyspace.types()) {
+    for (KeyType type : keyspace.types().all()) {
       List<GlobPattern> steps =
           type instanceof TreeType trees ? trees.stepsOf(keyspace, path) : List.of();
       if (!steps.isEmpty()) {

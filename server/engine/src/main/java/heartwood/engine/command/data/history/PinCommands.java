@@ -63,7 +63,7 @@ public final class PinCommands {
         new Pins.Pin(
             name,
             revision,
-            keyspace.stampOf(revision),
+            keyspace.history().stampOf(revision),
             keyspace.context().stampMillis() + seconds * 1000,
             keyspace.has(Feature.PIN_OWNERS)
                 ? new Pins.Owner(keyspace.rights().user(), isAdmin)

@@ -159,8 +159,8 @@ public final class PurgeCommand {
     long first = new KeyHistory(keyspace, key).horizon();
     reply.array(3);
     reply.integer(first);
-    reply.integer(keyspace.stampOf(first));
-    reply.bulk(Timeline.iso(keyspace.stampOf(first)));
+    reply.integer(keyspace.history().stampOf(first));
+    reply.bulk(Timeline.iso(keyspace.history().stampOf(first)));
   }
 
   /**

@@ -63,8 +63,8 @@ final class RewindAs {
    * names no time, so its TTLs are counted from its write.
    */
   private static Keyspace whenWritten(Keyspace keyspace, byte[] key, Keyspace version) {
-    long written = Math.max(version.find(key).version(), keyspace.past().horizon());
-    return keyspace.at(version.context().revision(), keyspace.stampOf(written));
+    long written = Math.max(version.find(key).version(), keyspace.history().past().horizon());
+    return keyspace.at(version.context().revision(), keyspace.history().stampOf(written));
   }
 
   /**

@@ -99,7 +99,7 @@ public final class RewindCommand {
       byte[] key = plan.keys().get(i);
       results.add(new KeyResult(key, rewinding.rewind(key, plan.moments().get(i))));
     }
-    keyspace.destructiveWrites().endRewind(keyspace.context().revision());
+    keyspace.participants().destructiveWrites().endRewind(keyspace.context().revision());
     reply(results, plan.mode(), keyspace, reply);
   }
 
@@ -265,7 +265,7 @@ public final class RewindCommand {
     boolean isWhole =
         history.walk(
             horizon,
-            keyspace.lastRevision(),
+            keyspace.history().lastRevision(),
             event -> {
               events.add(event);
               return events.size() < versionsBack;
@@ -328,7 +328,7 @@ public final class RewindCommand {
           "ERR add CONFIRM and the last revision that you have seen, as TIMELINE NOW shows it");
     }
     requireUnchanged(keyspace, request.moments.find(confirmed).revision());
-    return request.plan(keyspace.lastRevision());
+    return request.plan(keyspace.history().lastRevision());
   }
 
   /** Throws if the selected database has changed after a revision. */
@@ -396,7 +396,8 @@ public final class RewindCommand {
         requireOrder(point.revision(), until.revision());
         end = keyspace.at(until.revision(), Math.max(point.stampMillis(), until.stampMillis()));
       }
-      long endRevision = options.until == null ? keyspace.lastRevision() : end.context().revision();
+      long endRevision =
+          options.until == null ? keyspace.history().lastRevision() : end.context().revision();
       KeyDiff diff = new KeyDiff(keyspace, then, point.revision(), end, endRevision, true);
       if (options.listsMissing) {
         diff.visitMissing(this::addMissing);
@@ -447,11 +448,14 @@ public final class RewindCommand {
       boolean undoesAll =
           hasAllKeys && options.page.excluded.isEmpty() && !options.isOnlyRewound && !hasAuthor;
       if (options.page.cursor == 0 && hasAllKeys && !options.isDryRun) {
-        keyspace.destructiveWrites().beginFirstPage(keyspace.databases().selected());
+        keyspace.participants().destructiveWrites().beginFirstPage(keyspace.databases().selected());
       }
       if (next == 0 && undoesAll && !options.isDryRun) {
         Undo undo = new Undo(keyspace.databases().selected(), point.revision(), endRevision);
-        keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
+        keyspace
+            .participants()
+            .destructiveWrites()
+            .beginLastPage(undo, keyspace.context().revision());
       }
 
       boolean mayRestoreIndexes =
@@ -462,7 +466,10 @@ public final class RewindCommand {
               : 0;
       if (flush != 0 && hasAllKeys && options.page.excluded.isEmpty() && !options.isDryRun) {
         Undo undo = new Undo(keyspace.databases().selected(), flush - 1, flush);
-        keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
+        keyspace
+            .participants()
+            .destructiveWrites()
+            .beginLastPage(undo, keyspace.context().revision());
       }
       boolean restoresIndexes = mayRestoreIndexes && (undoesAll || flush != 0);
       return planOf(
@@ -535,7 +542,8 @@ public final class RewindCommand {
       RevisionAuthors authors = new RevisionAuthors(keyspace);
       return options.isOnlyRewound
           ? 0
-          : Namespaces.spans(keyspace.past(), keyspace.databases().selected(), to, until).stream()
+          : Namespaces.spans(keyspace.history().past(), keyspace.databases().selected(), to, until)
+              .stream()
               .mapToLong(Namespaces.Span::first)
               .filter(
                   first ->
@@ -554,7 +562,7 @@ public final class RewindCommand {
       keys.add(key);
       pageRows += rowsOf(was) + (options.undo.isEmpty() ? 0 : UNDO_ROWS);
       pageBytes += ValueRestorer.keyBytes(was) + (options.undo.isEmpty() ? 0 : UNDO_BYTES);
-      long indexBytes = keyspace.indexes().bytesToRewind(then, was);
+      long indexBytes = keyspace.participants().indexes().bytesToRewind(then, was);
       pageRows += indexBytes / KeyIndexes.ROW_BYTES;
       pageBytes += indexBytes;
       return hasRoom();
@@ -579,7 +587,7 @@ public final class RewindCommand {
     }
 
     private boolean isCacheKey(byte[] key) {
-      return keyspace.history().cache().covers(keyspace.databases().selected(), key);
+      return keyspace.history().rules().cache().covers(keyspace.databases().selected(), key);
     }
 
     private boolean hasRoom() {
@@ -593,7 +601,7 @@ public final class RewindCommand {
      * never part of a transaction.
      */
     private boolean isRewind(long revision) {
-      return revision > keyspace.past().horizon()
+      return revision > keyspace.history().past().horizon()
           && SlicedRewind.isRewind(KeyHistory.firstOperationOf(keyspace, revision));
     }
   }

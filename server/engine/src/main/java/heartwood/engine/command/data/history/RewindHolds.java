@@ -156,8 +156,9 @@ final class RewindHolds {
    * Otherwise no undo of that database follows, and nothing would remove its hold.
    */
   private boolean undoesLossOfLastingKeys(int database, long revision, @Nullable UndoScope scope) {
-    long until = scope == null ? keyspace.lastRevision() : scope.untilRevision();
-    List<Namespaces.Span> spans = Namespaces.spans(keyspace.past(), database, revision, until);
+    long until = scope == null ? keyspace.history().lastRevision() : scope.untilRevision();
+    List<Namespaces.Span> spans =
+        Namespaces.spans(keyspace.history().past(), database, revision, until);
     Namespaces.Span then = spans.get(spans.size() - 1);
     long flush = then.last() + 1;
     return spans.size() > 1
@@ -183,7 +184,7 @@ final class RewindHolds {
         new Pins.Pin(
             hold.name,
             hold.revision,
-            keyspace.stampOf(hold.revision),
+            keyspace.history().stampOf(hold.revision),
             keyspace.context().stampMillis() + UndoHold.MILLIS,
             new Pins.Owner(keyspace.rights().user(), false),
             job);

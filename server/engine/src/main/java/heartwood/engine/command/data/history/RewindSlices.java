@@ -124,7 +124,7 @@ final class RewindSlices {
     }
     if (job.confirmedRevision() != RewindJob.NONE) {
       RewindCommand.requireUnchanged(keyspace, job.confirmedRevision());
-      job.confirm(keyspace.lastRevision());
+      job.confirm(keyspace.history().lastRevision());
     }
   }
 
@@ -135,7 +135,7 @@ final class RewindSlices {
   }
 
   private static void finish(RewindJob job, SpaceUse space, Keyspace keyspace, ReplySink reply) {
-    keyspace.beginInner(SlicedRewind.REWIND);
+    keyspace.writer().beginInner(SlicedRewind.REWIND);
     keyspace.writer().recorder().beginWrite(SlicedRewind.REWIND, WriteKind.REPLACES_KEY);
     List<RewindJob.KeyResult> results = job.finish();
     RewindCommand.reply(results, job.mode(), keyspace, reply);

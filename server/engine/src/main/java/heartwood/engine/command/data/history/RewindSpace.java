@@ -10,6 +10,7 @@ import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.RowSize;
 import heartwood.engine.keyspace.settings.HistorySettings;
 import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.resp.ReplySink;
@@ -112,8 +113,8 @@ final class RewindSpace {
   }
 
   private static long pageBytes(int keyBytes, int valueBytes) {
-    long bytes = GarbageSize.storedBytes(keyBytes, valueBytes);
-    return bytes < GarbageSize.PAGE_BYTES ? (long) (bytes * PAGE_EXPANSION) : bytes;
+    long bytes = RowSize.storedBytes(keyBytes, valueBytes);
+    return bytes < RowSize.PAGE_BYTES ? (long) (bytes * PAGE_EXPANSION) : bytes;
   }
 
   private @Nullable String warning(long neededBytes) {
@@ -152,8 +153,9 @@ final class RewindSpace {
     if (isPinned || DiskLimit.read(keyspace.reads()).isForbidden()) {
       return 0;
     }
-    Past past = keyspace.past();
-    long writtenBytes = past.writtenBytes(keyspace.lastRevision()) - past.writtenBytes(revision);
+    Past past = keyspace.history().past();
+    long writtenBytes =
+        past.writtenBytes(keyspace.history().lastRevision()) - past.writtenBytes(revision);
     long deletedBytes = Math.max(neededBytes, GarbageSize.bytesAfter(keyspace.reads(), revision));
     return Math.max(0, use.historyBytes() - writtenBytes - deletedBytes);
   }

@@ -126,7 +126,7 @@ final class SelectorLists {
    * commands in its table, but must give the same reply.
    */
   private boolean isKnown(CommandSpec command) {
-    return command.facts().clusterVersion() <= keyspace.clusterVersion();
+    return command.facts().clusterVersion() <= keyspace.command().clusterVersion();
   }
 
   private static CommandException invalid(String rule, String value) {

@@ -81,7 +81,7 @@ public final class ShowCommand {
     Author author = diff.author();
     reply.map(options.hasSender ? 8 : 6);
     field(reply, "revision", revision);
-    field(reply, "time", keyspace.stampOf(revision));
+    field(reply, "time", keyspace.history().stampOf(revision));
     optional(reply, "user", author == null ? null : author.user().getBytes(UTF_8));
     optional(
         reply,
@@ -104,7 +104,7 @@ public final class ShowCommand {
     Moment moment = moments.parse(args.text(2));
     Moments.requireFixed(moment, options.cursor.equals(DiffCursor.NONE) ? 0 : 1);
     long revision = moments.find(moment).revision();
-    if (revision <= keyspace.past().horizon()) {
+    if (revision <= keyspace.history().past().horizon()) {
       throw new CommandException(
           "COMPACTED the history begins at @" + revision + ", so it lacks the values before it");
     }

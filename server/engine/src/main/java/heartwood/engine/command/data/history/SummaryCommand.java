@@ -162,10 +162,12 @@ final class SummaryCommand {
     Moments moments = new Moments(keyspace);
     Moment first = moments.parse(args.text(2));
     Timeline.Point until = moments.find(args, 3);
-    long horizon = keyspace.past().horizon();
+    long horizon = keyspace.history().past().horizon();
     boolean isCut = !isPreview && moments.isBeforeHorizon(first);
     Timeline.Point from =
-        isCut ? new Timeline.Point(horizon, keyspace.stampOf(horizon)) : moments.find(first);
+        isCut
+            ? new Timeline.Point(horizon, keyspace.history().stampOf(horizon))
+            : moments.find(first);
     if (from.revision() > until.revision() || from.stampMillis() > until.stampMillis()) {
       throw new CommandException("ERR the first time is later than the second");
     }
@@ -202,7 +204,8 @@ final class SummaryCommand {
   private Timeline.Point pointIn(CursorReader in) {
     long revision = in.number();
     long stampMillis = in.number();
-    CursorReader.require(revision >= 0 && revision <= keyspace.lastRevision() && stampMillis >= 0);
+    CursorReader.require(
+        revision >= 0 && revision <= keyspace.history().lastRevision() && stampMillis >= 0);
     Moments moments = new Moments(keyspace);
     moments.find(moments.parse("@" + revision)); // Throws if it has left the history.
     return new Timeline.Point(revision, stampMillis);

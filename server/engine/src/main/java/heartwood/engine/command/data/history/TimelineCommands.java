@@ -54,7 +54,7 @@ public final class TimelineCommands {
   }
 
   private static void replyMoment(Keyspace keyspace, long revision, ReplySink reply) {
-    long millis = keyspace.stampOf(revision);
+    long millis = keyspace.history().stampOf(revision);
     reply.array(3);
     reply.integer(revision);
     reply.integer(millis);
@@ -65,14 +65,14 @@ public final class TimelineCommands {
   private static void info(Arguments args, Keyspace keyspace, ReplySink reply) {
     long last = new Moments(keyspace).find(new Moment.Now()).revision();
     HistorySettings settings = HistorySettings.read(keyspace.reads());
-    List<Exclusions.Span> caches = keyspace.history().exclusions().spansOfCache();
+    List<Exclusions.Span> caches = keyspace.history().rules().exclusions().spansOfCache();
     reply.map(caches.isEmpty() ? 10 : 11);
-    infoMoment("horizon", keyspace, keyspace.past().horizon(), reply);
+    infoMoment("horizon", keyspace, keyspace.history().past().horizon(), reply);
     infoMoment("last", keyspace, last, reply);
     field(reply, "history-retention-ms", settings.retentionMillis());
     field(reply, "history-max-bytes", settings.maxBytes());
     field(reply, "pins", new Pins(keyspace).all().size());
-    field(reply, "incarnation", Moment.incarnationText(keyspace.incarnation()));
+    field(reply, "incarnation", Moment.incarnationText(keyspace.history().incarnation()));
     if (!caches.isEmpty()) {
       reply.bulk("caches");
       reply.array(caches.size());
@@ -87,7 +87,7 @@ public final class TimelineCommands {
   }
 
   private static void infoMoment(String name, Keyspace keyspace, long revision, ReplySink reply) {
-    long millis = keyspace.stampOf(revision);
+    long millis = keyspace.history().stampOf(revision);
     field(reply, name + "-revision", revision);
     field(reply, name + "-ms", millis);
     reply.bulk(name + "-iso");

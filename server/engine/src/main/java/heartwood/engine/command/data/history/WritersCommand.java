@@ -97,11 +97,11 @@ final class WritersCommand {
     Moments moments = new Moments(keyspace);
     Moment first = moments.parse(args.text(2));
     Timeline.Point until = moments.find(args, 3);
-    long horizon = keyspace.past().horizon();
+    long horizon = keyspace.history().past().horizon();
     boolean isBeforeHorizon = moments.isBeforeHorizon(first);
     Timeline.Point from =
         isBeforeHorizon
-            ? new Timeline.Point(horizon, keyspace.stampOf(horizon))
+            ? new Timeline.Point(horizon, keyspace.history().stampOf(horizon))
             : moments.find(first);
     if (from.revision() > until.revision() || from.stampMillis() > until.stampMillis()) {
       throw new CommandException("ERR the first time is later than the second");
@@ -136,7 +136,7 @@ final class WritersCommand {
             .filter(row -> hasOptions && row.selector() != null)
             .mapToLong(WriterRow::lastRevision)
             .min()
-            .orElse(keyspace.lastRevision());
+            .orElse(keyspace.history().lastRevision());
     LaterUndos undos = new LaterUndos(keyspace, firstEnd);
     reply.map(hasOptions ? 11 : 10);
     field(reply, "from", outsideGaps(window.from()));
@@ -162,8 +162,8 @@ final class WritersCommand {
   }
 
   private void replyRow(WriterRow row, Window window, LaterUndos undos) {
-    long firstMillis = keyspace.stampOf(row.firstRevision());
-    long lastMillis = keyspace.stampOf(row.lastRevision());
+    long firstMillis = keyspace.history().stampOf(row.firstRevision());
+    long lastMillis = keyspace.history().stampOf(row.lastRevision());
     reply.map(18);
     field(reply, "kind", row.kind().name().toLowerCase(Locale.ROOT));
     field(reply, "db", row.database());
@@ -251,7 +251,7 @@ final class WritersCommand {
    * cannot use a skipped number as a moment.
    */
   private long outsideGaps(long revision) {
-    RevisionGaps.Gap gap = keyspace.gaps().around(revision);
+    RevisionGaps.Gap gap = keyspace.history().gaps().around(revision);
     return gap == null ? revision : gap.before();
   }
 

@@ -68,7 +68,7 @@ final class ImportBatch {
         command.is(0, "xrestore")
             ? table.get(InternalCommand.RESTORE_STREAM_PART)
             : table.lookup(command);
-    if (spec == null || spec.facts().clusterVersion() > keyspace.clusterVersion()) {
+    if (spec == null || spec.facts().clusterVersion() > keyspace.command().clusterVersion()) {
       return "unknown command";
     }
     if (!spec.accepts(command.count())) {

@@ -51,13 +51,13 @@ public final class ImportCommands {
     if (args.count() > 4 || (args.count() == 4 && !args.is(3, "replace"))) {
       throw Errors.syntax();
     }
-    if (keyspace.importMode().isOn()) {
+    if (keyspace.participants().importMode().isOn()) {
       throw new CommandException(WRONG_POSITION + " an import is running already");
     }
     if (args.count() == 3 && !isEmpty(keyspace)) {
       throw new CommandException(NOT_EMPTY);
     }
-    keyspace.importMode().setPosition(args.bytes(2));
+    keyspace.participants().importMode().setPosition(args.bytes(2));
     reply.ok();
   }
 
@@ -68,13 +68,14 @@ public final class ImportCommands {
         return false;
       }
     }
-    return new FunctionLibraries(keyspace).libraryNames().isEmpty() && keyspace.indexes().isEmpty();
+    return new FunctionLibraries(keyspace).libraryNames().isEmpty()
+        && keyspace.participants().indexes().isEmpty();
   }
 
   /** IMPORT APPLY expected next [count word [word ...]] ...: applies all commands, or none. */
   private static void apply(
       CommandTable table, Arguments args, Keyspace keyspace, ReplySink reply) {
-    ImportMode mode = keyspace.importMode();
+    ImportMode mode = keyspace.participants().importMode();
     requirePosition(mode, args.bytes(2));
     mode.writeAsImporter();
     new ImportBatch(table, keyspace).run(args, FIRST_COMMAND);
@@ -87,7 +88,7 @@ public final class ImportCommands {
     if (args.count() > 3) {
       throw Errors.syntax();
     }
-    ImportMode mode = keyspace.importMode();
+    ImportMode mode = keyspace.participants().importMode();
     requireRunning(mode);
     if (args.count() == 3) {
       requirePosition(mode, args.bytes(2));
@@ -104,7 +105,7 @@ public final class ImportCommands {
 
   /** IMPORT STATUS: replies with the position, or null. */
   private static void status(Arguments args, Keyspace keyspace, ReplySink reply) {
-    ReplyParts.bulkOrNull(reply, keyspace.importMode().position());
+    ReplyParts.bulkOrNull(reply, keyspace.participants().importMode().position());
   }
 
   private static void requireRunning(ImportMode mode) {

@@ -6,6 +6,7 @@ import heartwood.engine.command.ReplyParts;
 import heartwood.engine.command.data.dump.ValueDump;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.ValueOperations;
 import heartwood.resp.ReplySink;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ final class ImportRead {
   }
 
   private static byte @Nullable [] payloadIfSmall(Keyspace keyspace, KeyEntry entry) {
-    if (keyspace.value(entry).estimatedBytes(SAMPLES) > MAX_VALUE_BYTES) {
+    if (ValueOperations.of(entry).open(keyspace, entry).estimatedBytes(SAMPLES) > MAX_VALUE_BYTES) {
       return null;
     }
     try {

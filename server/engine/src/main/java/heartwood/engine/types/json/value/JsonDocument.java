@@ -371,7 +371,7 @@ public final class JsonDocument implements Value {
       keyspace.writer().beginRewrite(entry, type);
       lastEdit = LastEdit.ofRewrite(keyspace.context().revision());
     } else if (!hasObject) {
-      entry.setObject(type, keyspace.writer().newObjectId());
+      entry.setObject(type, keyspace.writer().rows().newObjectId());
     }
     hasObject = true;
     Bytes payload = new Bytes(meter, 32).addVarint(pages.count());

@@ -7,6 +7,7 @@ import heartwood.engine.command.DataServer;
 import heartwood.engine.command.data.SteppedServer;
 import heartwood.engine.keyspace.FreedKeys;
 import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.keyspace.RuleChanges;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -74,9 +75,9 @@ class FlushSweepTest extends SteppedServer {
 
   @Test
   void cacheDatabaseIsFreedAndNoOtherOne() {
-    server.keyspace.begin(store.write(++server.revision), server.context());
-    server.keyspace.history().change(CACHE_IN_1, server.keyspace);
-    server.keyspace.commit();
+    server.lifecycle.begin(store.write(++server.revision), server.context());
+    new RuleChanges(server.keyspace).change(CACHE_IN_1);
+    server.lifecycle.commit();
     run("SET k kept", "SELECT 1", "MSET k gone l gone");
     long flush = run("FLUSHALL", "SELECT 0");
     quiet();

@@ -9,7 +9,7 @@ import heartwood.engine.command.CommandLine;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.DataRig;
 import heartwood.engine.command.TreeSink;
-import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.types.DataTypes;
 import java.util.ArrayList;
 import java.util.List;
@@ -286,25 +286,25 @@ class HistoryCommandTest extends DataRig.OfTrees {
 
   private void runAsOneRevision(String... lines) {
     server.revision++;
-    server.executor.begin(server.store.write(server.revision), server.context());
+    server.executor.lifecycle().begin(server.store.write(server.revision), server.context());
     for (String line : lines) {
       Arguments args = Arguments.of(CommandLine.parse(line));
       CommandSpec spec = requireNonNull(server.table.lookup(args));
-      server.keyspace.beginInner(spec.id());
+      server.keyspace.writer().beginInner(spec.id());
       assertThat(server.executor.run(spec.keyspaceCommand(), args, 0, new TreeSink())).isTrue();
     }
-    server.executor.commit();
+    server.executor.lifecycle().commit();
     server.endEntry();
   }
 
   @Test
   void historyIsRefusedOnAHistoricalView() {
     run("SET k 1", "SET k 2");
-    Keyspace view = new Keyspace(DataTypes.ALL);
-    view.load(server.store.past().at(1));
+    KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL);
+    lifecycle.loadPast(server.keyspace, server.store.past().at(1), 1);
     TreeSink sink = new TreeSink();
 
-    new CommandExecutor(view)
+    new CommandExecutor(lifecycle)
         .read(
             requireNonNull(server.table.lookup(Arguments.of("history"))).keyspaceCommand(),
             Arguments.of("history", "k"),

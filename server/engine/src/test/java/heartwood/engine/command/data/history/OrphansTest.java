@@ -104,7 +104,7 @@ class OrphansTest extends SteppedServer {
 
   private int purgeOrphans(int objectsARound) {
     List<String> ids = new ArrayList<>();
-    server.keyspace.begin(store.read(), server.context());
+    server.lifecycle.begin(store.read(), server.context());
     new OrphanSearch(server.keyspace, orphan -> ids.add(orphan.id())).findObjects(objectsARound);
     ids.forEach(id -> run("TIMELINE PURGE * ORPHANS " + id));
     quiet();

@@ -3,6 +3,7 @@ package heartwood.engine.command.data.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.data.SteppedServer;
+import heartwood.engine.keyspace.RuleChanges;
 import heartwood.engine.keyspace.settings.CacheSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,9 +194,9 @@ class UncountedHistoryTest extends SteppedServer {
 
   private void exclude(CacheSettings cache) {
     run("TIMELINE SET history-exclude-pattern secret:*");
-    server.keyspace.begin(store.write(++server.revision), server.context());
-    server.keyspace.history().change(cache, server.keyspace);
-    server.keyspace.commit();
+    server.lifecycle.begin(store.write(++server.revision), server.context());
+    new RuleChanges(server.keyspace).change(cache);
+    server.lifecycle.commit();
     server.endEntry();
   }
 

@@ -35,24 +35,24 @@ final class DocumentRig {
   /** Edits the document in one revision. */
   void edit(Consumer<JsonDocument> edits) {
     Keyspace keyspace = server.keyspace;
-    keyspace.begin(server.store.write(++server.revision), server.context());
-    keyspace.beginMetering();
+    server.lifecycle.begin(server.store.write(++server.revision), server.context());
+    server.lifecycle.beginMetering();
     try {
       JsonDocument document = JsonType.JSON.open(keyspace, keyspace.find(KEY));
       edits.accept(document);
       document.save();
     } catch (RuntimeException e) {
-      keyspace.discard();
+      server.lifecycle.discard();
       throw e;
     }
     work = keyspace.budget().visitedRows();
     heldBytes = keyspace.meter().heldBytes();
-    keyspace.commit();
+    server.lifecycle.commit();
   }
 
   <T> T read(Function<JsonDocument, T> reader) {
     Keyspace keyspace = server.keyspace;
-    keyspace.begin(server.store.read(), server.context());
+    server.lifecycle.begin(server.store.read(), server.context());
     return reader.apply(JsonType.JSON.open(keyspace, keyspace.find(KEY)));
   }
 

@@ -12,6 +12,7 @@ import heartwood.engine.command.TreeSink;
 import heartwood.engine.history.diff.DiffCursor;
 import heartwood.engine.history.diff.DiffPage;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.author.Author;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.ArrayList;
@@ -262,11 +263,12 @@ class ShowCommandTest extends DiffRig {
   private long visitsOfShow(long revision) {
     long[] visits = {0};
     try (StoreSnapshot snapshot = store.snapshot(() -> visits[0]++)) {
-      Keyspace view = new Keyspace(server.keyspace.types());
-      view.loadSnapshot(server.keyspace, snapshot, snapshot.past());
+      KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(server.keyspace.types().all());
+      Keyspace view = lifecycle.keyspace();
+      lifecycle.loadSnapshot(server.keyspace, snapshot, snapshot.past());
       Arguments args = Arguments.of("TIMELINE", "SHOW", "@" + revision);
       TreeSink sink = new TreeSink();
-      new CommandExecutor(view)
+      new CommandExecutor(lifecycle)
           .read(
               requireNonNull(server.table.lookup(args)).keyspaceCommand(),
               args,

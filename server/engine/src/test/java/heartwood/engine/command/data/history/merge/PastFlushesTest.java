@@ -145,8 +145,9 @@ class PastFlushesTest {
   private List<PastFlushes.Flush> find() {
     server.data.endEntry();
     Keyspace keyspace = server.data.keyspace;
-    keyspace.begin(
-        keyspace.latest(), new CommandContext(server.data.stampMillis, 0, server.data.revision));
+    server.data.lifecycle.begin(
+        keyspace.history().latest(),
+        new CommandContext(server.data.stampMillis, 0, server.data.revision));
     return new PastFlushes(keyspace, SlicedRewind::isRewind).find(0);
   }
 }
