@@ -123,7 +123,8 @@ public final class Twins {
     }
 
     private long totalSteps() {
-      return FieldSupport.extraction().fieldValue("state.totalSteps", Long.class, replay);
+      return FieldSupport.extraction()
+          .fieldValue("state.commandApplier.totalSteps", Long.class, replay);
     }
 
     @Override

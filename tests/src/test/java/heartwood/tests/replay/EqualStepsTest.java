@@ -115,7 +115,8 @@ class EqualStepsTest {
   }
 
   private static long totalSteps(Object owner, String stateField) {
-    return FieldSupport.extraction().fieldValue(stateField + ".totalSteps", Long.class, owner);
+    return FieldSupport.extraction()
+        .fieldValue(stateField + ".commandApplier.totalSteps", Long.class, owner);
   }
 
   private void lead() throws Exception {

@@ -57,6 +57,9 @@ final class CommandApplier {
   /** The step budget of the current entry, from which the caps of its commands follow. */
   private long budgetSteps;
 
+  /** The steps of all commands since the start. Tests compare it between nodes. */
+  long totalSteps;
+
   private int executedCount;
   private boolean isOverCap;
   private boolean isUndone;
@@ -209,6 +212,7 @@ final class CommandApplier {
   /** Charges the command to its entry's step budget, which may cut the log. Returns its steps. */
   private long chargeSteps(boolean wasCut) {
     long steps = state.lifecycle().chargeSteps();
+    totalSteps += steps;
     if (state.isCut() && !wasCut) {
       counters.cuts.increment();
     }
