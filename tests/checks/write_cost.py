@@ -33,6 +33,7 @@ class Load(NamedTuple):
 
 LOADS = {
     "SET": Load("SET key:{key} {value}", 1, True),
+    "GET": Load("GET key:{key}", 2, True),  # It shows what a write shares with every command.
     "HSET": Load("HSET product:{key} price {number}", 1, True),
     "MULTI": Load("MULTI; HINCRBY product:{key} stock -1; HSET product:{key} last_sold {number}; EXEC", 6, False),
     "script": Load(f"EVALSHA {hashlib.sha1(SELL.encode()).hexdigest()} 1 product:{{key}} {{number}}", 1, False),
