@@ -17,7 +17,11 @@ final class TrialMutants {
             "dispatch/turns/WriteQueue",
             "turns.isParked(batch.client(i))",
             "false"),
-        trial("a discard does not cut the log", APPLIER, "state.keyspace().steps().cut();", ""),
+        trial(
+            "a discard does not cut the log",
+            APPLIER,
+            "state.keyspace().participants().steps().cut();",
+            ""),
         trial(
             "a follower keeps the reply of a discarded run",
             APPLIER,
