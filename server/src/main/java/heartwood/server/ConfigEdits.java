@@ -18,7 +18,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.FirstValues;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.reconcile.FirstValueCheck;
+import heartwood.server.reconcile.SharedSettingCheck;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.AuditLog;
@@ -290,7 +290,7 @@ final class ConfigEdits {
     NodeCore.await(
         core.threads.apply(),
         () ->
-            FirstValueCheck.differing(state, settings)
+            SharedSettingCheck.differing(state, settings)
                 .keySet()
                 .forEach(each -> names.add(each.setting())));
     return names;

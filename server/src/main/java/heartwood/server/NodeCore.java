@@ -19,8 +19,8 @@ import heartwood.raft.node.Ticker;
 import heartwood.raft.node.Transport;
 import heartwood.server.admin.status.LiveProgress;
 import heartwood.server.admin.status.MasterChoice;
+import heartwood.server.admin.status.NodeMeter;
 import heartwood.server.admin.status.NodeParts;
-import heartwood.server.admin.status.NodeProbe;
 import heartwood.server.admin.status.PeerContacts;
 import heartwood.server.clock.MachineClock;
 import heartwood.server.cluster.founding.ProbeResponder;
@@ -116,7 +116,7 @@ final class NodeCore {
   final NodeNetwork network;
   final RaftNode node;
   final PeerContacts contacts;
-  final NodeProbe probe;
+  final NodeMeter probe;
   final Tracer tracer;
   final LeadershipTransfer transfer;
   final Watchdog watchdog;
@@ -191,7 +191,7 @@ final class NodeCore {
     slowLog = new SlowLog(config, clock);
     observer = new CommandObserver(slowLog);
     observer.latency().follow(config);
-    probe = new NodeProbe(self.id(), clock, tracer, observer.latency());
+    probe = new NodeMeter(self.id(), clock, tracer, observer.latency());
     replies = new Outboxes(threads.applying());
     DataCommands.register(table);
     NodeClock nodeClock = new MachineClock(clock, MachineClock.UPTIME);

@@ -31,7 +31,7 @@ import heartwood.server.disk.directory.NodeData;
 import heartwood.server.disk.directory.SalvageAdvice;
 import heartwood.server.disk.directory.UnusableDirectoryException;
 import heartwood.server.disk.recovery.SelfRepair;
-import heartwood.server.reconcile.FirstValueCheck;
+import heartwood.server.reconcile.SharedSettingCheck;
 import heartwood.server.reconcile.TraitAdoption;
 import heartwood.server.reconcile.UserRemoval;
 import heartwood.server.reconcile.VersionWarnings;
@@ -84,7 +84,7 @@ public final class ServerNode implements AutoCloseable {
   private final LastConfiguration lastConfiguration;
   private final ListedUsers listedUsers;
   private final UserRemoval userRemoval;
-  private final FirstValueCheck firstValues;
+  private final SharedSettingCheck firstValues;
   private final VersionWarnings versionWarnings;
   private final SentinelService sentinel;
   private final Observability observability;
@@ -248,7 +248,7 @@ public final class ServerNode implements AutoCloseable {
         .divideSlotsBy(slot -> Shard.isOwn(slot, observability.clusterState.topology()));
     rivals = new RivalWatch(core, this::openClientPorts);
     toRivals.connect(rivals);
-    firstValues = new FirstValueCheck(core.engine, config.current(), data.warnings());
+    firstValues = new SharedSettingCheck(core.engine, config.current(), data.warnings());
     versionWarnings =
         new VersionWarnings(
             core.engine.state().applied(), core.engine.peerAdmission(), data.warnings());

@@ -5,8 +5,8 @@
  * <p>A start on an existing directory takes these steps:
  *
  * <ol>
- *   <li>Only a drop-in first runs {@code FirstImport}, which imports Redis' files or a {@code
- *       LOAD}.
+ *   <li>Before a drop-in starts a node, the module {@code tools} runs {@code FirstImport}, which
+ *       imports Redis' files or a {@code LOAD}.
  *   <li>{@code StartCheck} checks the settings, the ports and the directory's lock, and reports all
  *       problems at once.
  *   <li>{@code Replacement} finishes a replacement of the files that was committed, and deletes one

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.reconcile.FirstValueCheck;
+import heartwood.server.reconcile.SharedSettingCheck;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.LogLines;
@@ -59,7 +59,7 @@ class FirstValuesTest {
 
   @Test
   void newNodeRollsBackItsFirstScript() throws Exception {
-    try (LogLines warnings = new LogLines(FirstValueCheck.class);
+    try (LogLines warnings = new LogLines(SharedSettingCheck.class);
         ServerNode node = start("--rollback-on-error scripts --once-max-tokens 77")) {
       assertThat(send(node, "EVAL \"redis.call('SET','k',1) error('x')\" 0", "EXISTS k"))
           .startsWith("-ERR user_script")
@@ -67,7 +67,7 @@ class FirstValuesTest {
       assertThat(warnings.all()).isEmpty();
     }
 
-    try (LogLines warnings = new LogLines(FirstValueCheck.class);
+    try (LogLines warnings = new LogLines(SharedSettingCheck.class);
         ServerNode node = start("--rollback-on-error yes")) {
       Await.until("the warning", () -> !warnings.all().isEmpty());
       assertThat(warnings.all().get(0)).endsWith("configured=\"yes\" cluster=\"scripts\"");
@@ -81,7 +81,7 @@ class FirstValuesTest {
       send(node, "CONFIG SET history-retention 2h");
     }
 
-    try (LogLines warnings = new LogLines(FirstValueCheck.class);
+    try (LogLines warnings = new LogLines(SharedSettingCheck.class);
         ServerNode node =
             start("--history-retention 7d --history-max-bytes 10gb --max-data-bytes 1kb")) {
       assertThat(send(node, "SET k v", "CONFIG GET history-retention max-data-bytes"))

@@ -6,8 +6,7 @@
  *   <li>{@code founding}: how an empty node founds or joins a cluster, and how a node finds a
  *       second cluster under its name.
  *   <li>{@code leadership}: which node leads, and when a leader transfers its role.
- *   <li>{@code health}: whether a member is fit. The probes of the admin port only report this
- *       result.
+ *   <li>{@code health}: whether a member is fit.
  * </ul>
  */
 @NullMarked

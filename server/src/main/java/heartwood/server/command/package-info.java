@@ -1,8 +1,9 @@
 /**
  * The commands about a connection or a node, such as CLIENT, CLUSTER, CONFIG, INFO and RAFT.
  *
- * <p>The node runs them itself, in order with the connection's other commands. They never go
- * through the log. They see the connection and the node through interfaces that the network, the
+ * <p>The node runs them itself, in order with the connection's other commands. Only a change of
+ * what all nodes share, such as ACL SETUSER or some settings of CONFIG SET, becomes an internal
+ * command in the log. They see the connection and the node through interfaces that the network, the
  * log and the storage implement. {@link heartwood.server.command.NodeServices} collects these:
  *
  * <pre>

@@ -1,6 +1,7 @@
 /**
  * Decides what gives way when {@code max-data-bytes} or a disk is nearly full. It sees no store,
- * thread or clock. Begin with {@link heartwood.server.space.SpacePolicy}.
+ * thread or clock. Begin with {@link heartwood.server.space.SpacePolicy}. {@code
+ * disk.directory.DiskSpace} measures the disk, and {@code dispatch.SpaceCheck} refuses writes.
  *
  * <pre>
  *   Measurement ──► SpacePolicy.decide ──► Decision ──┬─► Offer ──► VoterOffers ──► the log

@@ -4,8 +4,8 @@
  * exporter for OpenTelemetry.
  *
  * <pre>
- *   follower   forward ───────────────────────────────┐      net.ForwardSpan
- *   leader        └─ SET ─ queue, sync, replicate, apply     status.WriteSpans
+ *   follower   forward ───────────────────────────────┐      net.forward.ForwardSpan
+ *   leader        └─ SET ─ queue, sync, replicate, apply     admin.status.WriteSpans
  * </pre>
  *
  * <p>Ids travel with a forwarded command and in a batch, never in the log. Begin with {@link

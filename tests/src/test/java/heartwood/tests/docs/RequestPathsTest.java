@@ -17,7 +17,7 @@ import com.sun.jdi.request.BreakpointRequest;
 import com.sun.jdi.request.EventRequest;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
-import heartwood.testsupport.RawConnection;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

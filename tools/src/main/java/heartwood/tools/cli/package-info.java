@@ -2,7 +2,7 @@
  * {@code heartwood cli}: a client with the common options and the output of redis-cli.
  *
  * <pre>
- *   CliCommand ─► Shell ─► RedisClient ─► Reply ─► ReplyText ─► terminal, pipe
+ *   CliCommand ─► Shell ─► RedisClient ─► Reply ─► OutputForm ─► terminal, pipe
  *                   └─ at a terminal: LineEditor (JLine), DocHints from COMMAND DOCS
  * </pre>
  *

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QuickCliTest {
   @Test
   @Tag("slow")
-  void answersTheUsualHealthChecksAsRedisCliDoes(@TempDir Path directory) throws ConfigException {
+  void answersTheUsualProbeAnswerAsRedisCliDoes(@TempDir Path directory) throws ConfigException {
     String socket = "-s " + directory + "/s ";
     List<String> flags =
         SingleNode.flags(directory, "--requirepass", "a+b", "--unixsocket", directory + "/s");

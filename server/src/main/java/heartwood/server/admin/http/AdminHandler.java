@@ -377,8 +377,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     List<HealthCheck> checks =
         reporter.checks().stream().filter(check -> check.isVital() || !isLive).toList();
     Set<String> exclude = new TreeSet<>(uri.parameters().getOrDefault("exclude", List.of()));
-    HealthChecks result =
-        HealthChecks.of(endpoint, checks, exclude, uri.parameters().containsKey("verbose"));
+    ProbeAnswer result =
+        ProbeAnswer.of(endpoint, checks, exclude, uri.parameters().containsKey("verbose"));
     return response(
         result.isPassed() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
         TEXT,

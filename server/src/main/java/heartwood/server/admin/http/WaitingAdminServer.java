@@ -99,7 +99,7 @@ public final class WaitingAdminServer implements AutoCloseable {
         new HealthCheck("cluster", false, "waiting to found or join a cluster: " + reason.get());
     return text(
         HttpResponseStatus.SERVICE_UNAVAILABLE,
-        HealthChecks.of("readyz", List.of(check), Set.of(), false).text());
+        ProbeAnswer.of("readyz", List.of(check), Set.of(), false).text());
   }
 
   private static FullHttpResponse text(HttpResponseStatus status, String text) {

@@ -2,10 +2,10 @@
  * The admin port: serves a node's status to operators and monitoring tools over HTTP.
  *
  * <pre>
- *   GET /v1/status   ─┐                 ┌─ JsonText ──── NodeReporter (admin.status)
+ *   GET /v1/status   ─┐                 ┌─ JsonText ──── StatusCollector
  *   GET /v1/events   ─┤  AdminHandler   ├─ EventStream, EventRelay
  *   GET /metrics     ─┼─►  AccessRules ─┼─ Metrics ───── NodeStatistics, ClusterView
- *   GET /livez       ─┤                 ├─ HealthChecks
+ *   /livez, /readyz  ─┤                 ├─ ProbeAnswer ─ StatusCollector.checks
  *   GET /            ─┘                 └─ Page
  * </pre>
  *

@@ -16,6 +16,6 @@ public record NodeParts(
     CommandEngine engine,
     PeerContacts contacts,
     Watchdog watchdog,
-    NodeProbe probe,
+    NodeMeter probe,
     LiveConfig config,
     Clock clock) {}

@@ -78,7 +78,7 @@ public final class StatusCollector implements NodeReporter {
   private final LeadershipView leadership;
   private final PeerContacts contacts;
 
-  private final NodeProbe probe;
+  private final NodeMeter probe;
   private final Faults faults;
   private final RecentEvents events;
   private final IntSupplier clientCount;

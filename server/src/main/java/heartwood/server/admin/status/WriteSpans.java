@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Builds the leader's spans of traced writes from timestamps. Thread-safe; the monitor is never
- * held during I/O. {@link NodeProbe} calls it only while tracing is on.
+ * held during I/O. {@link NodeMeter} calls it only while tracing is on.
  *
  * <pre>
  *   SET  ├─ queue ─┬─ sync ──────┤      the commit of {@link WriteStages} is sync and replicate

@@ -1,7 +1,7 @@
 /**
- * Decides whether a member is fit, and makes a limping leader hand over. The probes, the status and
- * the metrics all report this one result. It knows no command, socket or file, so the simulation
- * runs it too.
+ * Decides whether a member is fit, and makes a limping leader hand over. The status and the metrics
+ * report this result. The probes /readyz and /livez add further checks, in {@code
+ * StatusCollector.checks}. It knows no command, socket or file, so the simulation runs it too.
  *
  * <p>Not watched are the reader threads, the event loops of clients, and the writes of votes. A
  * leader that only lacks CPU time is left to the election timeout, because its clients would slow

@@ -43,7 +43,7 @@ public final class SortedSetCommands {
    * number of new members; with CH, of changed members too; with INCR, with the new score or null.
    */
   public static void zadd(Arguments args, Keyspace keyspace, ReplySink reply) {
-    ScoreUpdate update = ScoreUpdate.parse(args);
+    ZaddOptions update = ZaddOptions.parse(args);
     int first = update.end();
     double[] scores = new double[(args.count() - first) / 2];
     for (int i = 0; i < scores.length; i++) {
@@ -77,7 +77,7 @@ public final class SortedSetCommands {
       SortedSetValue set,
       byte[] member,
       double increment,
-      ScoreUpdate update,
+      ZaddOptions update,
       Keyspace keyspace,
       ReplySink reply) {
     Double stored = set.score(member);
@@ -92,7 +92,7 @@ public final class SortedSetCommands {
   private static void zincrby(Arguments args, Keyspace keyspace, ReplySink reply) {
     double increment = Scores.require(args, 2);
     SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(1));
-    increment(set, args.bytes(3), increment, ScoreUpdate.INCREMENT, keyspace, reply);
+    increment(set, args.bytes(3), increment, ZaddOptions.INCREMENT, keyspace, reply);
   }
 
   /** ZREM key member [member ...]: replies with the number of members that existed. */

@@ -21,15 +21,15 @@ import org.slf4j.LoggerFactory;
  * Warns once after a start about each of the node's {@link FirstValues} that the cluster does not
  * have. Confined to the raft loop, except for the comparison on the apply thread.
  */
-public final class FirstValueCheck {
-  private static final Logger logger = LoggerFactory.getLogger(FirstValueCheck.class);
+public final class SharedSettingCheck {
+  private static final Logger logger = LoggerFactory.getLogger(SharedSettingCheck.class);
 
   private final CommandEngine engine;
   private final Map<SharedSetting, String> given;
   private final CacheLinesCheck cacheLines;
   private boolean isDone;
 
-  public FirstValueCheck(CommandEngine engine, ServerConfig config, StandingWarnings warnings) {
+  public SharedSettingCheck(CommandEngine engine, ServerConfig config, StandingWarnings warnings) {
     this.engine = engine;
     this.given = FirstValues.given(config);
     this.cacheLines = new CacheLinesCheck(engine, config, warnings);

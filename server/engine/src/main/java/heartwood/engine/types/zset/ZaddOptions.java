@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param isIncrement INCR: the number is added to the score
  * @param end the first argument after the options
  */
-record ScoreUpdate(
+record ZaddOptions(
     boolean ifNew,
     boolean ifExists,
     boolean ifGreater,
@@ -25,9 +25,9 @@ record ScoreUpdate(
     boolean countsChanges,
     boolean isIncrement,
     int end) {
-  static final ScoreUpdate INCREMENT = new ScoreUpdate(false, false, false, false, false, true, 2);
+  static final ZaddOptions INCREMENT = new ZaddOptions(false, false, false, false, false, true, 2);
 
-  static ScoreUpdate parse(Arguments args) {
+  static ZaddOptions parse(Arguments args) {
     boolean nx = false;
     boolean xx = false;
     boolean gt = false;
@@ -66,7 +66,7 @@ record ScoreUpdate(
     if (incr && elements > 2) {
       throw new CommandException("ERR INCR option supports a single increment-element pair");
     }
-    return new ScoreUpdate(nx, xx, gt, lt, ch, incr, words.position());
+    return new ZaddOptions(nx, xx, gt, lt, ch, incr, words.position());
   }
 
   /**

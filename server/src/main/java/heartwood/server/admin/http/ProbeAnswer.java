@@ -7,12 +7,12 @@ import java.util.Set;
 /**
  * The answers of {@code /livez} and {@code /readyz}, in the format that Kubernetes and etcd use.
  */
-record HealthChecks(boolean isPassed, String text) {
+record ProbeAnswer(boolean isPassed, String text) {
   /**
    * @param endpoint the endpoint's name, as shown in the answer
    * @param exclude checks that do not count here
    */
-  static HealthChecks of(
+  static ProbeAnswer of(
       String endpoint, List<HealthCheck> checks, Set<String> exclude, boolean isVerbose) {
     StringBuilder lines = new StringBuilder();
     boolean isPassed = true;
@@ -29,6 +29,6 @@ record HealthChecks(boolean isPassed, String text) {
       }
     }
     lines.append(endpoint).append(isPassed ? " check passed\n" : " check failed\n");
-    return new HealthChecks(isPassed, isPassed && !isVerbose ? "ok\n" : lines.toString());
+    return new ProbeAnswer(isPassed, isPassed && !isVerbose ? "ok\n" : lines.toString());
   }
 }

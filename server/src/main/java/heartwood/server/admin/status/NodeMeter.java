@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Durations are always measured. Single messages and entries are recorded only while someone
  * watches the dashboard.
  */
-public final class NodeProbe {
+public final class NodeMeter {
   private final AtomicLong elections = new AtomicLong();
   private final AtomicLong leaderChanges = new AtomicLong();
   private final NodeId self;
@@ -47,7 +47,7 @@ public final class NodeProbe {
   private final WriteSpans spans;
   private volatile boolean isWatched;
 
-  public NodeProbe(NodeId self, Clock clock, Tracer tracer, LatencyEvents latency) {
+  public NodeMeter(NodeId self, Clock clock, Tracer tracer, LatencyEvents latency) {
     this.latency = latency;
     this.tracer = tracer;
     this.spans = new WriteSpans(tracer);
