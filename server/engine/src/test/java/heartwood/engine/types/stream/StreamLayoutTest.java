@@ -20,7 +20,7 @@ class StreamLayoutTest extends DataRig.OfTrees {
 
   private long writeCountOf(String line) {
     call(line);
-    return server.keyspace.writer().writeCount();
+    return server.keyspace.writer().rows().writeCount();
   }
 
   private List<String> elements() {

@@ -292,14 +292,14 @@ class PartUndoTest {
     if (isWrittenLater) {
       shop.good("HSET big f8 new");
     }
-    long rows = shop.server.data.keyspace.writer().storedItemCount();
+    long rows = shop.server.data.keyspace.writer().rows().storedItemCount();
 
     assertThat(shop.undo(options)).isEmpty();
     assertThat(shop.read("HGET big f7")).isEqualTo("good");
     shop.good("HSET big f9 new").takeBack("MERGE");
     assertThat(shop.read("HMGET big f7 f9")).isEqualTo("[bad, new]");
 
-    assertThat(shop.server.data.keyspace.writer().storedItemCount() - rows).isLessThan(10);
+    assertThat(shop.server.data.keyspace.writer().rows().storedItemCount() - rows).isLessThan(10);
   }
 
   @ParameterizedTest
