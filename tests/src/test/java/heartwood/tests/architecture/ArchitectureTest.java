@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,13 @@ import picocli.CommandLine;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class ArchitectureTest {
-  private final JavaClasses classes = MainClasses.get();
+  /** What the rules check. {@link PlantedViolationsTest} gives them other classes. */
+  JavaClasses classes;
+
+  @BeforeAll
+  void importMainClasses() {
+    classes = MainClasses.get();
+  }
 
   // ---- Modules ----
 

@@ -21,6 +21,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,13 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class DeterminismTest {
-  private final JavaClasses classes = MainClasses.get();
+  /** What the rules check. {@link PlantedViolationsTest} gives them other classes. */
+  JavaClasses classes;
+
+  @BeforeAll
+  void importMainClasses() {
+    classes = MainClasses.get();
+  }
 
   /** Includes subpackages, so that new code is covered. */
   private static final Predicate<JavaClass> RUNS_IN_APPLY =
