@@ -105,7 +105,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
     })
 @Page(examples = {"heartwood demo", "heartwood help rewind"})
 public final class Main implements Runnable, HelpPage.OwnSections {
-  /** These run libraries that log, and report everything themselves. Their output may be data. */
+  /**
+   * The subcommands that run with logging off. They use libraries that log, but report everything
+   * themselves, and their output may be data.
+   */
   private static final Set<String> WITHOUT_LOG =
       Set.of("backup", "archive", "restore", "sandbox", "verify");
 
@@ -292,7 +295,10 @@ public final class Main implements Runnable, HelpPage.OwnSections {
     return ExitCode.USAGE;
   }
 
-  /** Picocli would suggest any command that shares two letters, such as erase for dashboard. */
+  /**
+   * Prints a hint for an unknown command. Picocli would suggest any command that shares two
+   * letters, such as erase for dashboard.
+   */
   private static void suggestCommand(String word, CommandLine main, PrintWriter err) {
     List<String> similar = CommandList.similarTo(word, main.getSubcommands().keySet());
     if (word.matches("dashboard|ui|web")) {

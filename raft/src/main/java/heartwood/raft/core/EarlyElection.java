@@ -31,7 +31,7 @@ final class EarlyElection {
 
   private static final int TURNS_PER_TIMEOUT = 15;
 
-  /** The first tick may come at once, so one tick would not separate two turns. */
+  /** The shortest turn. The first tick may come at once, so one would not separate two turns. */
   private static final int MIN_TURN_TICKS = 2;
 
   private final RaftState state;

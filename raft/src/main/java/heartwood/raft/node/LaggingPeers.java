@@ -15,13 +15,13 @@ final class LaggingPeers {
   static final int HOLD_TICKS = 1000;
 
   private static final class Peer {
-    /** It needs the entries after this index. */
+    /** The peer needs the entries after this index. */
     long index;
 
-    /** The leader's match index for it at the last look. */
+    /** The leader's match index for the peer at the last look. */
     long matchIndex;
 
-    /** It has caught up if it reaches this index with its next advance. */
+    /** The peer has caught up if it reaches this index with its next advance. */
     long goalIndex = Long.MAX_VALUE;
 
     int idleTicks;

@@ -121,7 +121,10 @@ final class LogCompaction {
     return Math.min(stateMachine.durableIndex(), Math.min(core.durableIndex(), core.commitIndex()));
   }
 
-  /** Kept entries take at most half of the space that would be free without them. */
+  /**
+   * Whether the log may exceed its limit for peers. The kept entries may take half of the space
+   * that would be free without them; if that is unknown, {@link #MAX_LOG_FACTOR} limits the log.
+   */
   private boolean mayKeepForPeers(long excessBytes) {
     return headroomBytes < 0
         ? log.sizeBytes() / MAX_LOG_FACTOR <= maxLogBytes
@@ -138,7 +141,8 @@ final class LogCompaction {
   }
 
   /**
-   * Deletes the log up to an entry if a checkpoint includes it. Otherwise requests a checkpoint.
+   * Starts to delete the log up to an entry, unless a deletion is running. Returns false, and
+   * requests a checkpoint instead, if the entry is after {@link #lastDeletableIndex}.
    */
   boolean forget(long index) {
     boolean isKept = index <= lastDeletableIndex();

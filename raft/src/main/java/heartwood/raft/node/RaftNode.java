@@ -693,7 +693,8 @@ public final class RaftNode {
   }
 
   /**
-   * Deletes the log up to an entry if a checkpoint includes it. Otherwise requests a checkpoint.
+   * Starts to delete the log up to an entry, unless a deletion is running. Returns false, and
+   * requests a checkpoint instead, if the entry is not yet committed, durable and in a checkpoint.
    */
   boolean forgetLog(long index) {
     return compaction.forget(index);

@@ -15,7 +15,7 @@ final class RdbOutput {
 
   private final OutputStream stream;
 
-  /** It begins small, because most payloads are. */
+  /** The buffer begins small, because most payloads are small. */
   private byte[] buffer = new byte[256];
 
   private int position;

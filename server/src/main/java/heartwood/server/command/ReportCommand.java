@@ -36,7 +36,7 @@ public final class ReportCommand {
         });
   }
 
-  /** {@link ThreadInfo#toString} would end each stack after eight frames. */
+  /** The stacks of all threads, up to 200 frames each. {@link ThreadInfo#toString} shows only 8. */
   private static String threads() {
     StringBuilder text = new StringBuilder();
     for (ThreadInfo thread :

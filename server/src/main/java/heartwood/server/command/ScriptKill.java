@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 public final class ScriptKill {
   private static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
-  /** Redis' other UNKILLABLE advises a restart, which would run the script again. */
+  /**
+   * The error for a script that cannot be killed. Redis' other UNKILLABLE error advises a restart,
+   * which would run the script again.
+   */
   private static final String UNKILLABLE =
       "UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be killed.";
 

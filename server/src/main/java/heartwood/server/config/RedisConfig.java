@@ -15,7 +15,10 @@ import java.util.function.Consumer;
  * directives into those that the nodes take over and those that are left out. Immutable.
  */
 public final class RedisConfig {
-  /** These mean the same in Redis, and name no address or file of its machine. */
+  /**
+   * The directives that the nodes take over. They mean the same in Redis, and name no address or
+   * file of its machine.
+   */
   private static final Set<String> PORTABLE =
       Set.of(
           """

@@ -216,7 +216,10 @@ final class PeerServer {
       }
     }
 
-    /** Another cluster's nodes connect several times a second, and would bury all other lines. */
+    /**
+     * Whether to log a reason. A stranger's repeated reason is logged once a minute: another
+     * cluster's nodes connect several times a second, and would bury all other lines.
+     */
     @Override
     protected boolean isWorthLogging(String reason) {
       if (hello != null) {

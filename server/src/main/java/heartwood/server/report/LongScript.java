@@ -22,9 +22,9 @@ public record LongScript(
   public enum State {
     /** A trial, or a read. */
     KILLABLE,
-    /** It runs under its cap, or waits for a trial. */
+    /** The script runs under its cap, or waits for a trial. */
     CAPPED,
-    /** It is in the log, and another node may have finished it. */
+    /** The script is in the log, and another node may have finished it. */
     UNKILLABLE
   }
 }

@@ -140,7 +140,10 @@ final class PortCheck {
     return host.equals(other) || host.equals(ALL_ADDRESSES) || other.equals(ALL_ADDRESSES);
   }
 
-  /** Does not listen: a child that this JVM is starting would hold the port for a moment. */
+  /**
+   * Binds a port, and returns the failure or null. It does not listen: a child that this JVM is
+   * starting would hold the port for a moment.
+   */
   private static @Nullable IOException tryToBind(String host, int port) {
     try {
       InetAddress address = InetAddress.getByName(host);

@@ -55,7 +55,10 @@ public final class StartCheck {
     checkPortsAndReport(config, problemsBeforePorts(config));
   }
 
-  /** Windows cannot sync a directory, and LMDB would allocate its whole map on the disk there. */
+  /**
+   * Throws on Windows, or if the native library does not support this system. Windows cannot sync a
+   * directory, and LMDB would allocate its whole map on the disk there.
+   */
   static void requireSupportedSystem(String osName) {
     if (osName.startsWith("Windows")) {
       throw new CannotStartException(

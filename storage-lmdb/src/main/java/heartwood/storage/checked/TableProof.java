@@ -15,7 +15,10 @@ public final class TableProof {
   /** That of CRC-32C, with its bits reversed. */
   private static final int POLYNOMIAL = 0x82F63B78;
 
-  /** In a longer row, other damage would look like one flipped bit too often. */
+  /**
+   * The longest row to correct. In a longer one, other damage would look like one flipped bit too
+   * often.
+   */
   private static final int MAX_CORRECTED_BYTES = 16 << 10;
 
   private final TableSum found;

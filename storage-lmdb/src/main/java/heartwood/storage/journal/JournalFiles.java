@@ -30,7 +30,7 @@ final class JournalFiles {
   static final int BLOCK_BYTES = 512;
   static final int PAGE_BYTES = 4096;
 
-  /** A smaller file would hold too few records if each took a page. */
+  /** The smallest file that is written in whole pages. A smaller one would hold too few records. */
   private static final int MIN_PAGED_FILE_BYTES = 16 * PAGE_BYTES;
 
   private static final String PREFIX = "journal-";

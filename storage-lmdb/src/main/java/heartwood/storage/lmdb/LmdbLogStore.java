@@ -293,7 +293,10 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     table.requireHealthy();
   }
 
-  /** A directory that is away may have been deleted, and a write to its files would be lost. */
+  /**
+   * Waits until the files can be checked again, or poisons the log after a timeout. An unreachable
+   * directory may have been deleted, and a write to its files would be lost.
+   */
   private void awaitFiles() {
     if (doubt == null) {
       return;

@@ -166,8 +166,8 @@ public final class PinnedCommit implements AutoCloseable {
   }
 
   /**
-   * Ends the pin if the file grows into the disk's reserve. Returns whether it has ended. Nothing
-   * may be committed during the call.
+   * Ends the pin if the disk's free space is below its reserve, and the file has grown or is about
+   * to grow. Returns whether the pin has ended. Nothing may be committed during the call.
    */
   boolean maybeGiveWay() {
     if (end == null

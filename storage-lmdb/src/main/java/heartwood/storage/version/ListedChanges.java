@@ -41,7 +41,10 @@ final class ListedChanges implements Past.Changes {
     layers.cursorOpened();
   }
 
-  /** Counts no visit: that would make a read's cost depend on this node's checkpoints. */
+  /**
+   * A key's current stored value, or null. It counts no visit: that would make a read's cost depend
+   * on this node's checkpoints.
+   */
   private @Nullable ByteBuffer storedValue(byte[] key) {
     ByteBuffer row = layers.currentRow(key);
     return row == null ? null : CurrentRow.value(row);

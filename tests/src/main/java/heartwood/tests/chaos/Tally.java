@@ -30,7 +30,7 @@ final class Tally {
   private static final String GET = "GET " + KEY;
   private static final long TTL_STEP_SECONDS = 1_000_000;
 
-  /** It has no spaces, so that it is one word of a {@link Probe}. */
+  /** Increments the counter. The script has no spaces, so it is one word of a {@link Probe}. */
   private static final String SCRIPT =
       """
       local\tn=redis.call('INCR',KEYS[1])

@@ -72,7 +72,10 @@ public final class FreePorts {
     }
   }
 
-  /** Does not listen: a process that another test is starting would hold the port for a moment. */
+  /**
+   * Whether a port can be bound. It does not listen: a process that another test is starting would
+   * hold the port for a moment.
+   */
   private static boolean isFree(int port) {
     try (Socket socket = new Socket()) {
       socket.setReuseAddress(true);

@@ -51,7 +51,10 @@ import org.junit.jupiter.api.Assumptions;
  */
 public final class LocalCluster implements AutoCloseable {
 
-  /** These may write and then return any error, even one that says "not executed". */
+  /**
+   * Commands that are never repeated: a script may write and then return any error, even one that
+   * says "not executed".
+   */
   private static final Set<String> SCRIPTS = Set.of("EVAL", "EVALSHA", "FCALL");
 
   private static final long NO_LEADER = -1;
@@ -61,7 +64,7 @@ public final class LocalCluster implements AutoCloseable {
   private final List<ClusterNode> nodes = new CopyOnWriteArrayList<>();
   private final List<Integer> members = new CopyOnWriteArrayList<>();
 
-  /** A paused process, or that of another build, would outlive this JVM. */
+  /** Kills the nodes at exit. A paused process, or one of another build, would outlive this JVM. */
   private final Thread atExit = new Thread(() -> nodes.forEach(ClusterNode::kill), "cluster");
 
   /** The term of the leader that this cluster has elected, while it has a majority. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * retry arrives. So a round is checked only then.
  */
 final class LongCaller extends SimClient {
-  /** It passes every small cap. */
+  /** Increments a key, and then loops for long enough to exceed every small cap on its work. */
   private static final String SCRIPT = "redis.call('INCR',KEYS[1]) for i=1,2e4 do end return 0";
 
   /** That of redis-py. go-redis has three. */
@@ -75,7 +75,7 @@ final class LongCaller extends SimClient {
       }
     }
 
-    /** The fields are too long for a packed hash, which would need no slices. */
+    /** Sets all fields of the hash. They are too long for a packed hash, which needs no slices. */
     private void fill(String value, Runnable next) {
       List<String> words = new ArrayList<>(List.of("HSET", key));
       for (int i = 0; i < 8; i++) {

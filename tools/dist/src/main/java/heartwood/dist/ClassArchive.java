@@ -35,7 +35,10 @@ final class ClassArchive {
   private static final String CLASSES = "heartwood.jsa";
   private static final String CACHE = "heartwood.aot";
 
-  /** JDK 25 would cache code for this processor, and crash with it on others (JDK-8388703). */
+  /**
+   * Keeps machine code out of the archive. JDK 25 would cache code for this processor, and crash
+   * with it on others (JDK-8388703).
+   */
   private static final String NO_MACHINE_CODE =
       "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching";
 

@@ -234,7 +234,10 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Under its present name, the node would go on to warn that it has not loaded the file. */
+  /**
+   * Renames a .put-back dump in the node's directory to .kept. Under its old name, the node would
+   * go on to warn that it has not loaded the file.
+   */
   private void renameIfPutBack(Path nodeDirectory) {
     Path dump = sourcePath();
     String name = String.valueOf(dump.getFileName());

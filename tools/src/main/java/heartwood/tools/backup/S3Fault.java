@@ -24,7 +24,10 @@ record S3Fault(Exception cause, String region) {
   /** A timeout, throttling, and each error of the server but "not implemented". */
   private static final String PASSING_STATUSES = "408|429|5(?!01)..";
 
-  /** These come with status 400 or 409, or with 200 when an upload is completed. */
+  /**
+   * The error codes of transient faults. They come with status 400 or 409, or with 200 when an
+   * upload is completed.
+   */
   private static final Set<String> PASSING_CODES =
       Set.of(
           "RequestTimeout",

@@ -87,7 +87,10 @@ public final class SandboxSource {
     return new RestoreSource(location, s3, moment, mayMissKeys, Set.of(), false);
   }
 
-  /** Unlike a backup, this is not reported to the cluster: it would silence the alert. */
+  /**
+   * Saves a backup of a node to a file. It is not reported to the cluster, where it would silence
+   * the alert about old backups.
+   */
   private void backUp(ClientOptions address, Path file) throws IOException {
     Throttle throttle = new Throttle(rate.bytesPerSecond());
     ToolRights.SANDBOX.require(List.of(address));

@@ -183,7 +183,10 @@ final class ComparedServer extends StartedServer {
     return awaitPort(members, this::leadsAllVoters);
   }
 
-  /** A node that joins has no vote at first, and the leader would commit without it. */
+  /**
+   * Whether a node leads and serves, and all nodes vote. A node that joins has no vote at first,
+   * and the leader would commit without it.
+   */
   private boolean leadsAllVoters(int port) throws IOException {
     Map<String, String> info = raftInfo(port);
     return "leader".equals(info.get("raft_role"))

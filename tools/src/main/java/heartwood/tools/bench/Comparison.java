@@ -123,7 +123,10 @@ final class Comparison {
     return new Row(load, shape, settings, trials.stream().map(Trial::rounds).toList(), footprints);
   }
 
-  /** Otherwise one server's checkpoint or compaction would slow down the next server's round. */
+  /**
+   * Waits a limited time for the servers to become idle, so that one server's checkpoint or
+   * compaction does not slow down the next server's round.
+   */
   private void awaitIdleServers() {
     List<ProcessHandle> all = targets.stream().flatMap(each -> each.processes().stream()).toList();
     long deadline = System.nanoTime() + settle.toNanos();

@@ -12,7 +12,7 @@ interface KeyChoice {
     return next(random);
   }
 
-  /** The number of a key, most often a recently inserted one. */
+  /** Like {@link #next}, except that {@link #ycsb} favours recently inserted keys. */
   default long recent(SplittableRandom random) {
     return next(random);
   }

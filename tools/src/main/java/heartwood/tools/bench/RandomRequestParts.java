@@ -11,7 +11,10 @@ final class RandomRequestParts {
   private static final int KEY_DIGITS = 12;
   private static final long KEY_NUMBERS = 1_000_000_000_000L;
 
-  /** Larger values change in one byte only, or making them would limit the client. */
+  /**
+   * The largest value that is generated whole for each request. Larger ones change in one byte
+   * only, or making them would limit the client.
+   */
   private static final int MAX_FRESH_VALUE_BYTES = 256;
 
   private final SplittableRandom random;

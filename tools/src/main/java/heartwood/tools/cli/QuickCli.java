@@ -34,7 +34,7 @@ public final class QuickCli {
   private static final Set<String> WITH_VALUE =
       Set.of("-h", "-p", "-s", "-a", "--user", "-n", "-u");
 
-  /** These have more than one reply, or may switch to RESP3. */
+  /** Commands that need the full CLI: they have more than one reply, or may switch to RESP3. */
   private static final Set<String> FOR_FULL_CLI =
       Set.of("subscribe", "psubscribe", "ssubscribe", "monitor", "hello");
 

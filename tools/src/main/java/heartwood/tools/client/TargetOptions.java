@@ -293,7 +293,7 @@ public sealed class TargetOptions {
         : folder.secret("admin-token", "");
   }
 
-  /** These options for a command line that a tool prints: quoted, and without the password. */
+  /** Formats the options for a command line that a tool prints: quoted, without the password. */
   public String arguments() {
     return words().stream().map(ShellWord::of).collect(joining(" "));
   }

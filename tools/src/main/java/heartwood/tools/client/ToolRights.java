@@ -135,14 +135,14 @@ public final class ToolRights {
     this.requests = List.of(requests);
   }
 
-  /** These rights, and those for more requests. Spaces separate their words. */
+  /** Adds the rights for more requests to a copy. Spaces separate the words of a request. */
   public ToolRights and(String... more) {
     List<String> all = new ArrayList<>(requests);
     all.addAll(List.of(more));
     return new ToolRights(keyRule, all.toArray(String[]::new));
   }
 
-  /** These rights in a database. A connection begins in database 0. */
+  /** Adds the right to select a database, unless it is 0, in which a connection begins. */
   public ToolRights in(int database) {
     return database == 0 ? this : and("SELECT " + database);
   }

@@ -327,7 +327,7 @@ final class ProcessCluster {
     return running.size();
   }
 
-  /** A paused process would not react, so resume it first. */
+  /** Asks a process to end. It is resumed first, because a paused process would not react. */
   private static void askToStop(ProcessHandle process) {
     NodeProcess.signal(process, "CONT");
     process.destroy();

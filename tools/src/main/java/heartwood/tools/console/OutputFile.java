@@ -23,7 +23,10 @@ import java.util.concurrent.ThreadLocalRandom;
  * owner can read it. Confined to one thread.
  */
 public final class OutputFile implements Output {
-  /** Syncing gigabytes at once would delay a node that writes its log to the same disk. */
+  /**
+   * The file is synced after this many bytes. Syncing gigabytes at once would delay a node that
+   * writes its log to the same disk.
+   */
   private static final long SYNC_BYTES = 4 << 20;
 
   private static final int BUFFER_BYTES = 64 << 10;

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A row of TIMELINE CONFLICTS … WRITES: what one bad write did to a key with conflicts. Immutable.
+ * A row of TIMELINE CONFLICTS … WRITES: what one bad write (one that the undo selects) did to a key
+ * with conflicts. Immutable.
  *
  * @param others the first of the other keys that it wrote, each as a database and a name
  */

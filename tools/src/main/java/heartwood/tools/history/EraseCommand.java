@@ -158,7 +158,10 @@ public final class EraseCommand implements Callable<Integer> {
     }
   }
 
-  /** A mistyped name must not look like an erasure that has succeeded. */
+  /**
+   * Returns OK, but fails if no key matched and --allow-missing was not given. A mistyped name must
+   * not look like an erasure that has succeeded.
+   */
   private int exitCode(Purge.Count count) {
     if (count.keyCount == 0 && !allowsMissing) {
       throw Failure.failed(

@@ -118,7 +118,10 @@ record Purge(
     return count;
   }
 
-  /** The record of a purge can be larger than a tiny key, and a full disk would stop the node. */
+  /**
+   * Fails if less than {@code minBytes} of space is left. The record of a purge can be larger than
+   * a tiny key, and a full disk would stop the node.
+   */
   private static void requireSpace(RetryingClient cluster, long minBytes, Count count) {
     if (minBytes > 0 && spaceBytes(cluster) < minBytes) {
       throw Failure.failed(

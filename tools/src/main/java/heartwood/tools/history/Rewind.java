@@ -53,8 +53,9 @@ record Rewind(
   /**
    * The result of one key.
    *
-   * @param loss a measure of what stays damaged
-   * @param isRecreated whether the damage deleted the key, and it was created again with conflicts
+   * @param loss how many of its elements still hold data from the writes to undo
+   * @param isRecreated whether those writes deleted the key, and it was created again with
+   *     conflicts
    */
   record Key(
       int database,
@@ -223,7 +224,10 @@ record Rewind(
     return keys.isEmpty() ? List.of() : cluster.callAll(keys.get(0).database(), commands);
   }
 
-  /** The bad writes to a key that stays damaged, the newest first. */
+  /**
+   * The writes to a key with conflicts that the undo selects, the newest first. Empty under
+   * ONCONFLICT RESTORE.
+   */
   Iterator<BadWrite> writes(Key key, int pageSize) {
     List<byte[]> command = conflictsOf(key, pageSize);
     command.add(Words.word("WRITES"));

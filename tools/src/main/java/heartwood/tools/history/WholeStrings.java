@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * end inside words and characters. Confined to one thread.
  */
 final class WholeStrings {
-  /** Their pieces say more than two copies of a bitmap or a log would. */
+  /** Commands whose changes stay in pieces, which say more than two copies of a bitmap or a log. */
   private static final Set<String> EDITS = Set.of("append", "setrange", "setbit", "bitfield");
 
   private final RetryingClient cluster;

@@ -110,7 +110,10 @@ final class WriteCounts {
         && !(isComplete && selectedCount <= 1);
   }
 
-  /** The lines about bad writes that may stay, in keys that the undo cannot name. */
+  /**
+   * The warnings about writes that should perhaps be undone but stay, in keys that the undo cannot
+   * name.
+   */
   List<String> warnings() {
     List<String> lines = new ArrayList<>();
     if (unknownCount > 0) {

@@ -23,7 +23,10 @@ final class DisabledCommands {
   /** The commands of these groups belong to modules, or to Heartwood. */
   private static final Set<String> NOT_IN_REDIS = Set.of("json", "search", "history", "raft");
 
-  /** Operators often disable these, and Heartwood does not describe them. */
+  /**
+   * Redis commands to check besides those in Heartwood's command files, which lack them. Operators
+   * often disable these.
+   */
   private static final List<String> ONLY_IN_REDIS = List.of("debug", "migrate", "psync");
 
   /** Redis 6 has QUIT outside its table, and only Valkey has DELIFEQ. */

@@ -40,7 +40,7 @@ final class DryRun {
   private static final Set<String> KNOWN =
       TABLE.commands().stream().map(CommandSpec::name).collect(Collectors.toSet());
 
-  /** These run other commands, which depend on the data. */
+  /** Commands that are not checked: they run other commands, which depend on the data. */
   private static final Set<String> SCRIPTS = Set.of("eval", "evalsha", "fcall");
 
   private static final Pattern NEEDS_DATA =

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class FileDigest {
   private static final Hasher64 HASHER = Hashing.komihash5_0();
 
-  /** Their hashes must fit into the smallest heap. */
+  /** The most deletions that the digest follows. Their hashes must fit into the smallest heap. */
   private static final int MAX_DELETIONS = 1_000_000;
 
   private final long nowMillis;

@@ -53,7 +53,10 @@ final class LiveSource implements Source {
     return false;
   }
 
-  /** It scans, because a snapshot would cost the server a fork, and this machine its size. */
+  /**
+   * Checks the source by scanning it. A snapshot would cost the server a fork, and this machine the
+   * space for it.
+   */
   @Override
   public void check(SourceCheck check) {
     requireCurrent();

@@ -30,7 +30,7 @@ final class PlannedStart {
   private final Settings settings;
   private final long heapBytes;
 
-  /** Null without arguments, and if the start would refuse them. */
+  /** Redis' command line; null if there are no arguments, or if the start would refuse them. */
   private final @Nullable RedisCommandLine redis;
 
   /**

@@ -32,7 +32,10 @@ final class RemoteIndexes {
           "data_type",
           "TYPE");
 
-  /** They tune an approximate search, and ours is exact. An import of a file drops them too. */
+  /**
+   * Vector options that are dropped, as in an import of a file. They tune an approximate search,
+   * and ours is exact.
+   */
   private static final List<String> APPROXIMATIONS = List.of("compression", "training_threshold");
 
   private RemoteIndexes() {}

@@ -40,7 +40,10 @@ final class SourceServer {
     }
   }
 
-  /** A wrong TLS setting shows only at the first command, which a client would keep repeating. */
+  /**
+   * Fails unless the server answers one PING. A wrong TLS setting shows only at the first command,
+   * which a retrying client would keep repeating.
+   */
   static void requireAnswer(ClientOptions options) {
     boolean isConnected = false;
     try (RespConnection probe = RespConnection.open(options.withTimeout(RetryingClient.TIMEOUT))) {

@@ -70,7 +70,7 @@ final class ClusterChange {
     report.learnerAdded();
   }
 
-  /** The dead member leaves first: beside it, a new voter would raise the majority. */
+  /** Replaces a dead member. It leaves first: beside it, a new voter would raise the majority. */
   void replace(String dead, String host) throws IOException, InterruptedException {
     boolean isSameHost = Hosts.canonical(host).equals(dead);
     if (!isSameHost) {

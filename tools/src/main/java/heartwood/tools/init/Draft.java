@@ -25,7 +25,9 @@ final class Draft implements AutoCloseable {
     return path;
   }
 
-  /** The file has no final newline, which would become a part of a Kubernetes secret. */
+  /**
+   * Writes a private file without a final newline, which would become part of a Kubernetes secret.
+   */
   void writeSecret(String name, String secret) throws IOException {
     PrivateFiles.write(path.resolve(name), secret);
     Directories.sync(path.resolve(name));

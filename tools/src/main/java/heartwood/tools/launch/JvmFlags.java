@@ -35,10 +35,16 @@ public final class JvmFlags {
   /** Reduces the JIT's work after a start. Stricter limits slow down warm code. */
   private static final String LESS_INLINING = "-XX:FreqInlineSize=150 -XX:InlineSmallCode=1000";
 
-  /** G1 would mark only when garbage has filled the heap, and then grow it again. */
+  /**
+   * Makes G1 mark at a fixed heap occupancy. Otherwise it would mark only when garbage has filled
+   * the heap, and then grow it again.
+   */
   private static final String EARLY_MARKING = "-XX:-G1UseAdaptiveIHOP";
 
-  /** It deprecates the option's old name, which a later JDK is to refuse (JDK-8227106). */
+  /**
+   * From this JDK on, -XX:G1IHOP replaces -XX:InitiatingHeapOccupancyPercent. The old name is
+   * deprecated, and a later JDK is to refuse it (JDK-8227106).
+   */
   private static final int FIRST_JDK_WITH_G1IHOP = 27;
 
   /**

@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
  * subcommands on the demo's cluster. Confined to the prompt's thread.
  */
 final class DemoPrompt implements PromptCommands {
-  /** These would lead a subcommand to another cluster, or make its login fail. */
+  /**
+   * Environment variables that a subcommand does not inherit. They would lead it to another
+   * cluster, or make its login fail.
+   */
   private static final Set<String> FOREIGN_VARIABLES =
       Set.of("HEARTWOOD_CLUSTER_DIR", "REDISCLI_AUTH", "HEARTWOOD_ADMIN_TOKEN");
 

@@ -41,7 +41,10 @@ final class HeapTrimmer {
   /** From this size a marking costs so much that it is worth memory to mark less often. */
   private static final long LARGE_HEAP_BYTES = 384 << 20;
 
-  /** A larger copy of vectors would keep the heap at the share at which G1 marks. */
+  /**
+   * With a larger copy of vectors, the heap counts as large. Otherwise the copy would keep the heap
+   * at the occupancy at which G1 marks.
+   */
   private static final long LARGE_COPY_BYTES = 16 << 20;
 
   /** Four fifths of it are the minimum, which leaves room before the next marking begins. */

@@ -34,7 +34,7 @@ public interface Jvm {
   /** Logs nothing until the next {@link #applyLogLevel}. */
   default void silenceLog() {}
 
-  /** OpenTelemetry would warn on standard error, in another shape than the log's. */
+  /** Turns off OpenTelemetry's logger, which would warn on standard error in another format. */
   default void silenceOpenTelemetry() {}
 
   /** Starts a {@link HeapTrimmer}. */

@@ -189,7 +189,7 @@ public sealed class ServerCommand implements Callable<Integer>, HelpPage.OwnSect
     logger.warn("configuration warning text=\"{}\"", remark);
   }
 
-  /** Picocli does not parse directives, so it would not find its own option among them. */
+  /** Whether --help or -h is given. Picocli would not find them among the unparsed directives. */
   static boolean asksForHelp(List<String> arguments) {
     if (HelpOptions.namesHost(arguments)) {
       throw Failure.usage(HelpOptions.NO_HOST);
@@ -244,7 +244,9 @@ public sealed class ServerCommand implements Callable<Integer>, HelpPage.OwnSect
     }
   }
 
-  /** The operator should learn in one run what the next start would refuse. */
+  /**
+   * The further problems of a configuration, so that one run shows all that a start would refuse.
+   */
   private static List<String> problemsOf(ServerConfig config, Set<String> wrong) {
     List<String> problems = new ArrayList<>(StartCheck.furtherProblems(config, wrong));
     String logfile = LogSettings.problemOf(config);

@@ -64,7 +64,7 @@ final class CacheSize {
   private static final int HEAP_BYTES_PER_POSITION = 64 * 16;
   private static final int HEAP_BYTES_PER_SIZE = 64 * 100;
 
-  /** A larger {@link KeyPositions} table would take too long to resize. */
+  /** The most {@link KeyPositions} to keep. A larger table would take too long to resize. */
   private static final int MAX_POSITIONS = 1 << 20;
 
   /**

@@ -50,7 +50,7 @@ public final class SlicedRewind {
         || isPartOption(rewind, argument);
   }
 
-  /** These options may be repeated. Before cluster version 12, their words are no options. */
+  /** Whether an argument is FIELD, PATH or KEY: repeatable options, from cluster version 12. */
   public static boolean isPartOption(Arguments rewind, int argument) {
     return rewind.is(argument, "field")
         || rewind.is(argument, "path")
@@ -67,7 +67,10 @@ public final class SlicedRewind {
     return rewind.is(argument, "onexpired");
   }
 
-  /** These options may be repeated. Before cluster version 11, their words are no options. */
+  /**
+   * Whether an argument is ADDRESS, CONNECTION or COMMAND: repeatable options, from cluster version
+   * 11.
+   */
   public static boolean isListOption(Arguments rewind, int argument) {
     return rewind.is(argument, "address")
         || rewind.is(argument, "connection")

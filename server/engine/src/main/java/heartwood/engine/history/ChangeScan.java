@@ -95,7 +95,8 @@ public final class ChangeScan implements AutoCloseable {
     key = null;
     isTruncated = false;
     isPurged = null;
-    // The list may hold a shortened form of the key, which has its namespace in the same place.
+    // The list may hold a shortened form of the key, which has its namespace (the prefix of a
+    // database's rows) in the same place.
     ByteBuffer rawKey = changes.listedKey();
     isReset = rawKey.get(rawKey.position()) == KeyLayout.META;
     if (isReset) {

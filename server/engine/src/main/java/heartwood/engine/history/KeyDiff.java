@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  * the same value), or if some of its fields expired. There are two ways to find such keys:
  *
  * <ol>
- *   <li>If the database has the same namespace at both moments, the changes of its metadata rows in
- *       between are read, in O(changes). Each key is reported at its last change. Expiry writes no
- *       row, so the expiry indexes are read afterwards: first for expired keys, then for hashes
- *       that have lost only some fields. This last step reads all hashes that have expired fields
- *       at the second moment. The sweep keeps their number low.
+ *   <li>If the database has the same {@linkplain Namespaces namespace} at both moments, the changes
+ *       of its metadata rows in between are read, in O(changes). Each key is reported at its last
+ *       change. Expiry writes no row, so the expiry indexes are read afterwards: first for expired
+ *       keys, then for hashes that have lost only some fields. This last step reads all hashes that
+ *       have expired fields at the second moment. The sweep keeps their number low.
  *   <li>Otherwise, after FLUSHDB or SWAPDB, the keys of both moments are read in their common
  *       order, in O(keys).
  * </ol>

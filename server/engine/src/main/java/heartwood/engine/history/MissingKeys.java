@@ -107,8 +107,8 @@ public final class MissingKeys {
     int firstNamespace = KeyDiff.namespaceOf(moments.get(0));
     int secondNamespace = KeyDiff.namespaceOf(moments.get(1));
     long end = scan(firstNamespace, position, count);
-    // A flush gives the database a new, empty namespace, so the list of changes has all keys of the
-    // second moment. After a swap, it does not.
+    // A flush gives the database a new, empty namespace (the prefix of its rows), so the list of
+    // changes has all keys of the second moment. After a swap, it does not.
     Databases before = moments.get(0).databases();
     boolean isSwapped =
         IntStream.range(0, before.count())

@@ -53,7 +53,7 @@ final class MomentRows implements AutoCloseable {
     return KeyScan.cursorValue(cursor.key());
   }
 
-  /** Compares the keys without their namespaces. A walk that has ended sorts last. */
+  /** Compares the keys without the prefix of their database. A walk that has ended sorts last. */
   int compareTo(MomentRows other) {
     if (!isOnRow || !other.isOnRow) {
       return isOnRow ? -1 : 1;

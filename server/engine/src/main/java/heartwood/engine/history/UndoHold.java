@@ -35,7 +35,7 @@ public record UndoHold(String name, long expiry) {
   private static final Set<String> RESTRICTIONS =
       Set.of("exclude", "by", "client", "address", "connection", "command", "field", "path", "key");
 
-  /** These restrict or change an undo too, and have no value. */
+  /** The options without a value that restrict or change an undo. */
   private static final Set<String> FLAGS = Set.of("onlyrewound", "onlydeleted", "requeue");
 
   private static final String PART = "-part-";

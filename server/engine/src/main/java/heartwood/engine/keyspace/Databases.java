@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The numbered databases of a keyspace: selects, swaps and empties them, and counts their keys.
- * Confined to the thread of its keyspace.
+ * Each has a <i>namespace</i>, the number that prefixes the rows of its keys: see {@link
+ * Namespaces}. Confined to the thread of its keyspace.
  */
 public final class Databases {
   private final Keyspace keyspace;
@@ -154,15 +155,15 @@ public final class Databases {
     return namespaces().databaseOf(namespace);
   }
 
-  /** The namespace of the selected database, with its counts. */
+  /**
+   * The selected database's namespace and its key counts. In a view of the past, the counts are not
+   * loaded.
+   */
   public NamespaceCounts counts() {
     return command.databaseCounts();
   }
 
-  /**
-   * The namespace of any database. Its counts are loaded in the present, but not in a view of the
-   * past.
-   */
+  /** Like {@link #counts()}, but for any database. */
   public NamespaceCounts counts(int database) {
     return command.countsOf(database);
   }

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Records which elements of an object clients write while a job reads that object. The job then
  * catches up without another scan. Confined to the thread of its keyspace.
  *
+ * <p>A {@code Job} stores its state in numbered <i>parts</i>, and each part can have a journal. An
+ * element's <i>kind</i> is the byte after the object id in its raw key: see {@link KeyLayout}.
+ *
  * <p>The rows look like parts of the job that own no object, so they are swept with an abandoned
  * job. An element's id is its raw key after the object id. All numbers are big endian:
  *
@@ -52,7 +55,10 @@ public final class ElementJournals {
     watches = null;
   }
 
-  /** Records later writes of an object's elements whose kind is in a range, for a part of a job. */
+  /**
+   * Starts to record later writes to an object's elements, in the journal of one part of a job.
+   * Only elements with a kind from {@code firstKind} to {@code lastKind}, inclusive, are recorded.
+   */
   public void watch(long job, int part, long objectId, byte firstKind, byte lastKind) {
     ByteBuffer row = ByteBuffer.allocate(NO_OBJECT.length + Long.BYTES + 2);
     row.put(NO_OBJECT).putLong(objectId).put(firstKind).put(lastKind);

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keys of a namespace in the order of a time: one row per key. A key whose time is at or before the
- * stamp is due. Commands do not see due keys, even before they are swept. Stateless.
+ * Keys of a {@linkplain Namespaces namespace} in the order of a time: one row per key. A key whose
+ * time is at or before the stamp is due. Commands do not see due keys, even before they are swept.
+ * Stateless.
  */
 public final class ExpiryIndex {
   /** Keys by the time when they expire, which is {@link KeyEntry#goneAt}. */

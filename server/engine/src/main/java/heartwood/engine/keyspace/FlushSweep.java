@@ -50,7 +50,10 @@ final class FlushSweep {
     this.exclusions = all.activeAt(freed.revision, freed.database);
   }
 
-  /** Queues the sweep of a namespace that the present revision flushes, if it needs one. */
+  /**
+   * Queues the sweep of a {@linkplain Namespaces namespace} that the present revision flushes, if
+   * it needs one.
+   */
   static void maybeQueue(RunningCommand command, int database, int namespace) {
     WriteTxn txn = command.writes();
     if (command.has(Feature.EARLY_FLUSH_SWEEPS)

@@ -49,7 +49,7 @@ public record FlushedDatabase(Keyspace present, long revision, int number, int n
   public static List<Long> revisions(Keyspace present, long after, int maxCount) {
     NavigableSet<Long> revisions = new TreeSet<>();
     long from = Math.max(after, present.history().past().horizon());
-    // Only a flush takes a new namespace.
+    // Only a flush takes a new namespace, the prefix of a database's rows.
     try (Past.Versions versions =
         present
             .history()

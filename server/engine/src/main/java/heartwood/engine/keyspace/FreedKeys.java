@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@link FlushSweep} has freed of one flushed namespace. An undo reports these keys,
- * although their rows are gone. The row stays until the horizon reaches the flush. Confined to one
- * thread.
+ * What the {@link FlushSweep} has freed of one flushed {@linkplain Namespaces namespace}. An undo
+ * reports these keys, although their rows are gone. The row stays until the horizon reaches the
+ * flush. Confined to one thread.
  *
  * <pre>
  *   42 │ 35 │ namespace 4  →  format 1 (1 byte) │ revision 8 │ database 1 │ has history 1 │

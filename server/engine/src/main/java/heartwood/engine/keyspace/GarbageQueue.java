@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deleted values, namespaces and {@link UnlinkedRanges} whose rows are still stored, in the order
- * of deletion. Deleting even a huge value writes just one row here. The value's own rows are
- * removed later, in small slices. Confined to one transaction.
+ * Deleted values, {@linkplain Namespaces namespaces} and {@link UnlinkedRanges} whose rows are
+ * still stored, in the order of deletion. Deleting even a huge value writes just one row here. The
+ * value's own rows are removed later, in small slices. Confined to one transaction.
  *
  * <p>A slice deletes the first rows that it finds for the first entry of the queue. It needs no
  * record of its progress, because deleted rows are not found again. It depends only on the state,

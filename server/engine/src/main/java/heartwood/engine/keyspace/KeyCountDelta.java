@@ -15,8 +15,9 @@ final class KeyCountDelta {
   private KeyCountDelta() {}
 
   /**
-   * The difference between the keys that a namespace has at a view's revision and its stored count.
-   * Reads the changes since the previous stamp, usually those of one entry.
+   * The difference between the keys that a {@linkplain Namespaces namespace} has at a view's
+   * revision and its stored count. Reads the changes since the previous stamp, usually those of one
+   * entry.
    */
   static long keys(Past past, NamespaceCounts counts, RunningCommand view) {
     long revision = view.context().revision();

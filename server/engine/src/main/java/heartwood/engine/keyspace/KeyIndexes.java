@@ -41,7 +41,7 @@ public interface KeyIndexes extends RevisionParticipant {
     return 0;
   }
 
-  /** Drops the indexes of a namespace. Returns whether it had any. */
+  /** Drops the indexes of a {@linkplain Namespaces namespace}. Returns whether it had any. */
   default boolean dropAll(int namespace) {
     return false;
   }

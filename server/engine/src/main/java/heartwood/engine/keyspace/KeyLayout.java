@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * keyspace.
  *
  * <p>All numbers are unsigned and big endian. The first byte says which table a row is in; tables
- * from 40 on have no history; 00 and 80 to FF belong to the store.
+ * from 40 on have no history; 00 and 80 to FF belong to the store. A namespace stands for a
+ * database: see {@link Namespaces}.
  *
  * <pre>
  *   META       01 │ kind 1 │ …

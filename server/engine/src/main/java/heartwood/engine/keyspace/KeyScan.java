@@ -75,7 +75,7 @@ public final class KeyScan {
     return rows(keyspace, keyspace.databases().counts().namespace, cursorValue);
   }
 
-  /** Like {@link #rows(Keyspace, long)}, but for the given namespace. */
+  /** Like {@link #rows(Keyspace, long)}, but for the given {@linkplain Namespaces namespace}. */
   public static Cursor rows(Keyspace keyspace, int namespace, long cursorValue) {
     return keyspace
         .reads()

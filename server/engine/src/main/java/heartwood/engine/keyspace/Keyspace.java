@@ -23,7 +23,8 @@ import heartwood.storage.Row;
  *       expire. Neither has other rows.
  *   <li>Each object id is in exactly one metadata row, one row of the dead queue or one part of a
  *       {@code Job}, or it has no elements.
- *   <li>The counts of a namespace are those of its metadata rows, expired ones included.
+ *   <li>The counts of a {@linkplain Namespaces namespace} are those of its metadata rows, expired
+ *       ones included.
  *   <li>A command throws only before its first write, unless the server has a bug.
  * </ol>
  */

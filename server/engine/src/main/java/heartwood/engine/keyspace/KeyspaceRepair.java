@@ -100,7 +100,10 @@ public final class KeyspaceRepair {
     repairOtherTables();
   }
 
-  /** A database whose row is lost gets a namespace that is neither flushed nor taken. */
+  /**
+   * A database whose row is lost gets a {@linkplain Namespaces namespace} that is neither flushed
+   * nor taken.
+   */
   private void mapDatabases() {
     TreeSet<Integer> unused = new TreeSet<>();
     Set<Integer> flushed = new HashSet<>();

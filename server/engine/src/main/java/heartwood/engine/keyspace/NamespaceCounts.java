@@ -3,8 +3,9 @@ package heartwood.engine.keyspace;
 import java.nio.ByteBuffer;
 
 /**
- * The number of keys in a namespace, including expired keys that still have rows. Changes are
- * visible at once, and {@link #keep} commits them. Confined to the thread of its keyspace.
+ * The number of keys in a {@linkplain Namespaces namespace}, including expired keys that still have
+ * rows. Changes are visible at once, and {@link #keep} commits them. Confined to the thread of its
+ * keyspace.
  *
  * <p>The row: format 1 (1 byte) │ keys 8 │ keys with an expiry 8 │ keys with elements that expire
  * 8. The last is left out if there are none.

@@ -14,9 +14,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The present namespace of each database, with its key counts. FLUSHDB gives a database a new
- * namespace. Changes are visible at once. {@link #keep} commits them, {@link #discard} undoes them.
- * Confined to the thread of its keyspace.
+ * The present namespace of each database, with its key counts. A <i>namespace</i> is the number
+ * that prefixes the rows of a database's keys. FLUSHDB gives a database a new namespace. Changes
+ * are visible at once. {@link #keep} commits them, {@link #discard} undoes them. Confined to the
+ * thread of its keyspace.
  *
  * <p>The rows under META: {@code database → format 1 (1 byte) │ namespace 4}, {@code next namespace
  * → format 1 (1 byte) │ namespace 4}, and those of {@link NamespaceCounts}. A database without a

@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
  *
  * <p>From this revision on, the floors decide which history can be read, and they are the same on
  * every node. Each node removes the rows below them in its own time. A name has one floor per
- * namespace, and each object that the name held has a floor, too. If RENAME moved such an object
- * from another name, the history of that name can no longer be read where it needs the object's
- * elements.
+ * {@linkplain Namespaces namespace}, and each object that the name held has a floor, too. If RENAME
+ * moved such an object from another name, the history of that name can no longer be read where it
+ * needs the object's elements.
  *
  * <p>Objects that were deleted before their floor need not wait for the horizon: they move to the
  * head of the dead queue, under revision 0. A floor is deleted when the horizon has reached it.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * between nodes, so no logged command may consult it. Thread-safe.
  */
 public final class RecentScripts {
-  /** More than Redis keeps, because followers also send scripts that Redis would have evicted. */
+  /** The cache's capacity. It exceeds Redis', as followers also send scripts that Redis evicts. */
   public static final int MAX_COUNT = 2 * ScriptPlaces.COUNT;
 
   /**

@@ -83,7 +83,7 @@ public final class RevisionGaps {
     return new RevisionGaps(List.copyOf(gaps));
   }
 
-  /** These gaps and a later one. Each is {@code before 8 │ after 8}, big endian. */
+  /** Encodes all gaps, then {@code next}. Each is {@code before 8 │ after 8}, big endian. */
   byte[] encodeWith(Gap next) {
     ByteBuffer bytes = ByteBuffer.allocate((gaps.size() + 1) * GAP_BYTES);
     gaps.forEach(gap -> bytes.putLong(gap.before()).putLong(gap.after()));

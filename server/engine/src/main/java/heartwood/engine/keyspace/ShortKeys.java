@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  *   05 │ namespace 4 │ the key's name, not escaped …
  * </pre>
  *
- * <p>Slot and hash follow from the name. Without them, the list can also share the beginnings of
- * consecutive names. A metadata key that does not hold its whole name is not shortened. Confined to
- * one thread.
+ * <p>The {@linkplain Namespaces namespace} stands for the database. Slot and hash follow from the
+ * name. Without them, the list can also share the beginnings of consecutive names. A metadata key
+ * that does not hold its whole name is not shortened. Confined to one thread.
  */
 public final class ShortKeys {
   private static final int HEAD_BYTES = 1 + Integer.BYTES;

@@ -11,11 +11,11 @@ package heartwood.engine.version;
 public record NodeLimits(int version, long budgetBytes, long affordableBytes, OldData oldData) {
   /** What a node does with data below {@link ClusterVersion#FLOOR}. */
   public enum OldData {
-    /** It runs the previous release, which serves such data. */
+    /** The node runs the previous release, which serves such data. */
     SERVES,
-    /** It has heard of a member whose maximum is below the floor, so it raises nothing. */
+    /** The node does not raise the data's version: a member's maximum is below the floor. */
     WAITS,
-    /** It counts toward the majority that raises such data. */
+    /** The node counts toward the majority that raises the data's version to the floor. */
     RAISES
   }
 }

@@ -260,7 +260,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         : users.refusal(login, (InetSocketAddress) context.channel().remoteAddress());
   }
 
-  /** A login is checked and used even where the request would need none. */
+  /**
+   * Whether the request must log in as a user: it lacks a required token, or no token is required
+   * and it offers a login.
+   */
   private boolean needsLogin(HttpHeaders headers) {
     return rules.needsToken() ? !rules.hasToken(headers) : BasicLogin.isIn(headers);
   }

@@ -66,7 +66,10 @@ final class HealthSummary {
             health.mayFail());
   }
 
-  /** The usual advice for a missing member would be wrong, because a rival has its address. */
+  /**
+   * The summary while a rival cluster claims the same nodes. The usual advice for a missing member
+   * would be wrong, because the rival has its address.
+   */
   Health besideRival(boolean isServing) {
     Health health = health();
     return new Health(
@@ -78,7 +81,10 @@ final class HealthSummary {
         health.mayFail());
   }
 
-  /** Likewise, the missing voter cannot simply be started again. */
+  /**
+   * The summary while a node of another cluster answers at a voter's address. The missing voter
+   * cannot simply be started again.
+   */
   Health besideForeignVoter() {
     Health health = health();
     return new Health(
@@ -89,7 +95,10 @@ final class HealthSummary {
         health.mayFail());
   }
 
-  /** The usual advice would be to start nodes that run already. */
+  /**
+   * The summary for a node that serves no data because the cluster's version is too old for it. The
+   * usual advice, to start nodes, does not apply: they may be running.
+   */
   Health belowFloor() {
     return new Health(
         State.WAITING,
@@ -99,7 +108,10 @@ final class HealthSummary {
         0);
   }
 
-  /** Likewise, a refused member may be running. */
+  /**
+   * The summary while this node refuses a peer. That peer may be running, so starting it is no
+   * remedy.
+   */
   Health withRefusedPeer() {
     Health health = health();
     return new Health(

@@ -218,7 +218,10 @@ final class RecentDays {
     return true;
   }
 
-  /** Slow commands may occur in every hour, and would then take the space of an incident. */
+  /**
+   * A group's weight; the heaviest group loses an event first. Slow commands weigh more, because
+   * they may occur in every hour and would take the space of an incident.
+   */
   private static int weightOf(List<Event> group) {
     return group.size() * (group.get(0).kind().equals("slow") ? SLOW_WEIGHT : 1);
   }

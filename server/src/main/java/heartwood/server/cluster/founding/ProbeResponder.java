@@ -88,7 +88,10 @@ public final class ProbeResponder {
     }
   }
 
-  /** If the members are written differently from the peers, a new node would replace none. */
+  /**
+   * Whether the configuration has this node at its address in cluster-peers, or not at all. If the
+   * addresses are written differently, a new node would replace no member.
+   */
   private boolean isListedAtOwnAddress() {
     Member listed = node.core().configuration().member(node.core().self());
     return listed == null || address.peer().equals(MemberAddress.of(listed).peer());

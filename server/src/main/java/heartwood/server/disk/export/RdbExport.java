@@ -46,7 +46,7 @@ final class RdbExport {
   /** The first record of each file, which marks it as Heartwood's. */
   static final String MARK = "heartwood-ver";
 
-  /** Redis logs the fields whose names begin with %. */
+  /** The name of the AUX fields that hold warnings. Redis logs fields whose names begin with %. */
   private static final String WARNING = "%heartwood-warning";
 
   private static final int KEYS_PER_PAGE = 256;

@@ -70,7 +70,10 @@ final class Staging {
   private static final long CATCH_UP_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int BUFFER_BYTES = 64 << 10;
 
-  /** Syncing gigabytes at once would delay the log, which is on the same disk. */
+  /**
+   * The file is synced after this many bytes. Syncing gigabytes at once would delay the log, which
+   * is on the same disk.
+   */
   private static final long SYNC_BYTES = 4 << 20;
 
   /**

@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 public final class StandstillDetector {
   private static final Logger logger = LoggerFactory.getLogger(StandstillDetector.class);
 
-  /** An idle node ticks only every 100 ms, so a much lower limit would mistake its sleep. */
+  /**
+   * The shortest standstill. An idle node ticks only every 100 ms, so a much lower limit would
+   * count its sleep as one.
+   */
   private static final long MIN_LIMIT_MILLIS = 300;
 
   private final LongSupplier clockNanos;

@@ -128,7 +128,10 @@ record Credentials(
     return chosen;
   }
 
-  /** Without CAs of its own, the node would trust every public one. */
+  /**
+   * Throws if the CAs or peer names that verification needs are missing. Without CAs of its own,
+   * the node would trust every public one.
+   */
   private void requireEnoughFor(ServerConfig config) throws UnusableTlsException {
     boolean hasPeers = TlsPort.PEERS.mode(config) != TlsMode.OFF;
     boolean hasClients =

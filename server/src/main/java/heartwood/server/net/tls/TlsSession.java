@@ -67,7 +67,10 @@ final class TlsSession extends ChannelDuplexHandler {
     }
   }
 
-  /** Netty wraps an SSLException, which the handlers would then not see as a failure of I/O. */
+  /**
+   * The cause of a RuntimeException, or else the failure itself. Netty wraps an SSLException, which
+   * the handlers would then not see as a failure of I/O.
+   */
   private static Throwable unwrapped(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof RuntimeException && cause != null ? cause : failure;

@@ -54,12 +54,12 @@ public final class Trial {
   /** How a trial has ended. */
   public enum Verdict {
     PASSED,
-    /** It has reached a limit that would end a logged run too. */
+    /** The write has reached a limit that would end a logged run too. */
     FAILED,
     KILLED,
-    /** It lacks disk space or memory. */
+    /** The trial lacks disk space or memory. */
     STARVED,
-    /** It has no result, and may begin again. */
+    /** The trial has no result, and may begin again. */
     CANCELLED
   }
 

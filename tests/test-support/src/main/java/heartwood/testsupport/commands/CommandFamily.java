@@ -19,7 +19,10 @@ public enum CommandFamily {
   BITS,
   CONDITIONAL_WRITES,
   NEWER_OPTIONS,
-  /** It makes its own mistakes. Others would break its setup, and ids would show a clock. */
+  /**
+   * Streams as work queues. Only some of its commands get random mistakes: in the others, a mistake
+   * would make replies depend on the clock or on a group's counters.
+   */
   QUEUES;
 
   /**

@@ -15,12 +15,15 @@ public final class UserRepair {
 
   private UserRepair() {}
 
-  /** Without its row, the default user would have all rights and no password of its own. */
+  /**
+   * Whether the default user's row may be lost. Without it, that user would have all rights and no
+   * password of its own.
+   */
   public static boolean mayLackDefault(LostRows lost) {
     return lost.covers(UserRows.keyOf(Login.DEFAULT_NAME));
   }
 
-  /** Without the head, a node would ignore all stored users. */
+  /** Rewrites the head row of the users, without which a node would ignore all stored users. */
   public static void restoreHead(ReadTxn rows, long revision, LostRows.Editor editor) {
     int last = lastNumber(rows);
     UserRows.Head head = UserRows.head(rows);

@@ -43,7 +43,10 @@ final class CallReply implements ReplySink {
   private long bytes;
   private int read;
 
-  /** Charged after the command, which would take a failed charge for its own fault. */
+  /**
+   * The steps that converting the reply costs. They are charged after the command, which would take
+   * a failed charge for its own fault.
+   */
   private long computingSteps;
 
   private @Nullable String error;

@@ -10,7 +10,7 @@ import java.util.Locale;
  * and writing rows. They add to the steps of any call. A change needs a cluster version. Stateless.
  */
 final class CommandSteps {
-  /** It is not worth finding out whether a shorter argument is a name. */
+  /** Up to this length, an argument is charged in full, without checking if it is a value. */
   private static final int LONG_BYTES = 64;
 
   private CommandSteps() {}

@@ -23,7 +23,7 @@ public enum CommandTrait {
   REWRITES,
   /** A write that the leader logs as a job, in slices. */
   SLICED,
-  /** Tools poll or repeat it, so it would flood the audit log. */
+  /** Left out of the audit log, which it would flood because tools poll or repeat it. */
   NOT_AUDITED,
   /** Affects all users, although Redis shows it without the flag {@code admin}. */
   ADMINISTRATIVE,

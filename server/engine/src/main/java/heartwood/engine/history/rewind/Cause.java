@@ -3,8 +3,9 @@ package heartwood.engine.history.rewind;
 import java.util.Locale;
 
 /**
- * Why a part of a key is a conflict: the undo cannot take back its bad writes and keep its good
- * ones. A key reports the cause of its parts that comes last here. The ordinals are stored.
+ * Why a part of a key is a conflict: the undo cannot take back its bad writes (those that it
+ * selects) and keep its good ones. A key reports the cause of its parts that comes last here. The
+ * ordinals are stored.
  */
 public enum Cause {
   NONE,

@@ -42,13 +42,13 @@ public final class EarlierUndos {
   enum Relation {
     NO_UNDO,
     /**
-     * It took back only some of the bad writes, or reversed such an undo. So it counts as a bad
-     * write itself.
+     * That undo took back only some of the bad writes, or reversed such an undo. So it counts as a
+     * bad write itself.
      */
     PARTIAL,
-    /** It took back all the bad writes before it, so the values that it restored are right. */
+    /** That undo took back all the bad writes before it, so the values it restored are right. */
     COMPLETE,
-    /** It took back other writes, so the values that it restored may hold bad data. */
+    /** That undo took back other writes, so the values that it restored may hold bad data. */
     OTHER
   }
 

@@ -169,7 +169,7 @@ public final class ExactRewind {
   /**
    * Whether a key was written after the moment. Every write to a value rewrites its key's row,
    * except the refresh of a waiting consumer, which need not be undone. FLUSHDB and SWAPDB change
-   * the namespace.
+   * the namespace, the prefix of a database's rows.
    */
   private boolean isWrittenSince(Cursor row) {
     return row.born() > revision || namespaceOf(keyspace) != namespaceOf(then);

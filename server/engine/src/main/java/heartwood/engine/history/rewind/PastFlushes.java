@@ -31,7 +31,10 @@ import java.util.function.IntPredicate;
 public final class PastFlushes {
   private static final int MAX_FLUSHES = 20;
 
-  /** Limits the writes that are read of each sampled key, and the namespaces that are searched. */
+  /**
+   * Limits the writes that are read of each sampled key, and the {@linkplain Namespaces namespaces}
+   * that are searched.
+   */
   private static final int MAX_WRITES = 64;
 
   /** The name of the importer's connections. */

@@ -52,7 +52,10 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
 
   private static final int IS_DRY_RUN = 1;
 
-  /** These flags, except RESTORES_INDEXES and LISTS_CAUSES, store the job's {@link UndoRules}. */
+  /**
+   * The flags from here to TREATS_EXPIRED_VALUES store the job's {@link UndoRules}, except
+   * RESTORES_INDEXES and LISTS_CAUSES.
+   */
   private static final int READS_MARKS = 2;
 
   private static final int RESTORES_INDEXES = 4;

@@ -29,6 +29,8 @@ public final class UndoneWrites {
   public record Key(int database, byte[] name) {}
 
   /**
+   * What one selected write did to the key, and which other keys it wrote.
+   *
    * @param isCut whether changes are left out, as all those of a flush are
    * @param otherCount how many other keys it wrote that the user may read
    */

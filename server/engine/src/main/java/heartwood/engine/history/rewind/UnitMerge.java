@@ -45,7 +45,7 @@ final class UnitMerge implements Merge {
 
   private static final int HAS_UNLINKED = 2;
 
-  /** These two are stored only in an undo of {@link Parts}. */
+  /** This flag and {@link #HAS_UNITS} are stored only in an undo of {@link Parts}. */
   private static final int HAS_DAMAGE = 4;
 
   private static final int HAS_UNITS = 8;

@@ -31,13 +31,16 @@ public final class ValueRestorer {
     SKIPPED,
     /** The old value is unknown: see {@link FloorReason#TRIMMED}. Nothing was changed. */
     TRIMMED,
-    /** Likewise, see {@link FloorReason#PURGED}. */
+    /** Like {@link #TRIMMED}, but because of {@link FloorReason#PURGED}. */
     PURGED,
-    /** Likewise, see {@link FloorReason#EXCLUDED}. */
+    /** Like {@link #TRIMMED}, but because of {@link FloorReason#EXCLUDED}. */
     EXCLUDED,
-    /** Likewise, see {@link FloorReason#CACHE}. A page lists only one such key. */
+    /**
+     * Like {@link #TRIMMED}, but because of {@link FloorReason#CACHE}. A page lists only one such
+     * key.
+     */
     CACHE,
-    /** Likewise, see {@link FloorReason#FORMER_CACHE}. */
+    /** Like {@link #TRIMMED}, but because of {@link FloorReason#FORMER_CACHE}. */
     FORMER_CACHE,
     /** Some parts of the key have their old values again, and the others are unchanged. */
     MERGED,

@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
 public final class WriterRow {
   /** Why the writes have a row. */
   public enum Kind {
-    /** Their client name did not write in the baseline, which is the time before the interval. */
+    /** The writes' client name did not write in the baseline, the time before the interval. */
     CLIENT,
-    /** Their addresses did not write in the baseline, and began together. */
+    /** The writes come from addresses that began together, and did not write in the baseline. */
     ADDRESSES,
-    /** Keys of their pattern did not get their command in the baseline. */
+    /** The writes apply a command to a key pattern, and that pair did not occur in the baseline. */
     GROUP,
-    /** Their connection added many keys to the usual traffic. */
+    /** The writes' connection added many keys to the usual traffic. */
     CONNECTION,
-    /** They removed much of a database. */
+    /** The writes removed much of a database. */
     DELETION,
     /** A flush or a swap. */
     FLUSH,
-    /** They removed keys that an undo has restored. */
+    /** The writes removed keys that an undo has restored. */
     UNDONE,
     /** The writes of undos. */
     REWIND,

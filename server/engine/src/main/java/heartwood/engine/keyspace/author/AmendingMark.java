@@ -7,7 +7,7 @@ package heartwood.engine.keyspace.author;
  * write a {@link WriteMark}. Stateless.
  */
 public final class AmendingMark {
-  /** It is added to the id of a command, which is smaller. */
+  /** The number that is added to a command's id to mark it. Every id is smaller. */
   private static final int MARK = 1 << 14;
 
   private AmendingMark() {}

@@ -158,7 +158,7 @@ public final class BusiestKeys {
     return topOf(ofKeys);
   }
 
-  /** Likewise for prefixes, which show growth through many small keys. */
+  /** Like {@link #top}, but for key prefixes, which show growth through many small keys. */
   public synchronized List<Key> topPrefixes() {
     return topOf(ofPrefixes);
   }

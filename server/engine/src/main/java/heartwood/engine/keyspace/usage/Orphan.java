@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stored rows that no readable version of a key points to, so no purge of a key finds them: an
- * object, or a key in a namespace that one revision both created and flushed. Immutable.
+ * object, or a key in a namespace (the prefix of a database's rows) that one revision both created
+ * and flushed. Immutable.
  *
  * <p>One node finds orphans, and all nodes purge them through the log. That node may be damaged, so
  * a purge deletes only rows that the {@link GarbageQueue} has. A wrong orphan can cost history, but

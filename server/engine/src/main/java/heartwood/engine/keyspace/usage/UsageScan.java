@@ -117,7 +117,7 @@ public final class UsageScan {
             past.horizon(),
             keyspace.history().lastRevision());
     int current = spans.get(0).namespace();
-    // After SWAPDB, a namespace counts for the database that had it last.
+    // After SWAPDB, a namespace (a prefix of rows) counts for the database that had it last.
     int[] namespaces =
         spans.stream()
             .filter(

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Keys that the backfill has not reached. These are scanned, not listed.
  * </ul>
  *
- * <p>All keys count as stale if the index has no rows for this namespace, or if listing would take
- * more time than reading all keys, or too much memory.
+ * <p>All keys count as stale if the index has no rows for this namespace (the prefix of the
+ * database's rows), or if listing would take more time than reading all keys, or too much memory.
  */
 final class StaleKeys {
   private static final int BYTES_A_KEY = 64;

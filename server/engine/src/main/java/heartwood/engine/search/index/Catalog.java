@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the indexes and aliases of one namespace. Their rows have history, so the transaction may
- * show the past. Confined to the thread of its transaction.
+ * Reads the indexes and aliases of one namespace, the prefix of a database's rows. Their own rows
+ * have history, so the transaction may show the past. Confined to the thread of its transaction.
  *
  * <pre>
  *   01 │ 1C │ namespace 4 │ name …    → format 1 (1 byte) │ index id 8 │ definition

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Adds and drops the indexes and aliases of one namespace. Confined to the thread of its keyspace,
- * valid within one command.
+ * Adds and drops the indexes and aliases of one namespace, the prefix of a database's rows.
+ * Confined to the thread of its keyspace, valid within one command.
  */
 public final class CatalogWriter {
   /** Every write compares its key with the prefixes of all indexes. */

@@ -8,7 +8,7 @@ import heartwood.engine.search.vector.VectorCopy;
  * A stored index. Immutable.
  *
  * @param id identifies its rows. It is never reused
- * @param namespace that of its keys
+ * @param namespace the number that prefixes the rows of its keys, and stands for their database
  */
 public record Index(long id, int namespace, IndexDefinition definition) {
   public String name() {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 final class VectorClauses {
   private static final String DISTANCE_NAME = "yield_distance_as";
 
-  /** These tune an approximate search, so they cannot change an exact one. */
+  /** Attributes that are ignored: they tune an approximate search, and ours is exact. */
   private static final Set<String> TUNING =
       Set.of("ef_runtime", "epsilon", "hybrid_policy", "batch_size");
 

@@ -163,7 +163,10 @@ final class FieldReader implements DocumentType.Visitor {
     }
   }
 
-  /** {@link String#trim} would also remove control bytes, which tell binary tags apart. */
+  /**
+   * A substring without its outer white space. {@link String#trim} would also remove control bytes,
+   * which tell binary tags apart.
+   */
   private static String trimmed(String value, int from, int to) {
     int first = from;
     int end = to;
