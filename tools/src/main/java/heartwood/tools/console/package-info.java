@@ -1,6 +1,6 @@
 /**
  * Shared by all commands: the standard streams, exit codes, failures with a message, durations,
- * tables, progress, output files, compressed input.
+ * tables, questions, progress, output files, compressed input.
  *
  * <p>Knows only picocli, the JDK and the store's helpers for files. No threads. Begin with {@link
  * heartwood.tools.console.ExitCode}.

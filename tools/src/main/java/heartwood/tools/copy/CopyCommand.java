@@ -1,7 +1,5 @@
 package heartwood.tools.copy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import heartwood.storage.Hash64;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.TargetOptions;
@@ -10,13 +8,12 @@ import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Plural;
+import heartwood.tools.console.Questions;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.help.Page;
 import heartwood.tools.importing.SourceOptions;
 import heartwood.tools.importing.SourceUrl;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.util.HexFormat;
 import java.util.concurrent.Callable;
@@ -134,10 +131,8 @@ public final class CopyCommand implements Callable<Integer> {
   }
 
   private static boolean confirm(Plan plan, Target target, PrintWriter out) throws IOException {
-    out.printf("Write %s to %s? [y/N] ", Plural.of(plan.keyCount(), "key"), target);
-    out.flush();
-    String answer = new BufferedReader(new InputStreamReader(Stdio.in(), UTF_8)).readLine();
-    return answer != null && answer.strip().matches("(?i)y|yes");
+    String keys = Plural.of(plan.keyCount(), "key");
+    return new Questions(out).confirm("Write " + keys + " to " + target + "?");
   }
 
   private int copy(Copier copier, Plan plan, PrintWriter out) throws IOException {

@@ -1,6 +1,5 @@
 package heartwood.tools.history;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.KeyText;
@@ -13,13 +12,12 @@ import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Questions;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Terminals;
 import heartwood.tools.help.Page;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -259,10 +257,7 @@ public final class EraseCommand implements Callable<Integer> {
     oldFolders.forEach(
         (node, folders) ->
             folders.forEach(folder -> out.printf("This deletes %s on %s. ", folder, node)));
-    out.print("This cannot be undone. Erase? [y/N] ");
-    out.flush();
-    String answer = new BufferedReader(new InputStreamReader(Stdio.in(), UTF_8)).readLine();
-    return answer != null && answer.strip().matches("(?i)y(es)?");
+    return new Questions(out).confirm("This cannot be undone. Erase?");
   }
 
   private void report(

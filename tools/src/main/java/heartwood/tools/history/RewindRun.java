@@ -1,17 +1,13 @@
 package heartwood.tools.history;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import heartwood.engine.history.rewind.OnExpired;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
-import heartwood.tools.console.Stdio;
+import heartwood.tools.console.Questions;
 import heartwood.tools.console.Terminals;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -108,7 +104,7 @@ final class RewindRun {
   private final Remedies remedies;
   private final RewindPin pin;
   private final PrintWriter out;
-  private final BufferedReader in = new BufferedReader(new InputStreamReader(Stdio.in(), UTF_8));
+  private final Questions questions;
   private final Writers writers;
   private final WriteCounts writes;
   private Rewind rewind;
@@ -131,6 +127,7 @@ final class RewindRun {
     this.options = options;
     this.remedies = remedies;
     this.out = out;
+    this.questions = new Questions(out);
     writers = new Writers(rewind);
     writes = WriteCounts.of(rewind);
   }
@@ -363,7 +360,7 @@ final class RewindRun {
     }
     while (true) {
       String answer =
-          ask(
+          questions.ask(
               String.join(", ", choices.stream().map(String::valueOf).toList())
                   + " or quit ["
                   + recommended
@@ -382,21 +379,11 @@ final class RewindRun {
   }
 
   private boolean confirm(Tally preview) throws IOException {
-    String answer =
-        ask(
-            "Change "
-                + Tally.keys(preview.changed())
-                + (preview.count(Outcome.REINDEXED) > 0 ? " and restore the indexes" : "")
-                + "? [y/N] ");
-    return "y".equals(answer) || "yes".equals(answer);
-  }
-
-  /** Returns the answer in lower case, or null at the end of the input. */
-  private @Nullable String ask(String question) throws IOException {
-    out.print(question);
-    out.flush();
-    String answer = in.readLine();
-    return answer == null ? null : answer.strip().toLowerCase(Locale.ROOT);
+    return questions.confirm(
+        "Change "
+            + Tally.keys(preview.changed())
+            + (preview.count(Outcome.REINDEXED) > 0 ? " and restore the indexes" : "")
+            + "?");
   }
 
   private int decline() {
