@@ -8,9 +8,10 @@
  * </pre>
  *
  * <p>The preview writes the names into a temporary file, so the run takes exactly the keys that
- * were checked, and memory does not grow with them. Each transaction also records its keys in the
- * {@code Journal}, so a repeated run skips them. The main thread does all but the {@code
- * Background} requests. Begin with {@link heartwood.tools.copy.CopyCommand}.
+ * were checked. Each transaction also records its keys in the {@code Journal}, so a repeated run
+ * skips them. Memory grows with the keys in two cases: a list of keys from a file is held whole,
+ * and a repeated run holds 8 bytes for each key that was written before. The main thread does all
+ * but the {@code Background} requests. Begin with {@link heartwood.tools.copy.CopyCommand}.
  */
 @NullMarked
 package heartwood.tools.copy;
