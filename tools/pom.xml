@@ -149,11 +149,20 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The tests use the fixtures of the module tests, which depends on this one. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Otherwise each concatenation of strings generates code at its first use, which slows down a tool's start. -->
+            <id>default-compile</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The tests use the fixtures of the module tests, which depends on this one. -->
             <id>default-testCompile</id>
             <configuration>
               <compileSourceRoots>

@@ -203,6 +203,8 @@ CHECKS = {
         "footprint": Case("footprint", "the memory of a node under load and at rest, beside the last release", "--sets 1000000"),
         "start-time": Case("start_time", "the start of a node, empty and with data, with and without TLS, beside the last release",
                            "--rounds 5 --keys 20000"),
+        "tool-start": Case("start_time", "the CPU time of cli, status and other short tools, in a checkout and from a tarball, beside 0.11.0",
+                           "--rounds 3 --tools cli status"),
         "first-minute": Case("first_minute", "the image's start and first jobs beside 0.8.0, and an AOT cache that does not fit; needs root",
                              "--parts misfits"),
         "author-cost": Case("author_cost", "the bytes, CPU time and memory that its address and connection add to a SET",

@@ -1,22 +1,33 @@
-"""Measures the start of one node until it has answered a SET, beside the last release. Linux only.
+"""Measures how quickly a node and the tools start, beside an earlier release. Linux only.
 
-The clock begins with the node's JVM, because before that the launcher of a checkout compares all sources.
-The builds take turns, and the table has the medians. A node with data was stopped cleanly.
+The builds take turns, and the tables have the medians.
 """
 import itertools
 import random
+import resource
 import shutil
 import statistics
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from rig import HOST, Rig, require_linux, run
-from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.builds import BUILD_HELP, LAST_RELEASE, RELEASE_0_11, launcher_of
 from rig.costs import FAILING_RATIO, MIN_ROUNDS
 from rig.servers import Node, send_all, start_server
 
 MAX_RATIO = 1.10
 UNTIMED_STARTS = 2  # A checkout makes its class archive at the second start.
+# The arguments of each tool, and the highest ratio of its CPU time to that of 0.11.0.
+TOOLS = {
+    "cli": ("cli -p PORT GET k", 0.5),
+    "status": ("status -p PORT", 0.6),
+    "history": ("cli -p PORT HISTORY k", 1),
+    "diff": ("diff -p PORT --from REVISION", 1),
+    "writers": ("writers -p PORT --from REVISION", 1),
+    "changes": ("changes -p PORT --from REVISION --to now", 1),
+    "help": ("--help", 1),
+}
 
 
 def start_millis(node: Node, is_empty: bool) -> float:
@@ -32,6 +43,11 @@ def start_millis(node: Node, is_empty: bool) -> float:
 
 
 def start_time(rig: Rig) -> None:
+    """Measures the start of one node until it has answered a SET, beside the last release.
+
+    The clock begins with the node's JVM, because before that the launcher of a checkout compares all sources.
+    A node with data was stopped cleanly.
+    """
     rig.option("--against", LAST_RELEASE, BUILD_HELP)
     rig.option("--rounds", 11, f"of each row; fewer than {MIN_ROUNDS} judge nothing")
     rig.option("--keys", 100_000, "of a node with data")
@@ -64,3 +80,44 @@ def start_time(rig: Rig) -> None:
         print(f"| {row} | {new:.0f} | {old:.0f} | {new / old:.2f} |")
         judge = rig.verdict.expect_in_time if new > FAILING_RATIO * old else rig.verdict.target
         judge(new <= MAX_RATIO * old, f"{row}: the start takes {new / old:.2f} times as long (expected: at most {MAX_RATIO})")
+
+
+def cpu_millis(*command: object) -> float:
+    """Counts the whole tree of processes, since each of them waits for its children."""
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    run(*command)
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return 1000 * (after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
+
+
+def install(launcher: Sequence[str], folder: Path) -> list[str]:
+    """Returns the command of a checkout's tarball."""
+    run(*launcher, "dist", "--only", "tar", "--out", folder)
+    run("tar", "-xzf", *folder.glob("*.tar.gz"), "-C", folder, "--strip-components", 1)
+    return [str(folder / "bin/heartwood")]
+
+
+def tool_start(rig: Rig) -> None:
+    """Measures the CPU time of short tools with their launchers. All of them ask one node of the other build."""
+    rig.option("--against", RELEASE_0_11, f"a checkout: {BUILD_HELP}")
+    rig.option("--rounds", 9, f"of each row; fewer than {MIN_ROUNDS} judge nothing")
+    rig.option("--tools", list(TOOLS), "the rows", choices=TOOLS)
+    options = rig.parse()
+    require_linux()
+    rig.verdict.expect_judged(options.rounds >= MIN_ROUNDS, f"a comparison needs {MIN_ROUNDS} rounds")
+    checkouts = [rig.heartwood, launcher_of(options.against)]
+    tarballs = [install(launcher, rig.directory / f"tarball{number}") for number, launcher in enumerate(checkouts)]
+    node = start_server(rig, "node", "--admin-port", next(rig.ports), program=[*tarballs[1], "server"])
+    node.call("SET", "k", "old")
+    revision = node.call("TIMELINE", "NOW")[0]
+    node.call("SET", "k", "new")
+
+    print("| CPU time in ms | launcher | this build | the other | ratio |\n|---|---|---|---|---|")
+    for tool, (kind, launchers) in itertools.product(options.tools, (("checkout", checkouts), ("tarball", tarballs))):
+        line, max_ratio = TOOLS[tool]
+        arguments = line.replace("PORT", str(node.port)).replace("REVISION", f"@{revision}").split()
+        rounds = [[cpu_millis(*launcher, *arguments) for launcher in launchers] for _ in range(options.rounds)]
+        new, old = map(statistics.median, zip(*rounds))
+        print(f"| {tool} | {kind} | {new:.0f} | {old:.0f} | {new / old:.2f} |")
+        judge = rig.verdict.expect_in_time if new > FAILING_RATIO * max_ratio * old else rig.verdict.target
+        judge(new <= max_ratio * old, f"{tool}, {kind}: {new / old:.2f} times the CPU time (expected: at most {max_ratio})")

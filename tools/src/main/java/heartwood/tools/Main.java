@@ -36,6 +36,7 @@ import heartwood.tools.history.UsageCommand;
 import heartwood.tools.history.WritersCommand;
 import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.init.InitCommand;
+import heartwood.tools.launch.JvmFlags;
 import heartwood.tools.node.DemoCommand;
 import heartwood.tools.node.Jvm;
 import heartwood.tools.node.OwnJvm;
@@ -53,6 +54,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -74,31 +76,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
     customSynopsis = "heartwood COMMAND [OPTIONS]",
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,
-    subcommands = {
-      DemoCommand.class,
-      InitCommand.class,
-      ClusterCommand.class,
-      StatusCommand.class,
-      WatchCommand.class,
-      BenchCommand.class,
-      ImportCommand.class,
-      ExportCommand.class,
-      BackupCommand.class,
-      ArchiveCommand.class,
-      RestoreCommand.class,
-      SandboxCommand.class,
-      CopyCommand.class,
-      CertsCommand.class,
-      DiffCommand.class,
-      WritersCommand.class,
-      RewindCommand.class,
-      ChangesCommand.class,
-      UsageCommand.class,
-      EraseCommand.class,
-      DefragCommand.class,
-      BugReportCommand.class,
-      RecoverCommand.class
-    },
     footer = {
       "heartwood help COMMAND, or COMMAND --help, shows examples and options.",
       "Exit codes: 0 success, 1 failure, 2 wrong usage, 3 cluster unhealthy."
@@ -119,6 +96,8 @@ public final class Main implements Runnable, HelpPage.OwnSections {
     boolean isServer = arguments.length > 0 && arguments[0].matches("(redis-)?server");
     if (arguments.length > 0 && WITHOUT_LOG.contains(arguments[0])) {
       jvm.silenceLog();
+    } else if (arguments.length > 0 && JvmFlags.isClient(arguments[0])) {
+      jvm.prepareClient();
     }
     int undecoded = Escapes.firstUndecoded(arguments);
     if (undecoded > 0) {
@@ -150,21 +129,68 @@ public final class Main implements Runnable, HelpPage.OwnSections {
 
   /**
    * Describing all subcommands takes picocli about half a second of CPU time, and tools often share
-   * the processors with a busy node. So most subcommands do without the others.
+   * the processors with a busy node. So a tool does without the others, and the main command knows
+   * the options only of the tools that the arguments name.
    */
   static CommandLine commandLineFor(Jvm jvm, String... arguments) {
-    for (Class<?> subcommand : Main.class.getAnnotation(Command.class).subcommands()) {
-      String name = subcommand.getAnnotation(Command.class).name();
-      if (arguments.length > 0 && arguments[0].equals(name)) {
-        return alone(jvm, subcommand);
+    List<String> words = List.of(arguments);
+    String first = words.isEmpty() ? "" : words.get(0);
+    if (first.equals("cli")) {
+      return alone(jvm, cli());
+    }
+    for (Class<?> tool : tools()) {
+      if (first.equals(nameOf(tool))) {
+        return alone(jvm, tool);
       }
     }
-    return commandLine(jvm);
+    return words.contains("completion")
+        ? commandLine(jvm)
+        : commandLine(jvm, ServiceLoader.load(Subcommand.class), words::contains);
   }
 
-  private static CommandLine alone(Jvm jvm, Class<?> subcommand) {
+  /** The subcommands that need no setup. A constant would load them at a node's start too. */
+  static List<Class<?>> tools() {
+    return List.of(
+        DemoCommand.class,
+        InitCommand.class,
+        ClusterCommand.class,
+        StatusCommand.class,
+        WatchCommand.class,
+        BenchCommand.class,
+        ImportCommand.class,
+        ExportCommand.class,
+        BackupCommand.class,
+        ArchiveCommand.class,
+        RestoreCommand.class,
+        SandboxCommand.class,
+        CopyCommand.class,
+        CertsCommand.class,
+        DiffCommand.class,
+        WritersCommand.class,
+        RewindCommand.class,
+        ChangesCommand.class,
+        UsageCommand.class,
+        EraseCommand.class,
+        DefragCommand.class,
+        BugReportCommand.class,
+        RecoverCommand.class);
+  }
+
+  private static String nameOf(Class<?> tool) {
+    return tool.getAnnotation(Command.class).name();
+  }
+
+  private static CommandLine alone(Jvm jvm, Object subcommand) {
     CommandSpec main = CommandSpec.create().name("heartwood");
     return withHandlers(new CommandLine(main, factory(jvm)).addSubcommand(subcommand));
+  }
+
+  /** A tool without its options, which is enough for the list of commands. It cannot run. */
+  private static CommandSpec outline(Class<?> tool) {
+    Command command = tool.getAnnotation(Command.class);
+    CommandSpec outline = CommandSpec.create().name(command.name());
+    outline.usageMessage().description(command.description()).hidden(command.hidden());
+    return outline;
   }
 
   private static IFactory factory(Jvm jvm) {
@@ -188,7 +214,7 @@ public final class Main implements Runnable, HelpPage.OwnSections {
   private static int serve(Jvm jvm, String name, List<String> arguments) {
     boolean isRedis = name.equals("redis-server");
     if (isRedis && !arguments.isEmpty() && arguments.get(0).matches("-v|--version")) {
-      return commandLine(jvm).execute("--version");
+      return commandLineFor(jvm, "--version").execute("--version");
     }
     try {
       return (isRedis ? new RedisServerCommand(jvm, arguments) : new ServerCommand(jvm, arguments))
@@ -202,20 +228,24 @@ public final class Main implements Runnable, HelpPage.OwnSections {
   }
 
   static CommandLine commandLine(Jvm jvm) {
-    return commandLine(jvm, ServiceLoader.load(Subcommand.class));
+    return commandLine(jvm, ServiceLoader.load(Subcommand.class), name -> true);
   }
 
   /** The command with the subcommands of this module, and the given ones. */
   public static CommandLine commandLine(Iterable<Subcommand> others) {
-    return commandLine(Jvm.SHARED, others);
+    return commandLine(Jvm.SHARED, others, name -> true);
   }
 
-  private static CommandLine commandLine(Jvm jvm, Iterable<Subcommand> others) {
+  private static CommandLine commandLine(
+      Jvm jvm, Iterable<Subcommand> others, Predicate<String> needsOptions) {
     CommandLine main = new CommandLine(new Main(), factory(jvm));
+    for (Class<?> tool : tools()) {
+      main.addSubcommand(needsOptions.test(nameOf(tool)) ? tool : outline(tool));
+    }
     main.addSubcommand("server", server(new ServerCommand(jvm, List.of())));
     main.addSubcommand("redis-server", server(new RedisServerCommand(jvm, List.of())));
     main.addSubcommand("verify", server(new VerifyCommand()));
-    main.addSubcommand("cli", cli());
+    main.addSubcommand(needsOptions.test("cli") ? cli() : outline(CliCommand.class));
     others.forEach(main::addSubcommand);
     main.addSubcommand("help", new HelpCommand());
     main.addSubcommand("version", new VersionCommand());

@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
@@ -225,7 +226,7 @@ class MainTest {
         out,
         () -> {
           CommandLine all = Main.commandLine(Jvm.SHARED);
-          for (Class<?> type : Main.class.getAnnotation(Command.class).subcommands()) {
+          for (Class<?> type : Main.tools()) {
             String name = type.getAnnotation(Command.class).name();
             CommandLine alone = Main.commandLineFor(Jvm.SHARED, name);
 
@@ -233,6 +234,42 @@ class MainTest {
             for (String option : List.of("-h", "--version", "--wrong")) {
               assertThat(answer(alone, name, option)).isEqualTo(answer(all, name, option));
             }
+          }
+          return ExitCode.OK;
+        });
+  }
+
+  @Test
+  void helpAndMistakesGetTheSameAnswersWithoutTheOptionsOfOtherTools() {
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "--help",
+                "-h",
+                "-V",
+                "help",
+                "help cluster start",
+                "help stauts",
+                "stauts",
+                "undo",
+                "clu",
+                "--wrong",
+                "-h host status",
+                "-- status --wrong",
+                "cli -h",
+                "cli --wrong"));
+    Stdio.redirect(
+        out,
+        () -> {
+          for (String name : Main.commandLine(Jvm.SHARED).getSubcommands().keySet()) {
+            lines.add("help " + name);
+          }
+          for (String line : lines) {
+            String[] words = line.split(" ", -1);
+
+            assertThat(answer(Main.commandLineFor(Jvm.SHARED, words), words))
+                .as(line)
+                .isEqualTo(answer(Main.commandLine(Jvm.SHARED), words));
           }
           return ExitCode.OK;
         });

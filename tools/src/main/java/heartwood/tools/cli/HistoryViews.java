@@ -21,7 +21,6 @@ final class HistoryViews {
   private static final int MAX_REQUESTS = 100;
 
   private final RedisClient client;
-  private final ZoneId zone = ZoneId.systemDefault();
 
   HistoryViews(RedisClient client) {
     this.client = client;
@@ -31,9 +30,12 @@ final class HistoryViews {
   @Nullable String of(List<byte[]> words, Reply reply) throws IOException {
     return switch (word(words, 0)) {
       case "timeline" ->
-          word(words, 1).equals("show") ? RevisionText.of(lastChange(words, reply), zone) : null;
+          word(words, 1).equals("show")
+              ? RevisionText.of(lastChange(words, reply), ZoneId.systemDefault())
+              : null;
       case "history" ->
-          HistoryTable.of(reply, asksForSenders(words), zone, changedFields(words, reply));
+          HistoryTable.of(
+              reply, asksForSenders(words), ZoneId.systemDefault(), changedFields(words, reply));
       case "rewind" -> RewindTable.of(reply);
       default -> null;
     };

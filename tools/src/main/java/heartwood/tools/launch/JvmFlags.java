@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.StringTokenizer;
 import java.util.regex.Pattern;
 
 /**
@@ -23,6 +25,9 @@ import java.util.regex.Pattern;
  *
  * <p>Nodes use G1: the serial collector is a little faster, but its full collections pause for too
  * long. A small initial heap keeps an idle node small, but causes more collections under load.
+ *
+ * <p>A JVM's first lambda or regular expression costs half as much as its start. So a client's
+ * flags are chosen without either, unless the user has given flags.
  */
 public final class JvmFlags {
   /** Passes the flags for nodes, without their size, to commands that start nodes. */
@@ -31,6 +36,35 @@ public final class JvmFlags {
   /** LMDB's binding reads the address of a direct buffer. */
   private static final String OPENS =
       "--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED";
+
+  private static final Set<String> CLIENTS =
+      Set.of(
+          "cli",
+          "status",
+          "watch",
+          "diff",
+          "writers",
+          "changes",
+          "rewind",
+          "help",
+          "-h",
+          "--help",
+          "version",
+          "--version");
+
+  /** Most code of a short run is not called often enough to repay even a quick compilation. */
+  private static final String LATE_COMPILING =
+      "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5";
+
+  /**
+   * A client runs only classes that javac made for the build's jars, and verifying them at each
+   * start would take a seventh of its CPU time.
+   */
+  private static final String NO_VERIFYING =
+      "-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
+  /** A later JDK may drop that flag, or warn about it in a tool's output. */
+  private static final int LAST_JDK_WITH_NO_VERIFYING = 25;
 
   /** Reduces the JIT's work after a start. Stricter limits slow down warm code. */
   private static final String LESS_INLINING = "-XX:FreqInlineSize=150 -XX:InlineSmallCode=1000";
@@ -57,12 +91,11 @@ public final class JvmFlags {
 
   private static final String UNLOCK_EXPERIMENTAL = "-XX:+UnlockExperimentalVMOptions";
 
-  private static final Pattern SETS_INITIAL_HEAP =
-      Pattern.compile("-Xms|-XX:(InitialHeapSize|InitialRAM|MinHeapSize)");
+  private static final String SETS_INITIAL_HEAP =
+      "-Xms|-XX:(InitialHeapSize|InitialRAM|MinHeapSize)";
 
-  private static final Pattern SETS_GROWTH =
-      Pattern.compile(
-          "GCTimeRatio|IHOP|InitiatingHeapOccupancy|HeapFreeRatio|-Xm(in|ax)f|G1Periodic");
+  private static final String SETS_GROWTH =
+      "GCTimeRatio|IHOP|InitiatingHeapOccupancy|HeapFreeRatio|-Xm(in|ax)f|G1Periodic";
 
   /** Chaos runs should be comparable between machines, so their nodes have a fixed heap. */
   private static final String CHAOS_HEAP = "-Xmx1g ";
@@ -72,11 +105,10 @@ public final class JvmFlags {
    * environment. It must not take the node's ports, log files or memory, and its output may be
    * data. Class archives are made for nodes.
    */
-  private static final Pattern ONLY_FOR_NODES =
-      Pattern.compile(
-          "-(agent|javaagent|Xrun|Dcom\\.sun\\.management|Xlog|verbose|Xms|Xmn)"
-              + "|-XX:\\+?(AlwaysPreTouch|Initial(Heap|RAM)|MinHeapSize|PrintGC|StartFlightRecording"
-              + "|SharedArchiveFile|ArchiveClassesAtExit|AOT)");
+  private static final String ONLY_FOR_NODES =
+      "^-(agent|javaagent|Xrun|Dcom\\.sun\\.management|Xlog|verbose|Xms|Xmn)"
+          + "|^-XX:\\+?(AlwaysPreTouch|Initial(Heap|RAM)|MinHeapSize|PrintGC|StartFlightRecording"
+          + "|SharedArchiveFile|ArchiveClassesAtExit|AOT)";
 
   private final Map<String, String> environment;
   private final UsersFlags given;
@@ -97,7 +129,9 @@ public final class JvmFlags {
     try {
       JvmFlags chooser = new JvmFlags(System.getenv());
       List<String> flags = chooser.of(List.of(arguments));
-      chooser.given.warnings().forEach(text -> Stdio.err().println("heartwood: warning: " + text));
+      for (String text : chooser.given.warnings()) {
+        Stdio.err().println("heartwood: warning: " + text);
+      }
       // A flag may hold a path, so use the encoding of paths.
       Charset encoding = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
       Stdio.out()
@@ -122,8 +156,16 @@ public final class JvmFlags {
     return new JvmFlags(System.getenv()).of(arguments);
   }
 
+  /** Whether a subcommand opens no store and runs no event loop, but at most talks to nodes. */
+  public static boolean isClient(String command) {
+    return CLIENTS.contains(command);
+  }
+
   List<String> of(List<String> arguments) {
     String command = arguments.isEmpty() ? "" : arguments.get(0);
+    if (isClient(command)) {
+      return ofClient(command.equals("changes") && arguments.contains("--csv"));
+    }
     return switch (command) {
       case "server", "redis-server", "demo", "sandbox" ->
           ofNode(NodeSize.of(Machine.detect(), 1, () -> isMetered(arguments)), nodeFlags());
@@ -131,8 +173,6 @@ public final class JvmFlags {
       case "simulate" -> ofTool("", "");
       case "chaos" -> ofTool(LESS_INLINING, CHAOS_HEAP + nodeFlags());
       case "bench" -> ofTool(LESS_INLINING, nodeFlags());
-      case "changes" ->
-          ofTool(arguments.contains("--csv") ? LESS_INLINING : "-XX:TieredStopAtLevel=1", "");
       case "cluster" -> ofTool("-XX:TieredStopAtLevel=1", nodeFlags());
       default -> ofTool("-XX:TieredStopAtLevel=1", "");
     };
@@ -175,22 +215,38 @@ public final class JvmFlags {
   }
 
   private List<String> ofTool(String toolFlags, String nodeFlags) {
-    List<String> flags = words(commonFlags() + " " + toolFlags);
-    flags.addAll(NativeLibraries.flags());
-    if (!choosesCollector(given.own() + " " + given.forAllJvms())) {
-      flags.add("-XX:+UseSerialGC");
-    }
-    words(given.own()).stream()
-        .filter(flag -> !ONLY_FOR_NODES.matcher(flag).lookingAt())
-        .forEach(flags::add);
+    List<String> flags = withSharedFlags(OPENS + " " + toolFlags);
     if (!nodeFlags.isEmpty()) {
       flags.add("-D" + NODE_FLAGS_PROPERTY + "=" + nodeFlags);
     }
     return flags;
   }
 
+  /** A client opens no module, because the JVM would then build its graph of modules again. */
+  private List<String> ofClient(boolean isExport) {
+    String flags = isExport ? LESS_INLINING : LATE_COMPILING;
+    boolean hasAgent = given.forAllJvms().contains("agent"); // It may rewrite classes.
+    return withSharedFlags(
+        hasAgent || jdk > LAST_JDK_WITH_NO_VERIFYING ? flags : flags + " " + NO_VERIFYING);
+  }
+
+  /** Adds the flags that every tool gets, with those of the user last. */
+  private List<String> withSharedFlags(String toolFlags) {
+    List<String> flags = words(commonFlags() + " " + toolFlags);
+    flags.addAll(NativeLibraries.flags());
+    if (!choosesCollector(given.own() + " " + given.forAllJvms())) {
+      flags.add("-XX:+UseSerialGC");
+    }
+    for (String flag : words(given.own())) {
+      if (!contains(flag, ONLY_FOR_NODES)) {
+        flags.add(flag);
+      }
+    }
+    return flags;
+  }
+
   private String commonFlags() {
-    String flags = OPENS + " -Dio.netty.leakDetection.level=disabled";
+    String flags = "-Dio.netty.leakDetection.level=disabled";
     if (given.needsLenientJvm()) {
       flags += " -XX:+IgnoreUnrecognizedVMOptions";
     }
@@ -202,10 +258,10 @@ public final class JvmFlags {
   /** The user's flags come last, so they override the others. */
   private String nodeFlags() {
     String own = given.own();
-    List<String> flags = words(commonFlags() + " " + LESS_INLINING);
+    List<String> flags = words(OPENS + " " + commonFlags() + " " + LESS_INLINING);
     // A node without memory stops, so that another node takes its place.
     flags.add("-XX:+ExitOnOutOfMemoryError");
-    if (!SETS_INITIAL_HEAP.matcher(given.forAllJvms()).find()) {
+    if (!contains(given.forAllJvms(), SETS_INITIAL_HEAP)) {
       flags.add("-Xms16m");
     }
     flags.addAll(words("-XX:NewSize=8m -XX:MaxNewSize=40m -XX:MetaspaceSize=96m"));
@@ -220,7 +276,7 @@ public final class JvmFlags {
     }
     if (!choosesCollector(own + " " + given.forAllJvms())) {
       flags.addAll(words("-XX:+UseG1GC -XX:MaxTenuringThreshold=1"));
-      if (!SETS_GROWTH.matcher(own + " " + given.forAllJvms()).find()) {
+      if (!contains(own + " " + given.forAllJvms(), SETS_GROWTH)) {
         flags.add(EARLY_MARKING);
         flags.add(
             jdk < FIRST_JDK_WITH_G1IHOP
@@ -239,7 +295,11 @@ public final class JvmFlags {
   }
 
   private static boolean choosesCollector(String flags) {
-    return Pattern.compile("-XX:\\+Use\\w+GC\\b").matcher(flags).find();
+    return contains(flags, "-XX:\\+Use\\w+GC\\b");
+  }
+
+  private static boolean contains(String flags, String regex) {
+    return !flags.isBlank() && Pattern.compile(regex).matcher(flags).find();
   }
 
   private static boolean hasOption(String name) {
@@ -256,6 +316,10 @@ public final class JvmFlags {
   }
 
   private static List<String> words(String text) {
-    return new ArrayList<>(text.isBlank() ? List.of() : List.of(text.strip().split("\\s+")));
+    List<String> words = new ArrayList<>();
+    for (StringTokenizer tokens = new StringTokenizer(text); tokens.hasMoreTokens(); ) {
+      words.add(tokens.nextToken());
+    }
+    return words;
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,7 +19,7 @@ final class UsersFlags {
   private static final List<String> FOR_ALL_JVMS =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
-  private static final Pattern OPTION = Pattern.compile("[\"']?-XX:[+-]?(\\w+)");
+  private static final String OPTION = "[\"']?-XX:[+-]?(\\w+)";
 
   /** The JVM takes these, but does not list them. */
   private static final Set<String> UNLISTED = Set.of("Flags", "VMOptionsFile", "PrintVMOptions");
@@ -29,16 +30,23 @@ final class UsersFlags {
   private final boolean needsLenientJvm;
 
   UsersFlags(Map<String, String> environment) {
-    forAllJvms =
-        String.join(" ", FOR_ALL_JVMS.stream().map(name -> knownIn(environment, name)).toList());
+    StringJoiner all = new StringJoiner(" ");
+    for (String variable : FOR_ALL_JVMS) {
+      all.add(knownIn(environment, variable));
+    }
+    forAllJvms = all.toString();
     needsLenientJvm = !warnings.isEmpty();
     own = knownIn(environment, "HEARTWOOD_OPTS");
   }
 
   private String knownIn(Map<String, String> environment, String variable) {
+    String flags = environment.getOrDefault(variable, "").strip();
+    if (flags.isEmpty()) {
+      return ""; // A regular expression would slow down the start of each tool.
+    }
     List<String> known = new ArrayList<>();
-    for (String flag : environment.getOrDefault(variable, "").strip().split("\\s+", -1)) {
-      Matcher option = OPTION.matcher(flag);
+    for (String flag : flags.split("\\s+", -1)) {
+      Matcher option = Pattern.compile(OPTION).matcher(flag);
       if (option.lookingAt() && !UNLISTED.contains(option.group(1)) && lacks(option.group(1))) {
         warnings.add(
             "Java %d does not take the flag %s, so it is ignored. Remove it from %s."

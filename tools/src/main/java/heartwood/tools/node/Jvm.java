@@ -19,6 +19,9 @@ public interface Jvm {
   /** Sets the JDK's options for DNS and TLS. Must precede the first use of either. */
   default void prepareNetwork() {}
 
+  /** Shortens the start of a tool that only talks to nodes. Must precede the first use of Netty. */
+  default void prepareClient() {}
+
   /** Applies the directives for the log. */
   default void configureLog(ServerConfig config) {}
 

@@ -7,20 +7,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Member;
-import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
 import heartwood.tools.console.Failure;
 import heartwood.tools.status.ClusterReports.NodeSight;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.ProtocolException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
+import heartwood.tools.status.StatusRequests.Response;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,11 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,14 +44,12 @@ public final class StatusSource {
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .build();
 
-  private final HttpClient http;
-  private final String scheme;
-  private final Duration timeout;
+  private final StatusRequests requests;
 
   /** The values of the Authorization header, in the order in which they are tried. Empty: none. */
   private final List<String> credentials = new ArrayList<>();
 
-  /** What each address has last accepted. The HTTP client's threads write it. */
+  /** What each address has last accepted. The requests' threads write it. */
   private final Map<String, String> accepted = new ConcurrentHashMap<>();
 
   /**
@@ -87,25 +74,29 @@ public final class StatusSource {
   /** Like the other constructors, but waits this long for each response. */
   public StatusSource(
       List<String> addresses, String token, @Nullable ClientTls tls, Duration timeout) {
-    scheme = tls == null ? "http://" : "https://";
-    this.timeout = timeout;
-    HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(timeout);
-    http = (tls == null ? client : client.sslContext(tls.context())).build();
+    requests = new StatusRequests(tls, timeout);
     members = unnamed(addresses);
     if (!token.strip().matches("[\\t -~\\x80-\\xff]*")) {
       throw Failure.usage("the admin-token has characters that HTTP cannot send");
     }
     credentials.add(token.isBlank() ? "" : "Bearer " + token.strip());
+    // A header has no agreed encoding, but a node also takes its token as a password in UTF-8.
+    if (!StandardCharsets.US_ASCII.newEncoder().canEncode(token)) {
+      credentials.add(basic("default", token.strip()));
+    }
   }
 
   /** Logs in as this user where the token is missing or refused. */
   public StatusSource orLogin(ClientOptions login) {
     if (!login.password().isEmpty()) {
-      String pair = (login.user().isEmpty() ? "default" : login.user()) + ":" + login.password();
-      credentials.add(
-          "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
+      credentials.add(basic(login.user().isEmpty() ? "default" : login.user(), login.password()));
     }
     return this;
+  }
+
+  private static String basic(String user, String password) {
+    byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+    return "Basic " + Base64.getEncoder().encodeToString(pair);
   }
 
   /** The admin ports that the next {@link #look()} begins with. */
@@ -176,29 +167,24 @@ public final class StatusSource {
             (response, failure) ->
                 failure == null
                     ? read(address, response)
-                    : new NodeSight(address, address, null, problem(failure)));
+                    : new NodeSight(address, address, null, StatusRequests.explain(failure)));
   }
 
-  private CompletableFuture<HttpResponse<String>> send(String address, List<String> choices) {
+  private CompletableFuture<Response> send(String address, List<String> choices) {
     String credential = choices.get(0);
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(scheme + address + "/v1/status")).timeout(timeout);
-    if (!credential.isEmpty()) {
-      request.header("Authorization", credential);
-    }
-    return http.sendAsync(request.build(), BodyHandlers.ofString())
+    return requests
+        .send(address, credential)
         .thenCompose(
             response -> {
-              accepted.compute(
-                  address, (key, old) -> response.statusCode() == 200 ? credential : null);
-              return response.statusCode() == 401 && choices.size() > 1
+              accepted.compute(address, (key, old) -> response.code() == 200 ? credential : null);
+              return response.code() == 401 && choices.size() > 1
                   ? send(address, choices.subList(1, choices.size()))
                   : CompletableFuture.completedFuture(response);
             });
   }
 
-  private static NodeSight read(String address, HttpResponse<String> response) {
-    if (response.statusCode() != 200) {
+  private static NodeSight read(String address, Response response) {
+    if (response.code() != 200) {
       return new NodeSight(address, address, null, response.body().strip());
     }
     return parse(address, address, response.body());
@@ -212,23 +198,6 @@ public final class StatusSource {
     } catch (JsonProcessingException e) {
       return new NodeSight(node, address, null, "does not answer like a Heartwood node");
     }
-  }
-
-  private static String problem(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof HttpTimeoutException) {
-      return "no answer";
-    }
-    if (cause instanceof ConnectException) {
-      return "nothing listens there"; // This client's exception has no message.
-    }
-    if (cause instanceof SSLException handshake) {
-      return ClientTls.explain(handshake);
-    }
-    if (cause instanceof ProtocolException) {
-      return "does not answer in HTTP. Is this an admin port?";
-    }
-    return cause instanceof IOException fault ? FileFault.describe(fault) : String.valueOf(cause);
   }
 
   /** The names of the members in the main report, by their addresses. */

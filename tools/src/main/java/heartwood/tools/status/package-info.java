@@ -3,10 +3,11 @@
  * {@code heartwood watch}.
  *
  * <pre>
- *   StatusSource ── GET /v1/status of every member ──► ClusterReports
+ *   StatusSource ── StatusRequests: GET /v1/status of every member ──► ClusterReports
  * </pre>
  *
- * <p>Like the dashboard, this package knows the nodes only through these reports. One thread.
+ * <p>Like the dashboard, this package knows the nodes only through these reports. Each request has
+ * a thread of its own.
  */
 @NullMarked
 package heartwood.tools.status;

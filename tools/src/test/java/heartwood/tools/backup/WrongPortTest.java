@@ -22,7 +22,7 @@ class WrongPortTest {
     String flags =
         "--port 0 --dir DIR/data --disk-min-free 0 --tls-clients require --tls-admin off"
             + " --tls-cert-file DIR/node.crt --tls-key-file DIR/node.key --tls-ca-cert-file DIR/ca.crt"
-            + " --admin-token sesame --admin-port "
+            + " --admin-token sesame --admin-token-extra sésame --admin-port "
             + admin;
     try (ServerNode node = ServerNode.start(ConfigReader.read(words(flags, directory)), null)) {
       for (String tool :
@@ -40,6 +40,7 @@ class WrongPortTest {
       }
       assertThat(failing("export --to DIR/out --tls -p PORT", directory, admin))
           .contains("Is TLS on");
+      assertThat(watchProblem(admin, "sésame")).isEmpty();
       assertThat(watchProblem(admin, "wrong")).isEqualTo("Wrong admin-token.");
       assertThat(watchProblem(admin, "")).isEqualTo("An admin-token is required.");
       assertThat(watchProblem(node.port(), "")).contains("Is this an admin port?");

@@ -110,6 +110,20 @@ class JvmFlagsTest {
   }
 
   @Test
+  void onlyAClientOnATestedJdkWithoutAnAgentSkipsVerification() {
+    String flag = "-XX:-BytecodeVerificationRemote";
+    Map<String, String> agent = Map.of("JAVA_TOOL_OPTIONS", "-javaagent:a.jar");
+
+    assertThat(new JvmFlags(Map.of(), 25).of(List.of("cli"))).contains(flag);
+    assertThat(new JvmFlags(Map.of(), 26).of(List.of("cli"))).doesNotContain(flag);
+    assertThat(new JvmFlags(agent, 25).of(List.of("cli"))).doesNotContain(flag);
+    for (String command : List.of("server", "restore", "cluster")) {
+      assertThat(new JvmFlags(Map.of(), 25).of(List.of(command)))
+          .noneMatch(each -> each.contains(flag));
+    }
+  }
+
+  @Test
   void theClusterCommandPassesOnFlagsButLeavesTheSizeOpen() {
     List<String> flags = new JvmFlags(Map.of("HEARTWOOD_OPTS", "-Da=b")).of(List.of("cluster"));
 

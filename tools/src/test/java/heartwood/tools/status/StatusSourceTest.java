@@ -9,6 +9,7 @@ import heartwood.tools.status.ClusterReports.NodeSight;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,6 +101,34 @@ class StatusSourceTest {
       assertThat(problem("127.0.0.1:" + quiet.getLocalPort(), "open"))
           .isEqualTo("nothing listens there");
     }
+  }
+
+  @Test
+  void silentPortIsReported() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      List<String> addresses = List.of("127.0.0.1:" + silent.getLocalPort());
+      StatusSource source = new StatusSource(addresses, "", null, Duration.ofMillis(1));
+
+      assertThat(source.look().nodes().get(0).problem()).isEqualTo("no answer");
+    }
+  }
+
+  @Test
+  void redirectIsNotFollowed() throws IOException {
+    HttpServer target = server();
+    answer(target, 200, report("n1"));
+    HttpServer redirecting = server();
+    redirecting.createContext(
+        "/",
+        exchange -> {
+          exchange.getResponseHeaders().add("Location", "http://" + address(target) + "/v1/status");
+          exchange.sendResponseHeaders(302, 5);
+          exchange.getResponseBody().write("Moved".getBytes(UTF_8));
+          exchange.close();
+        });
+    redirecting.start();
+
+    assertThat(problem(address(redirecting), "open")).isEqualTo("Moved");
   }
 
   private static String problem(String address, String token) {
