@@ -24,8 +24,8 @@ TOOLS = {
     "status": ("status -p PORT", 0.6),
     "history": ("cli -p PORT HISTORY k", 1),
     "diff": ("diff -p PORT --from REVISION", 1),
-    "writers": ("writers -p PORT --from REVISION", 1),
-    "changes": ("changes -p PORT --from REVISION --to now", 1),
+    "writers": ("writers -p PORT --since REVISION", 1),
+    "changes": ("changes -p PORT --from REVISION", 1),
     "help": ("--help", 1),
 }
 

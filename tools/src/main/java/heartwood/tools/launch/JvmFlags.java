@@ -56,6 +56,9 @@ public final class JvmFlags {
   private static final String LATE_COMPILING =
       "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5";
 
+  /** From JDK 18 on, reflection would generate code for calls that a client makes only once. */
+  private static final String PLAIN_REFLECTION = "-Djdk.reflect.useNativeAccessorOnly=true";
+
   /**
    * A client runs only classes that javac made for the build's jars, and verifying them at each
    * start would take a seventh of its CPU time.
@@ -224,7 +227,7 @@ public final class JvmFlags {
 
   /** A client opens no module, because the JVM would then build its graph of modules again. */
   private List<String> ofClient(boolean isExport) {
-    String flags = isExport ? LESS_INLINING : LATE_COMPILING;
+    String flags = (isExport ? LESS_INLINING : LATE_COMPILING) + " " + PLAIN_REFLECTION;
     boolean hasAgent = given.forAllJvms().contains("agent"); // It may rewrite classes.
     return withSharedFlags(
         hasAgent || jdk > LAST_JDK_WITH_NO_VERIFYING ? flags : flags + " " + NO_VERIFYING);
