@@ -27,7 +27,7 @@ class ClientStartTest {
   }
 
   @Test
-  void cliLoadsNeitherTheOtherToolsNorALog() throws Exception {
+  void cliLoadsNoOtherTool() throws Exception {
     assertThat(classesOf("cli", ExitCode.FAILED))
         .contains("heartwood.tools.client.RespConnection")
         .doesNotContain("heartwood.tools.backup.BackupCommand")
