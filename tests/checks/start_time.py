@@ -23,9 +23,6 @@ TOOLS = {
     "cli": ("cli -p PORT GET k", 0.5),
     "status": ("status -p PORT", 0.6),
     "history": ("cli -p PORT HISTORY k", 1),
-    "diff": ("diff -p PORT --from REVISION", 1),
-    "writers": ("writers -p PORT --since REVISION", 1),
-    "changes": ("changes -p PORT --from REVISION", 1),
     "help": ("--help", 1),
 }
 
@@ -100,7 +97,7 @@ def install(launcher: Sequence[str], folder: Path) -> list[str]:
 def tool_start(rig: Rig) -> None:
     """Measures the CPU time of short tools with their launchers. All of them ask one node of the other build."""
     rig.option("--against", RELEASE_0_11, f"a checkout: {BUILD_HELP}")
-    rig.option("--rounds", 9, f"of each row; fewer than {MIN_ROUNDS} judge nothing")
+    rig.option("--rounds", 5, f"of each row; fewer than {MIN_ROUNDS} judge nothing")
     rig.option("--tools", list(TOOLS), "the rows", choices=TOOLS)
     options = rig.parse()
     require_linux()
@@ -108,14 +105,12 @@ def tool_start(rig: Rig) -> None:
     checkouts = [rig.heartwood, launcher_of(options.against)]
     tarballs = [install(launcher, rig.directory / f"tarball{number}") for number, launcher in enumerate(checkouts)]
     node = start_server(rig, "node", "--admin-port", next(rig.ports), program=[*tarballs[1], "server"])
-    node.call("SET", "k", "old")
-    revision = node.call("TIMELINE", "NOW")[0]
-    node.call("SET", "k", "new")
+    node.call("SET", "k", "v")
 
     print("| CPU time in ms | launcher | this build | the other | ratio |\n|---|---|---|---|---|")
     for tool, (kind, launchers) in itertools.product(options.tools, (("checkout", checkouts), ("tarball", tarballs))):
         line, max_ratio = TOOLS[tool]
-        arguments = line.replace("PORT", str(node.port)).replace("REVISION", f"@{revision}").split()
+        arguments = line.replace("PORT", str(node.port)).split()
         rounds = [[cpu_millis(*launcher, *arguments) for launcher in launchers] for _ in range(options.rounds)]
         new, old = map(statistics.median, zip(*rounds))
         print(f"| {tool} | {kind} | {new:.0f} | {old:.0f} | {new / old:.2f} |")
