@@ -197,6 +197,7 @@ CHECKS = {
         "pipelines": Case("pipelines", "log entries and read rounds of a pipeline, for each pair of command classes", ""),
         "collections": Case("java_programs", "how the cost of each command grows with its collection, beside Redis",
                             "--parts growth --types hash sorted-set --sizes 40000 400000 --commands '^(HGET|HSET|HDEL|ZADD|ZRANK|ZREM) '"),
+        "feed-cost": Case("diffs", "CPU time of an entry of the feed with diffs, beside the last release", "--rounds 3"),
         "show-cost": Case("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements", "--elements 100000"),
         "trickle": Case("trickle", "syncs and written bytes of five commands a second, beside the last release and Redis; needs root",
                         "--seconds 60"),

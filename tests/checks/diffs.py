@@ -10,7 +10,8 @@ import redis
 
 from rig import Rig, require_linux
 from rig.cluster import three_members
-from rig.servers import Server, start_server
+from rig.costs import Costs, micros_of_read
+from rig.servers import Server, revision, send_all, start_server
 
 MAX_RATIO, BATCH = 2, 1000
 Change = dict[bytes, bytes]
@@ -68,6 +69,25 @@ def show_cost(rig: Rig) -> None:
         few, many = (statistics.median(micros[f"{name}:{size}"]) for size in ("small", "large"))
         print(f"{name}: {few:.0f} us of CPU time with {BATCH:,} elements, {many:.0f} us with {large:,}")
         rig.verdict.expect(many <= MAX_RATIO * few, f"TIMELINE SHOW costs more in a large {name}")
+
+
+def feed_cost(rig: Rig) -> None:
+    """Each write changes one field. The entries are read after a checkpoint, and their old values are in the file."""
+    costs, writes, entries = Costs(rig), 10_000, 500
+    shapes = {"a hash of 10,000 fields": (1, 10_000), "hashes of ten fields": (1000, 10), "hashes of one field": (3000, 1)}
+    for nodes in costs.rounds("--checkpoint-idle-seconds", 1, "--busy-poll-us", 0):
+        reads = collections.defaultdict(list)
+        for name, (keys, fields) in shapes.items():
+            changes = [["HSET", f"{fields}:{random.randrange(keys)}", f"field{random.randrange(fields)}", 1 + n] for n in range(writes)]
+            for node in nodes:
+                send_all(node, (["HSET", f"{fields}:{key}", f"field{field}", 0] for key in range(keys) for field in range(fields)))
+                reads[name].append(["XRANGE", "__diffs__:*", int(revision(node)[1:]) + 1, "+", "COUNT", entries])
+                send_all(node, changes)
+        for node in nodes:
+            node.await_checkpoint()
+        for name, commands in reads.items():
+            costs.add(f"an entry, in {name}", [micros / entries for micros in micros_of_read(nodes, commands, 40)])
+    costs.report()
 
 
 def put(container: Any, place: Any, is_new: bool, value: Any) -> None:

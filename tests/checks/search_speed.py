@@ -6,9 +6,11 @@ the page that it returns. It has neither history nor exact vector search, so it 
 The parts after the searches run once, on this build. Growth is judged, and the fixed numbers are targets.
 
 The part "paragraphs" uses a node of its own, with texts of 80 words. It measures at --paragraphs and at ten times as many.
+The part "scans" has its own nodes, and compares queries that read every match with the last release.
 The parts about vectors have their own nodes too, and compare with FAISS and NumPy.
 """
 import random
+import shlex
 import statistics
 import string
 from collections.abc import Callable, Iterable, Sequence
@@ -17,14 +19,15 @@ from typing import Any
 
 from rig import Rig, peer
 from rig.builds import BUILD_HELP, RELEASE_0_8
-from rig.costs import Costs
-from rig.servers import Node, start_server
+from rig.costs import Costs, micros_of_read
+from rig.servers import Node, send_all, start_server
 from vector_speed import VECTOR_PARTS, vector_speed
 
 Command = Sequence[object]
-PARTS = ['searches', 'history', 'growth', 'paragraphs', *VECTOR_PARTS]
+PARTS = ['searches', 'history', 'growth', 'paragraphs', 'scans', *VECTOR_PARTS]
 SCHEMA = 'SCHEMA team TAG city TAG age NUMERIC price NUMERIC'.split()
 PIPELINE, ROUNDS, MAX_GROWTH = 500, 5, 2
+GROUPED_DOCUMENTS, SCORED_DOCUMENTS = 30_000, 10_000
 
 
 class Measured:
@@ -221,6 +224,25 @@ class Comparison:
             self.report(f'{name} (2 x the smaller size)', MAX_GROWTH * micros, pages[1][name], is_judged=True)
 
 
+def scans(costs: Costs, *flags: object) -> None:
+    """Each text has twenty words, and one of them is in all texts."""
+    words = [Paragraphs.new_word() for _ in range(5000)]
+    lines = [*(insert('doc', number) for number in range(GROUPED_DOCUMENTS)),
+             *(f'HSET text:{number} body "{" ".join(random.choices(words, k=19))} garden"' for number in range(SCORED_DOCUMENTS))]
+    queries = {f'GROUPBY of {GROUPED_DOCUMENTS} documents': 'FT.AGGREGATE idx * GROUPBY 1 @city REDUCE COUNT 0 REDUCE AVG 1 @price',
+               f'a word in {SCORED_DOCUMENTS} documents': 'FT.SEARCH texts garden WITHSCORES'}
+    for nodes in costs.rounds(*flags):
+        for node in nodes:
+            node.call(*'FT.CREATE idx PREFIX 1 doc:'.split(), *SCHEMA)
+            node.call(*'FT.CREATE texts PREFIX 1 text: SCHEMA body TEXT'.split())
+            send_all(node, map(shlex.split, lines))
+        for node in nodes:
+            node.await_checkpoint()
+        for name, query in queries.items():
+            costs.add(name, micros_of_read(nodes, [query.split()] * len(nodes), 15))
+    costs.report()
+
+
 def search_speed(rig: Rig) -> None:
     rig.option('--documents', 100_000, 'a multiple of 1,000; the part "growth" makes ten times as many', least=1000)
     rig.option('--parts', PARTS, 'what to measure after the writes', choices=PARTS)
@@ -229,7 +251,7 @@ def search_speed(rig: Rig) -> None:
     rig.option('--vectors-against', RELEASE_0_8, f'the other build in the parts about vectors: {BUILD_HELP}')
     costs, flags = Costs(rig), ('--checkpoint-idle-seconds', 1, '--busy-poll-us', 0)
     options = costs.options
-    if parts := [part for part in options.parts if part not in ('paragraphs', *VECTOR_PARTS)]:
+    if parts := [part for part in options.parts if part not in ('paragraphs', 'scans', *VECTOR_PARTS)]:
         for number, nodes in enumerate(costs.rounds(*flags, peer=[peer('kvrocks', 'kvrocks')])):
             comparison = Comparison(costs, nodes)
             for part in 'writes', *(part for part in parts if part == 'searches' or number == 0):
@@ -238,6 +260,10 @@ def search_speed(rig: Rig) -> None:
     if 'paragraphs' in options.parts:
         comparison = Comparison(costs, [start_server(rig, 'texts', *flags)])
         comparison.paragraphs(Paragraphs(comparison.ours, options.paragraphs))
+    if 'scans' in options.parts:
+        rig.kill_all()
+        costs.rows.clear()
+        scans(costs, *flags)
     if any(part in VECTOR_PARTS for part in options.parts):
         rig.kill_all()
         vector_speed(rig, options, *flags)

@@ -7,6 +7,7 @@ That noise often hides a loss of 10 %, so only a far larger loss fails. CommandC
 from __future__ import annotations
 
 import collections
+import contextlib
 import random
 import shutil
 import statistics
@@ -76,6 +77,19 @@ def compare(rounds: Sequence[Sequence[float]], max_ratio: float) -> tuple[float,
     noise = max(max(old, twin) / min(old, twin) for _, old, twin, *_ in rounds)
     is_dearer = ratio / noise > max_ratio or all(new > max_ratio * max(old, twin) for new, old, twin, *_ in rounds)
     return ratio, noise - 1, is_dearer
+
+
+def micros_of_read(nodes: Sequence[Node], commands: Sequence[Sequence[object]], count: int) -> list[float]:
+    """Returns each node's CPU time for its long read: the median of `count` turns, after as many to warm up."""
+    turns: list[list[float]] = [[] for _ in nodes]
+    with contextlib.ExitStack() as stack:
+        clients = [stack.enter_context(node.client()) for node in nodes]
+        for _ in range(2 * count):
+            for node, client, command, micros in zip(nodes, clients, commands, turns):
+                before = node.cpu_micros_without_jit()
+                assert client.execute_command(*command), f"an empty reply to {command}"
+                micros.append(node.cpu_micros_without_jit() - before)
+    return [statistics.median(micros[count:]) for micros in turns]
 
 
 class Waves:

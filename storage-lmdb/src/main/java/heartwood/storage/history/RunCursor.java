@@ -12,6 +12,9 @@ final class RunCursor implements AutoCloseable {
   private final TableCursor cursor;
   private final BlockReader block = new BlockReader();
 
+  /** Whether the last {@link #seekVersionOf} found a version. */
+  private boolean hasFound;
+
   RunCursor(TableCursor cursor) {
     this.cursor = cursor;
   }
@@ -28,6 +31,26 @@ final class RunCursor implements AutoCloseable {
       return first();
     }
     return open() && (block.seek(key, died) || enter(cursor.next()));
+  }
+
+  /**
+   * Moves to the first version of a key that died after a revision, and returns whether there is
+   * one. A cursor that uses this must make no other moves.
+   *
+   * <p>A diff asks for two neighbouring versions of a key, so the open block is searched first. A
+   * version that was visible at the revision is the right one, because lifetimes do not overlap.
+   */
+  boolean seekVersionOf(byte[] key, long revision) {
+    boolean isNear = hasFound && isOn(key);
+    hasFound = false; // A damaged block may throw.
+    hasFound =
+        (isNear && block.seek(key, revision + 1) && isOn(key) && block.born() <= revision)
+            || (seek(key, revision + 1) && isOn(key));
+    return hasFound;
+  }
+
+  private boolean isOn(byte[] key) {
+    return block.compareTo(key) == 0;
   }
 
   /** Moves to the last version before a key and death. */

@@ -3,10 +3,10 @@ package heartwood.storage.history;
 import heartwood.storage.Row;
 import heartwood.storage.TablesView;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,7 @@ public final class RunReader implements AutoCloseable {
         continue;
       }
       RunCursor cursor = cursor(i);
-      if (cursor.seek(key, revision + 1) && cursor.version().compareTo(key) == 0) {
+      if (cursor.seekVersionOf(key, revision)) {
         BlockReader version = cursor.version();
         return version.born() <= revision ? new Row(version.born(), copy(version.value())) : null;
       }
@@ -106,9 +106,11 @@ public final class RunReader implements AutoCloseable {
 
   /** Opens one walk for each run that may contain rows visible at a revision. */
   public List<RunWalk> walks(long revision) {
-    return IntStream.range(firstAfter(revision), runs.size())
-        .mapToObj(run -> new RunWalk(openCursor(run), revision))
-        .toList();
+    List<RunWalk> walks = new ArrayList<>();
+    for (int run = firstAfter(revision); run < runs.size(); run++) {
+      walks.add(new RunWalk(openCursor(run), revision));
+    }
+    return walks;
   }
 
   /**

@@ -50,6 +50,25 @@ class RunsTest {
   private long horizon;
 
   @Test
+  void lookupsOfOneKeyInARowFindEachOfItsVersions() {
+    checkpoint(600);
+
+    try (TablesReader reader = tables.read();
+        RunReader runs = runTables.reader(reader)) {
+      for (Version each : all) {
+        byte[] key = latin1(each.key);
+        for (Version other : all.stream().filter(any -> any.key.equals(each.key)).toList()) {
+          for (Version wanted : List.of(each, other)) {
+            assertThat(runs.find(key, Hash64.hash(0, key), wanted.born))
+                .extracting(row -> text(row.value()))
+                .isEqualTo(wanted.value);
+          }
+        }
+      }
+    }
+  }
+
+  @Test
   @Tag("long")
   void oldVersionsAreReadableAfterMergesRestartsAndCompaction() {
     int merges = 0;

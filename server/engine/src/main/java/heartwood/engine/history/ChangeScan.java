@@ -11,7 +11,6 @@ import heartwood.engine.keyspace.author.AmendingMark;
 import heartwood.engine.keyspace.author.Author;
 import heartwood.engine.keyspace.author.CommandRecord;
 import heartwood.storage.Past;
-import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import heartwood.storage.Sender;
 import java.nio.ByteBuffer;
@@ -68,6 +67,11 @@ public final class ChangeScan implements AutoCloseable {
   /** Whether the current key was purged after this change; null until it is needed. */
   private @Nullable Boolean isPurged;
 
+  /** The current key's row after the change. Valid only if {@link #hasReadRow}. */
+  private @Nullable Row rowAfter;
+
+  private boolean hasReadRow;
+
   /**
    * Scans the changes after a position, up to the end of {@code toRevision}.
    *
@@ -95,6 +99,7 @@ public final class ChangeScan implements AutoCloseable {
     key = null;
     isTruncated = false;
     isPurged = null;
+    hasReadRow = false;
     // The list may hold a shortened form of the key, which has its namespace (the prefix of a
     // database's rows) in the same place.
     ByteBuffer rawKey = changes.listedKey();
@@ -167,7 +172,19 @@ public final class ChangeScan implements AutoCloseable {
 
   /** Whether the change removed its key. It costs a lookup. */
   public boolean isRemoval() {
-    return !isReset && past.at(revision).get(rawKey()) == null;
+    return !isReset && row() == null;
+  }
+
+  /**
+   * The key's row as its revision left it, or null. The first call costs a lookup. The caller must
+   * check that history may show it.
+   */
+  public @Nullable Row row() {
+    if (!hasReadRow) {
+      rowAfter = past.at(revision).get(rawKey());
+      hasReadRow = true;
+    }
+    return rowAfter;
   }
 
   /** The ids of all commands that the revision ran on the key. It costs a lookup. */
@@ -252,8 +269,7 @@ public final class ChangeScan implements AutoCloseable {
     if (isTruncated() || isHidden(revision, rawKey, key())) {
       return null;
     }
-    ReadTxn view = past.at(revision);
-    Row row = view.get(rawKey);
+    Row row = row();
     if (row == null) {
       return HistoryEvent.absence(revision);
     }

@@ -107,10 +107,7 @@ final class FeedEntry {
   /** Adds the first page of the changes, and a cursor for TIMELINE SHOW if there are more. */
   void addDiff(Keyspace present, ChangeScan change, Effort effort) {
     DiffPage page = new DiffPage(MAX_CHANGES, DiffPage.MAX_VALUE_BYTES);
-    KeyChange key =
-        change.isReset()
-            ? null
-            : new KeyChange(present, id.revision(), change.key(), change.rawKey());
+    KeyChange key = change.isReset() ? null : KeyChange.of(present, change);
     boolean isLong = key != null && key.mayScanLong();
     if (key == null || isLong || !key.diff(page)) {
       add("cursor", new DiffCursor(id.number(), true, page.end()).encode(id.revision()));

@@ -2,6 +2,7 @@ package heartwood.engine.history.diff;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.ChangeScan;
 import heartwood.engine.keyspace.ExpirySweep;
 import heartwood.engine.keyspace.FloorReason;
 import heartwood.engine.keyspace.Footprints;
@@ -29,9 +30,29 @@ public final class KeyChange {
    * Where to read one side of the comparison: a key's metadata row, in a view of the past in which
    * nothing counts as expired.
    */
-  record Place(Keyspace view, byte[] rawKey) {
+  static final class Place {
+    private final Keyspace view;
+    private final byte[] rawKey;
+
+    /** Valid only if {@link #hasReadRow}. */
+    private @Nullable Row row;
+
+    private boolean hasReadRow;
+
+    Place(Keyspace view, byte[] rawKey) {
+      this.view = view;
+      this.rawKey = rawKey;
+    }
+
+    /** Takes over the row that the caller has read already. */
+    Place with(@Nullable Row known) {
+      row = known;
+      hasReadRow = true;
+      return this;
+    }
+
     @Nullable Row row() {
-      return view.reads().get(rawKey);
+      return hasReadRow ? row : with(view.reads().get(rawKey)).row;
     }
 
     @Nullable FloorReason reasonToHide(byte[] key) {
@@ -52,8 +73,8 @@ public final class KeyChange {
     }
 
     KeyEntry open(byte[] key) {
-      Row row = row();
-      return row == null ? KeyEntry.absent(key) : view.types().decode(key, rawKey, row, 0);
+      Row found = row();
+      return found == null ? KeyEntry.absent(key) : view.types().decode(key, rawKey, found, 0);
     }
   }
 
@@ -79,6 +100,19 @@ public final class KeyChange {
         new Place(viewAt(present, revision), rawKey),
         revision,
         key);
+  }
+
+  /** The change that a scan stands on, which must not be a reset. */
+  public static KeyChange of(Keyspace present, ChangeScan change) {
+    long revision = change.id().revision();
+    byte[] rawKey = change.rawKey();
+    Place after = new Place(viewAt(present, revision), rawKey);
+    // A guard must decide first whether the row may be read.
+    return new KeyChange(
+        new Place(viewAt(present, revision - 1), rawKey),
+        after.view.history().guard() == null ? after.with(change.row()) : after,
+        revision,
+        change.key());
   }
 
   KeyChange(Place before, Place after, long revision, byte[] key) {

@@ -8,8 +8,10 @@ import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.PackedElements;
 import heartwood.engine.keyspace.collection.MemberType;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,31 +28,38 @@ public final class MemberDiff {
    */
   private static final class Members {
     private final MemberType type;
+    private final KeyLayout layout;
     private final RowRange rows;
-    private final Map<ByteBuffer, Member> packed = new HashMap<>();
+    private final Map<ByteBuffer, Member> packedByName = new HashMap<>();
+
+    /** Only the packed members that may differ, because an id costs a keyed hash. */
+    private final Map<ByteBuffer, Member> packedById = new HashMap<>();
 
     Members(MemberType type, Keyspace keyspace, KeyEntry entry) {
       this.type = type;
+      layout = keyspace.layout();
       rows = RowRange.of(keyspace, entry, type.memberKind());
       if (entry.isPacked()) {
         PackedElements elements = entry.packed();
         for (int at = elements.first(); at < elements.end(); at = elements.next(at)) {
           byte[] name = elements.name(at);
-          byte[] rawKey = keyspace.layout().memberKey(0, type.memberKind(), name);
-          packed.put(
-              ByteBuffer.wrap(rawKey).position(KeyLayout.ELEMENT_HEAD),
+          packedByName.put(
+              ByteBuffer.wrap(name),
               new Member(name, ByteBuffer.wrap(type.valueIn(elements, at)), KeyEntry.NO_EXPIRY));
         }
       }
     }
 
-    @Nullable Member get(byte[] id) {
-      return packed.isEmpty()
-          ? rows.get(
-              id,
-              (rawKey, row) ->
-                  new Member(type.nameIn(rawKey, row), type.valueIn(row), type.expiryIn(row)))
-          : packed.get(ByteBuffer.wrap(id));
+    boolean isPacked() {
+      return !packedByName.isEmpty();
+    }
+
+    @Nullable Member packed(byte[] id) {
+      return packedById.get(ByteBuffer.wrap(id));
+    }
+
+    Member decode(ByteBuffer rawKey, ByteBuffer row) {
+      return new Member(type.nameIn(rawKey, row), type.valueIn(row), type.expiryIn(row));
     }
 
     /**
@@ -58,11 +67,14 @@ public final class MemberDiff {
      * value.
      */
     void includeIn(RowPairs pairs, Members other) {
-      packed.forEach(
-          (id, member) -> {
-            Member same = other.packed.get(id);
+      packedByName.forEach(
+          (name, member) -> {
+            Member same = other.packedByName.get(name);
             if (same == null || !same.value.equals(member.value)) {
-              pairs.include(KeyLayout.bytes(id));
+              byte[] rawKey = layout.memberKey(0, type.memberKind(), member.name);
+              byte[] id = Arrays.copyOfRange(rawKey, KeyLayout.ELEMENT_HEAD, rawKey.length);
+              packedById.put(ByteBuffer.wrap(id), member);
+              pairs.include(id);
             }
           });
     }
@@ -77,15 +89,20 @@ public final class MemberDiff {
       MemberType type, UnaryOperator<ByteBuffer> shown, ValuePair values, DiffPage page) {
     Members older = new Members(type, values.before(), values.was());
     Members newer = new Members(type, values.after(), values.is());
-    page.spend((long) older.packed.size() + newer.packed.size());
-    RowPairs pairs = new RowPairs(older.rows, newer.rows, values.sortedMarks());
+    page.spend((long) older.packedByName.size() + newer.packedByName.size());
+    NavigableSet<byte[]> marks = values.sortedMarks();
+    RowPairs pairs = new RowPairs(older.rows, newer.rows, marks);
+    // A footprint has a mark for each write, so it repeats the mark of a second write to a place.
+    if (marks != null && marks.size() == requireNonNull(values.marks()).size()) {
+      pairs.expectSingleWrites(values.is().version());
+    }
     older.includeIn(pairs, newer);
     newer.includeIn(pairs, older);
     return pairs.forEach(
         page,
         id -> {
-          Member was = older.get(id);
-          Member is = newer.get(id);
+          Member was = older.isPacked() ? older.packed(id) : older.rows.get(id, older::decode);
+          Member is = newer.isPacked() ? newer.packed(id) : pairs.getNewer(id, newer::decode);
           ByteBuffer name = ByteBuffer.wrap(requireNonNull(is == null ? was : is).name);
           page.add(
               type.unitKind(),

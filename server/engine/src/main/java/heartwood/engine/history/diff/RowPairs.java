@@ -1,10 +1,13 @@
 package heartwood.engine.history.diff;
 
+import heartwood.engine.keyspace.KeyLayout;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,11 @@ public final class RowPairs {
   /** The longest id. With any prefix, it is a key that the store can seek. */
   private static final int MAX_ID_BYTES = 440;
 
+  /** A longer value is looked up again, instead of being copied. */
+  private static final int MAX_KEPT_BYTES = 1024;
+
+  private static final long NO_REVISION = -1;
+
   private final RowRange older;
   private final RowRange newer;
 
@@ -26,6 +34,15 @@ public final class RowPairs {
 
   /** Ids that are visited although they may have no row. */
   private final NavigableSet<byte[]> others = new TreeSet<>(Arrays::compareUnsigned);
+
+  /** The revision that put or deleted just one row under each prefix, if that is known. */
+  private long singleWritesRevision = NO_REVISION;
+
+  /** The id of the row that this revision put under the current prefix; null if none was found. */
+  private byte @Nullable [] putId;
+
+  /** A copy of that row's value; null if it is long. */
+  private byte @Nullable [] putValue;
 
   /**
    * @param marks the beginnings of the written rows, from the revision's footprint; null if any row
@@ -46,6 +63,21 @@ public final class RowPairs {
   public void include(byte[] id) {
     others.add(id);
     prefixes.add(Arrays.copyOf(id, prefixes.isEmpty() ? 0 : prefixes.first().length));
+  }
+
+  /**
+   * Declares that the ranges differ by one revision, which wrote once under each mark. If it put a
+   * row there, it deleted none, so the older range has no further ids and needs no scan.
+   */
+  void expectSingleWrites(long revision) {
+    singleWritesRevision = revision;
+  }
+
+  /** Like {@link RowRange#get} on the newer range, but without a lookup of a row just scanned. */
+  <T> @Nullable T getNewer(byte[] id, BiFunction<ByteBuffer, ByteBuffer, T> decoder) {
+    return putValue != null && Arrays.equals(id, putId)
+        ? decoder.apply(ByteBuffer.wrap(newer.rawKey(id)), ByteBuffer.wrap(putValue))
+        : newer.get(id, decoder);
   }
 
   /** Runs a step for each id, while the page is not full. */
@@ -89,8 +121,22 @@ public final class RowPairs {
   private List<byte[]> ids(byte[] prefix, byte[] from) {
     NavigableSet<byte[]> ids = new TreeSet<>(others.tailSet(from));
     ids.removeIf(id -> !Arrays.equals(cut(id, prefix.length), prefix));
-    ids.addAll(older.ids(prefix, from, BATCH_IDS + 1));
-    ids.addAll(newer.ids(prefix, from, BATCH_IDS + 1));
+    putId = null;
+    newer.forEach(
+        prefix,
+        from,
+        BATCH_IDS + 1,
+        (id, row) -> {
+          ids.add(id);
+          if (row.born() == singleWritesRevision) {
+            ByteBuffer value = row.value();
+            putId = id;
+            putValue = value.remaining() > MAX_KEPT_BYTES ? null : KeyLayout.bytes(value);
+          }
+        });
+    if (putId == null) {
+      older.forEach(prefix, from, BATCH_IDS + 1, (id, row) -> ids.add(id));
+    }
     return List.copyOf(ids);
   }
 

@@ -9,9 +9,9 @@ import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -58,21 +58,29 @@ public record RowRange(@Nullable ReadTxn view, byte[] prefix, byte[] low, byte[]
     return row == null ? null : decoder.apply(ByteBuffer.wrap(rawKey), row.value());
   }
 
-  /** Up to {@code max} ids that have the given prefix and are not below {@code from}, in order. */
-  List<byte[]> ids(byte[] idPrefix, byte[] from, int max) {
-    byte[] start =
-        Collections.max(List.of(low, rawKey(idPrefix), rawKey(from)), Arrays::compareUnsigned);
-    byte[] end =
-        Collections.min(List.of(high, KeyLayout.after(rawKey(idPrefix))), Arrays::compareUnsigned);
-    List<byte[]> ids = new ArrayList<>();
-    if (view != null && Arrays.compareUnsigned(start, end) < 0) {
+  /**
+   * Visits up to {@code max} rows whose ids have the given prefix and are not below {@code from},
+   * in order. The visitor gets each id, and must not move the cursor.
+   */
+  void forEach(byte[] idPrefix, byte[] from, int max, BiConsumer<byte[], Cursor> visitor) {
+    if (view == null) {
+      return;
+    }
+    byte[] first = rawKey(idPrefix);
+    byte[] start = higher(low, higher(first, rawKey(from)));
+    byte[] after = KeyLayout.after(first);
+    byte[] end = Arrays.compareUnsigned(high, after) < 0 ? high : after;
+    if (Arrays.compareUnsigned(start, end) < 0) {
       try (Cursor rows = view.scan(start, end)) {
-        while (ids.size() < max && rows.next()) {
-          ids.add(KeyLayout.bytes(rows.key().slice().position(prefix.length)));
+        for (int count = 0; count < max && rows.next(); count++) {
+          visitor.accept(KeyLayout.bytes(rows.key().slice().position(prefix.length)), rows);
         }
       }
     }
-    return ids;
+  }
+
+  private static byte[] higher(byte[] left, byte[] right) {
+    return Arrays.compareUnsigned(left, right) < 0 ? right : left;
   }
 
   /** The id prefixes of this range's rows that a revision wrote, according to its footprint. */
@@ -81,8 +89,10 @@ public record RowRange(@Nullable ReadTxn view, byte[] prefix, byte[] low, byte[]
       return List.of();
     }
     byte[] head = Arrays.copyOfRange(prefix, KeyLayout.ELEMENT_HEAD - 1, prefix.length);
-    return marks.subSet(head, KeyLayout.after(head)).stream()
-        .map(mark -> Arrays.copyOfRange(mark, head.length, mark.length))
-        .toList();
+    List<byte[]> idPrefixes = new ArrayList<>();
+    for (byte[] mark : marks.subSet(head, KeyLayout.after(head))) {
+      idPrefixes.add(Arrays.copyOfRange(mark, head.length, mark.length));
+    }
+    return idPrefixes;
   }
 }

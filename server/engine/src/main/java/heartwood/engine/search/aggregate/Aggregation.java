@@ -25,6 +25,7 @@ import heartwood.engine.search.schema.IndexedType;
 import heartwood.engine.search.text.CaseFolding;
 import heartwood.engine.version.Feature;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,6 +67,9 @@ public final class Aggregation {
   /** The properties that stages need from the documents. */
   private final Set<String> needed = new LinkedHashSet<>();
 
+  /** The properties that a stage up to the first GROUPBY uses as more than a number. */
+  private final Set<String> spelled = new HashSet<>();
+
   /** The last SORTBY, until a LIMIT or a GROUPBY follows. */
   private @Nullable Ordering openSort;
 
@@ -83,7 +87,7 @@ public final class Aggregation {
   public Aggregation(Search search, CommandRandom random) {
     this.search = search;
     meter = search.meter();
-    reducers = new Reducers(meter, random, this::property);
+    reducers = new Reducers(meter, random, this::property, this::numberProperty);
   }
 
   /** Takes one step of the pipeline. */
@@ -222,6 +226,15 @@ public final class Aggregation {
 
   /** Notes that the stage being read uses a property, and returns its name. */
   private String property(String word) {
+    String name = numberProperty(word);
+    if (!isGrouped) {
+      spelled.add(name);
+    }
+    return name;
+  }
+
+  /** The same for a stage that uses only the property's numeric value. */
+  private String numberProperty(String word) {
     String name = nameOf(word);
     if (!computed.contains(name)) {
       if (isGrouped) {
@@ -239,7 +252,14 @@ public final class Aggregation {
 
   public Result run(
       IndexDefinition definition, ParsedQuery query, Scorer scorer, boolean showsArrays) {
-    Loader loader = new Loader(definition, meter, showsArrays);
+    Wanted wanted = wanted(definition);
+    Loader loader =
+        new Loader(
+            definition,
+            meter,
+            showsArrays,
+            field -> wanted.equals(Wanted.ALL) && search.mayLoadFromIndex(field),
+            name -> !isGrouped || spelled.contains(name));
     for (ParsedQuery.Distance distance : query.distances()) {
       loader.compute(distance.name(), match -> match.distanceTo(distance.target()));
     }
@@ -258,8 +278,7 @@ public final class Aggregation {
           meter.collect(row.bytes());
           rows.add(row);
         });
-    long matchCount =
-        search.forEach(query, wanted(definition), match -> pass(loader.rowOf(match), 0));
+    long matchCount = search.forEach(query, wanted, match -> pass(loader.rowOf(match), 0));
     for (int i = 0; i < stages.size(); i++) {
       int following = i + 1;
       stages.get(i).finish(row -> pass(row, following));

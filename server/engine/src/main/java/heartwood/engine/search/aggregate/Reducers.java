@@ -35,14 +35,21 @@ final class Reducers {
   private final SearchMeter meter;
   private final CommandRandom random;
   private final UnaryOperator<String> properties;
+  private final UnaryOperator<String> numberProperties;
 
   /**
    * @param properties checks a word that names a property, and returns the name
+   * @param numberProperties does the same for a reducer that uses only numeric values
    */
-  Reducers(SearchMeter meter, CommandRandom random, UnaryOperator<String> properties) {
+  Reducers(
+      SearchMeter meter,
+      CommandRandom random,
+      UnaryOperator<String> properties,
+      UnaryOperator<String> numberProperties) {
     this.meter = meter;
     this.random = random;
     this.properties = properties;
+    this.numberProperties = numberProperties;
   }
 
   /**
@@ -72,7 +79,7 @@ final class Reducers {
   }
 
   private Supplier<Reducer> statistic(OptionCursor words, ToDoubleFunction<Statistic> result) {
-    String property = properties.apply(word(words, REDUCE));
+    String property = numberProperties.apply(word(words, REDUCE));
     boolean isLegacy = !meter.has(Feature.CORRECTED_QUERIES);
     return () ->
         new Statistic(
@@ -105,7 +112,7 @@ final class Reducers {
 
   /** Exact, by the nearest rank. */
   private Supplier<Reducer> quantile(OptionCursor words) {
-    String property = properties.apply(word(words, REDUCE));
+    String property = numberProperties.apply(word(words, REDUCE));
     double share = number(words, "QUANTILE", 0, 1);
     return () ->
         new Reducer() {

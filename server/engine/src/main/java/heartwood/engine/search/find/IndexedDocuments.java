@@ -124,18 +124,32 @@ final class IndexedDocuments {
 
   private void visitWhile(Candidates candidates, Predicate<Match> visitor) {
     if (candidates.isComplement()) {
-      rows.forEachDocument(
-          row ->
-              !candidates.contains(row.number())
-                  || visitor.test(
-                      new Match(keys, rows, row.number()).with(row.key(), row.document())));
+      rows.forEachDocument(row -> !candidates.contains(row.number()) || visitor.test(matchOf(row)));
       return;
     }
-    for (long number : candidates.numbers()) {
-      if (!visitor.test(new Match(keys, rows, number))) {
+    long[] numbers = candidates.numbers();
+    for (int i = 0; i < numbers.length; i++) {
+      Match match = new Match(keys, rows, numbers[i]);
+      if (!visitor.test(match)) {
+        return;
+      }
+      // The first match shows whether the visitor needs the documents.
+      if (i == 0 && match.hasReadDocument() && isDense(numbers) && !meter.isLogged()) {
+        rows.forEachDocumentOf(
+            Arrays.copyOfRange(numbers, 1, numbers.length), row -> visitor.test(matchOf(row)));
         return;
       }
     }
+  }
+
+  /** Whether one scan of these documents is quicker than a lookup of each. */
+  private static boolean isDense(long[] numbers) {
+    return numbers.length > IndexRows.ROWS_A_SEEK
+        && numbers[numbers.length - 1] - numbers[0] < 2L * numbers.length;
+  }
+
+  private Match matchOf(IndexRows.Stored row) {
+    return new Match(keys, rows, row.number()).with(row.key(), row.document());
   }
 
   private boolean isMatch(Match candidate, Candidates candidates, Filter filter) {

@@ -23,6 +23,7 @@ public final class Match {
   private final long number;
   private byte @Nullable [] key;
   private @Nullable Document document;
+  private boolean hasReadDocument;
 
   Match(KeyReader keys, @Nullable IndexRows rows, long number) {
     this.keys = keys;
@@ -50,10 +51,16 @@ public final class Match {
       IndexRows.Stored stored = rows.document(number);
       key = stored.key();
       document = stored.document();
+      hasReadDocument = true;
     } else if (document == null) {
       document = readKey();
     }
     return document;
+  }
+
+  /** Whether it has looked up its row in the index, even if it has dropped the values since. */
+  boolean hasReadDocument() {
+    return hasReadDocument;
   }
 
   @Nullable FieldValues values(Field field) {

@@ -12,6 +12,7 @@ import heartwood.engine.search.query.Scorer;
 import heartwood.engine.search.query.Scores;
 import heartwood.engine.search.schema.Field;
 import heartwood.engine.search.schema.IndexDefinition;
+import heartwood.engine.search.schema.IndexedType;
 import heartwood.engine.version.Feature;
 import heartwood.storage.ReadTxn;
 import java.util.ArrayList;
@@ -80,6 +81,16 @@ public final class Search {
 
   public SearchMeter meter() {
     return meter;
+  }
+
+  /**
+   * Whether {@link Match#document} may stand in for the key, for the value of a field. A JSON path
+   * shows more than its indexed values, and a logged search must count the lookup of the key.
+   */
+  public boolean mayLoadFromIndex(Field field) {
+    return keys.definition().keyType() == IndexedType.HASH
+        && field.position() < readyFields
+        && !meter.isLogged();
   }
 
   /** Reads the keys directly from now on, if FT.ALTER is still adding the rows of a field. */

@@ -58,6 +58,11 @@ public final class SearchMeter {
     }
   }
 
+  /** Whether all nodes run the search, so that it must take the steps of its cluster version. */
+  public boolean isLogged() {
+    return keyspace.present().isWriting();
+  }
+
   public boolean has(Feature feature) {
     return keyspace.has(feature);
   }

@@ -142,6 +142,25 @@ public final class IndexRows {
     scanWhile(all, all, row -> visitor.test(decode(numberOf(row), row.value().slice())));
   }
 
+  /** Like {@link #forEachDocument}, for some numbers. It scans all rows between them. */
+  public void forEachDocumentOf(long[] ascending, Predicate<Stored> visitor) {
+    byte[] all = IndexLayout.of(index, IndexLayout.DOCUMENT);
+    byte[] from = IndexLayout.numbered(all, ascending[0]);
+    try (Cursor row = txn.scan(from, KeyLayout.after(all))) {
+      for (long number : ascending) {
+        do {
+          steps.accept(ReadBudget.STEPS_A_ROW);
+          if (!row.next()) {
+            throw new IllegalStateException("the index lacks document " + number);
+          }
+        } while (numberOf(row) != number);
+        if (!visitor.test(decode(number, row.value().slice()))) {
+          return;
+        }
+      }
+    }
+  }
+
   /**
    * Visits the keys that could not be indexed and their reasons, while the visitor returns true.
    */

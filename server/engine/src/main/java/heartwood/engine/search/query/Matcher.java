@@ -3,6 +3,7 @@ package heartwood.engine.search.query;
 import heartwood.engine.command.data.common.GeoPoint;
 import heartwood.engine.search.schema.Document;
 import heartwood.engine.search.schema.Field;
+import heartwood.engine.search.schema.StoredTokens;
 import heartwood.engine.search.text.TermPattern;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -81,6 +82,12 @@ public final class Matcher {
   }
 
   private int count(TermPattern pattern, List<String> terms) {
+    if (terms instanceof StoredTokens stored && pattern.rejectsByPrefix()) {
+      // The steps equal those below, because a logged search must count as it always has.
+      int found = stored.count(pattern.prefix(), term -> pattern.matches(term, meter));
+      meter.accept(STEPS_A_VALUE * (1L + stored.size()) + stored.tokenBytes());
+      return found;
+    }
     int count = 0;
     long steps = STEPS_A_VALUE;
     for (String term : terms) {

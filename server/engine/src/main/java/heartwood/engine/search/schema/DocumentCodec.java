@@ -32,13 +32,24 @@ public final class DocumentCodec {
     return out.toByteArray();
   }
 
+  /** Copies the bytes. The document decodes each field when it is first used. */
   public static Document decode(IndexDefinition definition, ByteBuffer encoded) {
-    ByteBuffer in = encoded.duplicate();
-    @Nullable FieldValues[] values = new FieldValues[definition.fields().size()];
-    for (Field field : definition.fields()) {
-      values[field.position()] = next(field, in);
+    byte[] bytes = copy(encoded, encoded.position(), encoded.remaining());
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    int[] offsets = new int[definition.fields().size()];
+    int[] lengths = new int[offsets.length];
+    for (int i = 0; i < offsets.length; i++) {
+      lengths[i] = skip(in);
+      offsets[i] = in.position() - lengths[i];
     }
-    return Document.of(values);
+    return Document.decodedOnDemand(
+        offsets.length,
+        field -> {
+          int length = lengths[field.position()];
+          return length < 0
+              ? null
+              : ValuesCodec.decode(field, bytes, offsets[field.position()], length);
+        });
   }
 
   /** Decodes only one field. Null if it is missing. */
@@ -47,12 +58,16 @@ public final class DocumentCodec {
     for (int i = 0; i < field.position(); i++) {
       skip(in);
     }
-    return next(field, in);
+    int length = skip(in);
+    return length < 0
+        ? null
+        : ValuesCodec.decode(field, copy(in, in.position() - length, length), 0, length);
   }
 
-  private static @Nullable FieldValues next(Field field, ByteBuffer in) {
-    int length = skip(in);
-    return length < 0 ? null : ValuesCodec.decode(field, in.slice(in.position() - length, length));
+  private static byte[] copy(ByteBuffer source, int offset, int length) {
+    byte[] bytes = new byte[length];
+    source.get(offset, bytes);
+    return bytes;
   }
 
   /** Moves past a field. Returns the length of its values, or -1 if it is missing. */

@@ -40,6 +40,9 @@ public record Field(
     NOINDEX
   }
 
+  /** Without SORTABLE, the index keeps only the beginning of a string for sorting. */
+  static final int MAX_SORT_BYTES = 256;
+
   /** A path into one member of the root. It has no filter, which could read other members. */
   private static final Pattern IN_ONE_MEMBER = Pattern.compile("\\$\\.([\\w-]++)([.\\[][^?]*+)?+");
 
@@ -56,6 +59,11 @@ public record Field(
   /** Whether its strings are sorted and grouped in lower case. */
   public boolean sortsFolded() {
     return has(Flag.SORTABLE) && !has(Flag.UNF);
+  }
+
+  /** Whether a {@link FieldValues#sortText} of this field cannot have been truncated. */
+  public boolean isWhole(String sortText) {
+    return has(Flag.SORTABLE) || sortText.length() < MAX_SORT_BYTES;
   }
 
   /** The options of a field that is a VECTOR. */

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * are parsed. A JSON value must have the right kind. Confined to one extraction.
  */
 final class FieldReader implements DocumentType.Visitor {
-  /** Without SORTABLE, the index keeps only the beginning of a string for sorting. */
-  private static final int MAX_SORT_BYTES = 256;
-
   private static final int MAX_HELD_BYTES = 16 << 20;
   private static final int STEPS_AN_ELEMENT = 20;
   private static final String WRONG_LENGTH = "the vector does not have the field's DIM and TYPE";
@@ -204,7 +201,7 @@ final class FieldReader implements DocumentType.Visitor {
     if (field.has(Flag.SORTABLE)) {
       sortText = field.sortsFolded() ? CaseFolding.fold(value) : value;
     } else {
-      sortText = value.substring(0, Math.min(value.length(), MAX_SORT_BYTES));
+      sortText = value.substring(0, Math.min(value.length(), Field.MAX_SORT_BYTES));
     }
   }
 

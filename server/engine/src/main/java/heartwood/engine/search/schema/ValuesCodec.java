@@ -61,16 +61,16 @@ final class ValuesCodec {
     return out.array();
   }
 
-  /** Reads all remaining bytes, but leaves the buffer's position unchanged. */
-  public static FieldValues decode(Field field, ByteBuffer encoded) {
-    ByteBuffer in = encoded.duplicate();
+  /** Reads a part of an array, which must never change afterwards. */
+  static FieldValues decode(Field field, byte[] encoded, int offset, int length) {
+    ByteBuffer in = ByteBuffer.wrap(encoded, offset, length);
     return switch (field.type()) {
       case TAG, TEXT -> {
         List<String> head = getStrings(in);
         String sortText = head.isEmpty() ? null : head.get(0);
         yield field.type() == FieldType.TAG
             ? new Tags(getStrings(in), sortText)
-            : new Texts(untilEnd(in, () -> getStrings(in)), sortText);
+            : new Texts(untilEnd(in, () -> new StoredTokens(in)), sortText);
       }
       case NUMERIC -> new Numbers(untilEnd(in, in::getDouble));
       case GEO -> new Points(untilEnd(in, () -> new GeoPoint(in.getDouble(), in.getDouble())));

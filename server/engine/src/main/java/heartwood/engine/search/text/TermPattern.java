@@ -18,6 +18,11 @@ public sealed interface TermPattern {
     return this instanceof Exact;
   }
 
+  /** Whether {@link #matches} counts no steps for a term that lacks the prefix. */
+  default boolean rejectsByPrefix() {
+    return !(this instanceof Wildcard);
+  }
+
   /**
    * Tests a term. The caller counts the work of reading it once.
    *

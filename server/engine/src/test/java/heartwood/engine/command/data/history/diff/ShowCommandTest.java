@@ -95,6 +95,16 @@ class ShowCommandTest extends DiffRig {
   }
 
   @Test
+  void newValueOfAFieldNeedsNoScanOfTheOldHash() {
+    run("HSET k" + repeat(1000, " % old"));
+    long put = run("HSET k 1 new");
+    long deletion = run("HDEL k 2");
+
+    assertThat(changes(put)).containsExactly("{kind=field, name=1, old=old, new=new}");
+    assertThat(visitsOfShow(put)).isLessThan(visitsOfShow(deletion));
+  }
+
+  @Test
   void longFootprintIsKeptUntilTheHorizon() {
     run("SADD k" + repeat(1000, " %"));
     long revision = run("SREM k" + repeat(50, " %"));
