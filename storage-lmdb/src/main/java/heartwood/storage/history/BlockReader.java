@@ -171,6 +171,9 @@ final class BlockReader {
   }
 
   private long varint() {
+    if (position < length && bytes[position] >= 0) {
+      return bytes[position++]; // Most numbers have one byte, and a seek reads dozens.
+    }
     int end = Varint.end(bytes, position, length);
     requireRoom(end > 0);
     long value = Varint.get(bytes, position);

@@ -147,6 +147,7 @@ public final class IndexRows {
     byte[] all = IndexLayout.of(index, IndexLayout.DOCUMENT);
     byte[] from = IndexLayout.numbered(all, ascending[0]);
     try (Cursor row = txn.scan(from, KeyLayout.after(all))) {
+      row.reuseBuffers();
       for (long number : ascending) {
         do {
           steps.accept(ReadBudget.STEPS_A_ROW);
@@ -231,6 +232,7 @@ public final class IndexRows {
       byte[] from, byte[] end, Predicate<String> isWanted, TermVisitor visitor) {
     steps.accept(ReadBudget.STEPS_A_ROW);
     try (Cursor row = txn.scan(from, end)) {
+      row.reuseBuffers();
       String last = null;
       boolean isVisiting = false;
       int skipped = 0;

@@ -32,8 +32,9 @@ public final class StoredTokens extends AbstractList<String> implements RandomAc
     decoded = new String[offsets.length];
     int offset = in.arrayOffset() + in.position();
     for (int i = 0; i < offsets.length; i++) {
-      lengths[i] = (int) Varint.get(bytes, offset);
-      offsets[i] = offset + Varint.length(lengths[i]);
+      boolean isShort = bytes[offset] >= 0;
+      lengths[i] = isShort ? bytes[offset] : (int) Varint.get(bytes, offset);
+      offsets[i] = offset + (isShort ? 1 : Varint.length(lengths[i]));
       offset = offsets[i] + lengths[i];
       tokenBytes += lengths[i];
     }
@@ -72,14 +73,13 @@ public final class StoredTokens extends AbstractList<String> implements RandomAc
   }
 
   private boolean startsWith(int position, String prefix) {
-    if (lengths[position] < prefix.length()) {
-      return false;
-    }
+    // The length comes last, because the processor cannot predict that test.
+    int offset = offsets[position];
     for (int i = 0; i < prefix.length(); i++) {
-      if (bytes[offsets[position] + i] != (byte) prefix.charAt(i)) {
+      if (offset + i == bytes.length || bytes[offset + i] != (byte) prefix.charAt(i)) {
         return false;
       }
     }
-    return true;
+    return lengths[position] >= prefix.length();
   }
 }

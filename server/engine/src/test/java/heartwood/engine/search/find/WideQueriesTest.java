@@ -33,7 +33,7 @@ class WideQueriesTest extends SearchServer {
   void scoresOfNeighbouringDocumentsComeFromOneScan() {
     run(CREATE);
     addPeople(PEOPLE);
-    run("HSET p:7 bio other", "DEL p:8", "HSET p:298 bio category,categories");
+    run("HSET p:7 bio other", "DEL p:8", "HSET p:298 bio category,category");
     long before = store.scanSteps();
 
     assertThat(ask(keys("category") + " LIMIT 0 2")).isEqualTo("[298, p:298, p:0]");
@@ -87,12 +87,12 @@ class WideQueriesTest extends SearchServer {
   /** The counts are those of release 0.11.0. */
   @ParameterizedTest
   @CsvSource({
-    "FT.AGGREGATE idx * GROUPBY 1 @city REDUCE SUM 1 @age, 1",
-    "FT.AGGREGATE idx @city:{rome} LOAD 1 @__key, 2",
-    "FT.SEARCH idx categories, 3",
-    "FT.SEARCH idx dog, 4",
-    "FT.SEARCH idx ca*|*gory|%dug% SCORER TFIDF, 5",
-    "FT.SEARCH idx \"w'd?g'\" DIALECT 2, 6"
+    "FT.AGGREGATE idx * GROUPBY 1 @city REDUCE SUM 1 @age, 2844",
+    "FT.AGGREGATE idx @city:{rome} LOAD 1 @__key, 1018",
+    "FT.SEARCH idx categories, 1025",
+    "FT.SEARCH idx dog, 849",
+    "FT.SEARCH idx ca*|*gory|%dug% SCORER TFIDF, 2352",
+    "FT.SEARCH idx \"w'd?g'\" DIALECT 2, 1304"
   })
   void loggedQueryKeepsItsSteps(String query, long rows) {
     startAtVersion(11);
