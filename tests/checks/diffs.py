@@ -73,8 +73,8 @@ def show_cost(rig: Rig) -> None:
 
 def feed_cost(rig: Rig) -> None:
     """Each write changes one field. The entries are read after a checkpoint, and their old values are in the file."""
-    costs, writes, entries = Costs(rig), 10_000, 500
-    shapes = {"a hash of 10,000 fields": (1, 10_000), "hashes of ten fields": (1000, 10), "hashes of one field": (3000, 1)}
+    costs, writes, entries = Costs(rig), 5000, 500
+    shapes = {"a hash of 10,000 fields": (1, 10_000), "hashes of ten fields": (1000, 10), "hashes of one field": (1500, 1)}
     for nodes in costs.rounds("--checkpoint-idle-seconds", 1, "--busy-poll-us", 0):
         reads = collections.defaultdict(list)
         for name, (keys, fields) in shapes.items():
@@ -86,7 +86,7 @@ def feed_cost(rig: Rig) -> None:
         for node in nodes:
             node.await_checkpoint()
         for name, commands in reads.items():
-            costs.add(f"an entry, in {name}", [micros / entries for micros in micros_of_read(nodes, commands, 40)])
+            costs.add(f"an entry, in {name}", [micros / entries for micros in micros_of_read(nodes, commands, entries, 40)])
     costs.report()
 
 

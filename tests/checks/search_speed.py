@@ -229,8 +229,8 @@ def scans(costs: Costs, *flags: object) -> None:
     words = [Paragraphs.new_word() for _ in range(5000)]
     lines = [*(insert('doc', number) for number in range(GROUPED_DOCUMENTS)),
              *(f'HSET text:{number} body "{" ".join(random.choices(words, k=19))} garden"' for number in range(SCORED_DOCUMENTS))]
-    queries = {f'GROUPBY of {GROUPED_DOCUMENTS} documents': 'FT.AGGREGATE idx * GROUPBY 1 @city REDUCE COUNT 0 REDUCE AVG 1 @price',
-               f'a word in {SCORED_DOCUMENTS} documents': 'FT.SEARCH texts garden WITHSCORES'}
+    queries = {f'GROUPBY of {GROUPED_DOCUMENTS} documents': ('FT.AGGREGATE idx * GROUPBY 1 @city REDUCE COUNT 0 REDUCE AVG 1 @price', 11),
+               f'a word in {SCORED_DOCUMENTS} documents': ('FT.SEARCH texts garden', 21)}
     for nodes in costs.rounds(*flags):
         for node in nodes:
             node.call(*'FT.CREATE idx PREFIX 1 doc:'.split(), *SCHEMA)
@@ -238,8 +238,8 @@ def scans(costs: Costs, *flags: object) -> None:
             send_all(node, map(shlex.split, lines))
         for node in nodes:
             node.await_checkpoint()
-        for name, query in queries.items():
-            costs.add(name, micros_of_read(nodes, [query.split()] * len(nodes), 15))
+        for name, (query, length) in queries.items():
+            costs.add(name, micros_of_read(nodes, [query.split()] * len(nodes), length, 12))
     costs.report()
 
 

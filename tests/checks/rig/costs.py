@@ -7,7 +7,6 @@ That noise often hides a loss of 10 %, so only a far larger loss fails. CommandC
 from __future__ import annotations
 
 import collections
-import contextlib
 import random
 import shutil
 import statistics
@@ -15,7 +14,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from rig import Rig, require_linux
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
-from rig.servers import Node, start_server
+from rig.servers import Node, encode, start_server
 from rig.writer import Writer
 
 CLIENTS = 50
@@ -79,16 +78,18 @@ def compare(rounds: Sequence[Sequence[float]], max_ratio: float) -> tuple[float,
     return ratio, noise - 1, is_dearer
 
 
-def micros_of_read(nodes: Sequence[Node], commands: Sequence[Sequence[object]], count: int) -> list[float]:
-    """Returns each node's CPU time for its long read: the median of `count` turns, after as many to warm up."""
+def micros_of_read(nodes: Sequence[Node], commands: Sequence[Sequence[object]], length: int, count: int) -> list[float]:
+    """Returns each node's CPU time for a read of `length` elements: the median of `count` turns, after as many to warm up."""
     turns: list[list[float]] = [[] for _ in nodes]
-    with contextlib.ExitStack() as stack:
-        clients = [stack.enter_context(node.client()) for node in nodes]
-        for _ in range(2 * count):
-            for node, client, command, micros in zip(nodes, clients, commands, turns):
-                before = node.cpu_micros_without_jit()
-                assert client.execute_command(*command), f"an empty reply to {command}"
-                micros.append(node.cpu_micros_without_jit() - before)
+    clients = [node.sockets(1)[0] for node in nodes]
+    for _ in range(2 * count):
+        for node, client, command, micros in zip(nodes, clients, commands, turns):
+            before, reply = node.cpu_micros_without_jit(), b""
+            client.sendall(encode(command) + b"PING\r\n")  # Parsing the reply would take longer than the read.
+            while not reply.endswith(b"+PONG\r\n") and (part := client.recv(1 << 20)):
+                reply += part
+            micros.append(node.cpu_micros_without_jit() - before)
+            assert reply.startswith(b"*%d\r\n" % length), reply[:200]
     return [statistics.median(micros[count:]) for micros in turns]
 
 
