@@ -11,7 +11,7 @@ import redis
 from rig import Rig, require_linux
 from rig.cluster import three_members
 from rig.costs import Costs, micros_of_read
-from rig.servers import Server, revision, send_all, start_server
+from rig.servers import Server, send_all, start_server
 
 MAX_RATIO, BATCH = 2, 1000
 Change = dict[bytes, bytes]
@@ -81,7 +81,7 @@ def feed_cost(rig: Rig) -> None:
             changes = [["HSET", f"{fields}:{random.randrange(keys)}", f"field{random.randrange(fields)}", 1 + n] for n in range(writes)]
             for node in nodes:
                 send_all(node, (["HSET", f"{fields}:{key}", f"field{field}", 0] for key in range(keys) for field in range(fields)))
-                reads[name].append(["XRANGE", "__diffs__:*", int(revision(node)[1:]) + 1, "+", "COUNT", entries])
+                reads[name].append(["XRANGE", "__diffs__:*", node.call("TIMELINE", "NOW")[0] + 1, "+", "COUNT", entries])
                 send_all(node, changes)
         for node in nodes:
             node.await_checkpoint()

@@ -225,10 +225,10 @@ class Comparison:
 
 
 def scans(costs: Costs, *flags: object) -> None:
-    """Each text has twenty words, and one of them is in all texts."""
+    """Each text has eight words, and one of them is in all texts."""
     words = [Paragraphs.new_word() for _ in range(5000)]
     lines = [*(insert('doc', number) for number in range(GROUPED_DOCUMENTS)),
-             *(f'HSET text:{number} body "{" ".join(random.choices(words, k=19))} garden"' for number in range(SCORED_DOCUMENTS))]
+             *(f'HSET text:{number} body "{" ".join(random.choices(words, k=7))} garden"' for number in range(SCORED_DOCUMENTS))]
     queries = {f'GROUPBY of {GROUPED_DOCUMENTS} documents': ('FT.AGGREGATE idx * GROUPBY 1 @city REDUCE COUNT 0 REDUCE AVG 1 @price', 11),
                f'a word in {SCORED_DOCUMENTS} documents': ('FT.SEARCH texts garden', 21)}
     for nodes in costs.rounds(*flags):
