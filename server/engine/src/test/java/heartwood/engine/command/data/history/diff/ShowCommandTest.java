@@ -11,7 +11,6 @@ import heartwood.engine.command.CommandLine;
 import heartwood.engine.command.TreeSink;
 import heartwood.engine.history.diff.DiffCursor;
 import heartwood.engine.history.diff.DiffPage;
-import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.author.Author;
 import heartwood.storage.version.StoreSnapshot;
@@ -274,7 +273,6 @@ class ShowCommandTest extends DiffRig {
     long[] visits = {0};
     try (StoreSnapshot snapshot = store.snapshot(() -> visits[0]++)) {
       KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(server.keyspace.types().all());
-      Keyspace view = lifecycle.keyspace();
       lifecycle.loadSnapshot(server.keyspace, snapshot, snapshot.past());
       Arguments args = Arguments.of("TIMELINE", "SHOW", "@" + revision);
       TreeSink sink = new TreeSink();
