@@ -75,18 +75,19 @@ def feed_cost(rig: Rig) -> None:
     """Each write changes one field. The entries are read after a checkpoint, and their old values are in the file."""
     costs, writes, entries = Costs(rig), 5000, 500
     shapes = {"a hash of 10,000 fields": (1, 10_000), "hashes of ten fields": (1000, 10), "hashes of one field": (1500, 1)}
-    for nodes in costs.rounds("--checkpoint-idle-seconds", 1, "--busy-poll-us", 0):
-        reads = collections.defaultdict(list)
-        for name, (keys, fields) in shapes.items():
-            changes = [["HSET", f"{fields}:{random.randrange(keys)}", f"field{random.randrange(fields)}", 1 + n] for n in range(writes)]
-            for node in nodes:
-                send_all(node, (["HSET", f"{fields}:{key}", f"field{field}", 0] for key in range(keys) for field in range(fields)))
-                reads[name].append(["XRANGE", "__diffs__:*", node.call("TIMELINE", "NOW")[0] + 1, "+", "COUNT", entries])
-                send_all(node, changes)
+    nodes = next(costs.rounds("--checkpoint-idle-seconds", 1, "--busy-poll-us", 0))  # Filling new nodes for each round would take most of the time.
+    reads = collections.defaultdict(list)
+    for name, (keys, fields) in shapes.items():
+        changes = [["HSET", f"{fields}:{random.randrange(keys)}", f"field{random.randrange(fields)}", 1 + n] for n in range(writes)]
         for node in nodes:
-            node.await_checkpoint()
+            send_all(node, (["HSET", f"{fields}:{key}", f"field{field}", 0] for key in range(keys) for field in range(fields)))
+            reads[name].append(["XRANGE", "__diffs__:*", node.call("TIMELINE", "NOW")[0] + 1, "+", "COUNT", entries])
+            send_all(node, changes)
+    for node in nodes:
+        node.await_checkpoint()
+    for _ in range(costs.options.rounds):
         for name, commands in reads.items():
-            costs.add(f"an entry, in {name}", [micros / entries for micros in micros_of_read(nodes, commands, entries, 40)])
+            costs.add(f"an entry, in {name}", [micros / entries for micros in micros_of_read(nodes, commands, entries, 25)])
     costs.report()
 
 

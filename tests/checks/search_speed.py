@@ -231,15 +231,16 @@ def scans(costs: Costs, *flags: object) -> None:
              *(f'HSET text:{number} body "{" ".join(random.choices(words, k=7))} garden"' for number in range(SCORED_DOCUMENTS))]
     queries = {f'GROUPBY of {GROUPED_DOCUMENTS} documents': ('FT.AGGREGATE idx * GROUPBY 1 @city REDUCE COUNT 0 REDUCE AVG 1 @price', 11),
                f'a word in {SCORED_DOCUMENTS} documents': ('FT.SEARCH texts garden', 21)}
-    for nodes in costs.rounds(*flags):
-        for node in nodes:
-            node.call(*'FT.CREATE idx PREFIX 1 doc:'.split(), *SCHEMA)
-            node.call(*'FT.CREATE texts PREFIX 1 text: SCHEMA body TEXT'.split())
-            send_all(node, map(shlex.split, lines))
-        for node in nodes:
-            node.await_checkpoint()
+    nodes = next(costs.rounds(*flags))  # Filling new nodes for each round would take most of the time.
+    for node in nodes:
+        node.call(*'FT.CREATE idx PREFIX 1 doc:'.split(), *SCHEMA)
+        node.call(*'FT.CREATE texts PREFIX 1 text: SCHEMA body TEXT'.split())
+        send_all(node, map(shlex.split, lines))
+    for node in nodes:
+        node.await_checkpoint()
+    for _ in range(costs.options.rounds):
         for name, (query, length) in queries.items():
-            costs.add(name, micros_of_read(nodes, [query.split()] * len(nodes), length, 12))
+            costs.add(name, micros_of_read(nodes, [query.split()] * len(nodes), length, 8))
     costs.report()
 
 
