@@ -161,10 +161,7 @@ final class KeyUndo {
       // The trace needs history from before the interval, which the job does not pin. It was
       // trimmed, so start again.
       close();
-      trace = new WholeTrace(past, moves);
-      phase = Phase.TRACING;
-      comparedCount = 0;
-      position = ValueComparison.BEGINNING;
+      traceAgain(true);
     }
     trace.updateFallback();
     Phase last;
@@ -240,8 +237,16 @@ final class KeyUndo {
       requireNonNull(moves).invalidate();
     }
     if (isWritten || (check != null && check.isStale())) {
-      trace = new WholeTrace(past, moves);
-      phase = Phase.TRACING;
+      traceAgain(past.rules.comparesFromStart());
+    }
+  }
+
+  private void traceAgain(boolean resetsComparison) {
+    trace = new WholeTrace(past, moves);
+    phase = Phase.TRACING;
+    if (resetsComparison) {
+      comparedCount = 0;
+      position = ValueComparison.BEGINNING;
     }
   }
 

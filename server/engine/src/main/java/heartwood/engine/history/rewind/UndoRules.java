@@ -169,6 +169,11 @@ public enum UndoRules {
     return compareTo(VERSION_12) >= 0;
   }
 
+  /** Whether a key that is traced again is also compared with its old value from the start. */
+  boolean comparesFromStart() {
+    return compareTo(VERSION_12) >= 0;
+  }
+
   /** Whether the undo writes only the members that differ, if these are few. */
   boolean editsInPlace() {
     return compareTo(VERSION_12) >= 0;

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.engine.command.Replies;
 import heartwood.engine.keyspace.author.Author;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -216,6 +218,56 @@ class ExpiredUndoTest {
     assertThat(slices[0]).isGreaterThanOrEqualTo(20);
     assertThat(unquoted(Replies.list(Replies.list(reply).get(0)).get(1))).isEqualTo(result);
     assertThat(text("HGET k f")).isEqualTo(value);
+  }
+
+  /**
+   * The first comparison ends at the list's last element. A second one that went on from there took
+   * the new value for the old one. Entries of version 11 keep that result.
+   */
+  @ParameterizedTest
+  @CsvSource({"11, skipped 1; unchanged 0", "12, skipped 1"})
+  void valueThatReplacesTheSourceOfAMoveBetweenTheSlicesIsComparedFromItsStart(
+      int clusterVersion, String results) {
+    Set<String> found = new TreeSet<>();
+    for (int slice = 1; ; slice++) {
+      String result = renewWhileTheListIsReplaced(clusterVersion, slice);
+      if (result == null) {
+        break;
+      }
+      found.add(result);
+      assertThat(text("LINDEX k 0")).isEqualTo("new");
+    }
+
+    assertThat(String.join("; ", found)).isEqualTo(results);
+  }
+
+  /** Returns the result and the conflicts; null if the undo has ended before that slice. */
+  private @Nullable String renewWhileTheListIsReplaced(int clusterVersion, int slice) {
+    server = new IncidentServer(clusterVersion);
+    String elements = (" " + "e".repeat(1000)).repeat(20);
+    long expiry = server.data.stampMillis + 100_000;
+    server.write("good", "RPUSH similar new" + elements + "; PEXPIREAT similar " + expiry);
+    damage(
+        "RPUSH k old" + elements + "; PEXPIREAT k " + expiry,
+        "LMOVE k other RIGHT LEFT",
+        "RPUSH k BAD");
+    server.write("good", "PEXPIRE k 200000");
+    int[] slices = {0};
+
+    Object reply =
+        server.rewind(
+            "REWIND k " + interval + " ONEXPIRED RENEW",
+            1000,
+            () -> {
+              if (++slices[0] == slice) {
+                server.write("good", "COPY similar k REPLACE");
+                server.data.author = new Author("default", "operator");
+              }
+              return true;
+            });
+
+    List<?> key = Replies.list(Replies.list(reply).get(0));
+    return slices[0] < slice ? null : unquoted(key.get(1)) + " " + unquoted(key.get(4));
   }
 
   @ParameterizedTest
