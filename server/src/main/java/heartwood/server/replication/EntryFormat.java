@@ -177,11 +177,14 @@ public final class EntryFormat {
 
   /**
    * Copies an entry, with {@code count} copies of one command in place of its own commands. The
-   * copy neither sweeps nor evicts.
+   * copy neither sweeps nor evicts. A gap of revisions stays, because later commands may name
+   * revisions.
    */
   public static byte[] replaceCommands(byte[] payload, byte[] command, int count) {
     if (isOfKind(payload, EVICTION)) {
       return eviction(new byte[0], version(payload), stampMillis(payload), seed(payload));
+    } else if (isOfKind(payload, REVISION_GAP)) {
+      return payload.clone();
     }
     int offset = commandsOffset(payload);
     byte[] copy = Arrays.copyOf(payload, offset + count * command.length);

@@ -48,6 +48,19 @@ class IncarnationTest {
   }
 
   @Test
+  void skippedEntryWithAGapKeepsTheGap() {
+    byte[] gap = EntryFormat.revisionGap(NOW_MILLIS);
+    Replica twin = new Replica();
+    twin.write(1000, "a SET k v");
+    twin.apply(gap, null);
+    replica.write(1000, "a SET k v");
+
+    replica.apply(EntryFormat.replaceCommands(gap, new byte[0], 0), null);
+
+    assertThat(replica.state.revision()).isEqualTo(twin.state.revision());
+  }
+
+  @Test
   void laterRestoreOfOneBackupHasHigherRevisions() {
     for (int second = 1; second < 8; second++) {
       long millis = NOW_MILLIS + 1000L * second;
