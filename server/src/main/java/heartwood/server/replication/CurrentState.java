@@ -15,7 +15,9 @@ import heartwood.storage.Applied;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.version.VersionedStore;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current state, on which commands run. Confined to the apply thread, except {@link #store}.
@@ -63,7 +65,7 @@ public final class CurrentState implements ReadableState {
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
     executor = new CommandExecutor(lifecycle, internalErrors);
     loadKeyspace();
-    users.load(newStore.read());
+    users.load(newStore.read(), null);
     Applied stored = newStore.applied();
     revision = stored.revision();
     stampMillis = stored.stamp();
@@ -93,9 +95,11 @@ public final class CurrentState implements ReadableState {
   /**
    * Loads the users after a command that may have changed them. A change requests a checkpoint,
    * because a restarted node without a quorum knows only the users in its last checkpoint.
+   *
+   * @param names the only users that it may have changed; null if it may have changed any
    */
-  public void loadUsers() {
-    if (users.load(store.read())) {
+  public void loadUsers(@Nullable List<String> names) {
+    if (users.load(store.read(), names)) {
       store.requestCheckpoint();
     }
   }

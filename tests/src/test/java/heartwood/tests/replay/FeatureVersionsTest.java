@@ -65,7 +65,7 @@ class FeatureVersionsTest {
 
   /** The features of the next version. A new feature goes here. */
   private static final String UNRELEASED =
-      "DATA_TRAITS CONDITIONAL_DELUSER UNDO_PARTS HISTORY_CUTS RESTORED_HISTORY";
+      "DATA_TRAITS CONDITIONAL_DELUSER USER_TOTALS UNDO_PARTS HISTORY_CUTS RESTORED_HISTORY";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

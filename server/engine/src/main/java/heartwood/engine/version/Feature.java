@@ -316,6 +316,8 @@ public enum Feature {
   DATA_TRAITS(12),
   /** A deletion of users can depend on the revision of their last change. */
   CONDITIONAL_DELUSER(12),
+  /** The state has the number and size of the users, so a change reads only those that it names. */
+  USER_TOTALS(12),
   /**
    * History records all commands that a revision ran on a key. An undo can select parts, deletions
    * and listed keys, can requeue, and writes only the members that differ.

@@ -120,7 +120,7 @@ final class CommandApplier {
     if (keptReply != null) {
       forwardOutcomes.endWrite(spec, BlockedRetry.is(spec) ? retry.isDone() : !isOverCap);
     }
-    end(spec, logged.user());
+    end(spec, arguments, logged.user());
     return steps;
   }
 
@@ -220,9 +220,9 @@ final class CommandApplier {
   }
 
   /** Updates whatever outside the store depends on the command's changes. */
-  private void end(CommandSpec spec, int user) {
+  private void end(CommandSpec spec, Arguments arguments, int user) {
     if (UserWrites.is(spec)) {
-      state.loadUsers();
+      state.loadUsers(UserWrites.namesIn(spec, arguments));
     }
     listeners.followFlags();
     listeners.reportDestructiveWrites(user);

@@ -31,7 +31,7 @@ public final class UserRepair {
         UserRows.headKey(),
         UserRows.encode(
             new UserRows.Head(
-                revision, head.revision() > 0 ? head.nextNumber() : last + SKIPPED_NUMBERS)));
+                revision, head.revision() > 0 ? head.nextNumber() : last + SKIPPED_NUMBERS, null)));
   }
 
   /** Turns the default user off, or all users. */
@@ -39,7 +39,7 @@ public final class UserRepair {
     // An outdated head would hide users, or give their numbers and rights to new ones.
     int nextNumber =
         Math.max(UserRows.head(keyspace).nextNumber(), lastNumber(keyspace.reads()) + 1);
-    UserRows.markChanged(keyspace, nextNumber);
+    UserRows.markChanged(keyspace, nextNumber, null);
     for (User user : UserTable.of(keyspace.reads()).all()) {
       if (isForAll || user.number() == Login.DEFAULT_NUMBER) {
         UserRows.put(keyspace, user.name(), UserFormat.encode(user.with(List.of("off"))));
@@ -54,7 +54,7 @@ public final class UserRepair {
    * @param requirepass the default user's password, or its hash
    */
   public static void requirePasswords(Keyspace keyspace, String requirepass) {
-    UserRows.markChanged(keyspace, UserRows.head(keyspace).nextNumber());
+    UserRows.markChanged(keyspace, UserRows.head(keyspace).nextNumber(), null);
     for (User user : UserTable.of(keyspace.reads()).all()) {
       if (user.needsNoPassword()) {
         UserRows.put(keyspace, user.name(), UserFormat.encode(user.with(List.of("off"))));

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UserWrites {
 
-  /** Every node keeps all users in memory, and every change reads them. */
+  /** Every node keeps all users in memory. */
   private static final int MAX_USERS = 10_000;
 
   private static final int MAX_BYTES = 4 << 20;
@@ -58,6 +59,18 @@ public final class UserWrites {
   public static boolean is(CommandSpec spec) {
     return spec.id() >= InternalCommand.SET_USER.id()
         && spec.id() <= InternalCommand.LOAD_USERS.id();
+  }
+
+  /** The only users that one of these commands may change; null if it may change any. */
+  public static @Nullable List<String> namesIn(CommandSpec spec, Arguments args) {
+    if (spec.id() == InternalCommand.LOAD_USERS.id()) {
+      return null;
+    }
+    return names(args, spec.id() == InternalCommand.SET_USER.id() ? 1 : args.count());
+  }
+
+  private static List<String> names(Arguments args, int maxCount) {
+    return IntStream.range(2, args.count()).limit(maxCount).mapToObj(args::text).toList();
   }
 
   /**
@@ -126,7 +139,7 @@ public final class UserWrites {
   }
 
   private static void set(Arguments args, Keyspace keyspace, ReplySink reply) {
-    Edit edit = new Edit(keyspace);
+    Edit edit = new Edit(keyspace, names(args, 1));
     User user = edit.find(args.text(2));
     PasswordChange requirepass = decode(args.text(3));
     try {
@@ -140,7 +153,7 @@ public final class UserWrites {
   }
 
   private static void delete(Arguments args, Keyspace keyspace, ReplySink reply) {
-    Edit edit = new Edit(keyspace);
+    Edit edit = new Edit(keyspace, names(args, args.count()));
     boolean isOutdated =
         keyspace.has(Feature.CONDITIONAL_DELUSER)
             && args.text(2).startsWith(IF_REVISION)
@@ -158,7 +171,7 @@ public final class UserWrites {
 
   /** A user that stays keeps its number, and so its connections. */
   private static void load(Arguments args, Keyspace keyspace, ReplySink reply) {
-    Edit edit = new Edit(keyspace);
+    Edit edit = new Edit(keyspace, null);
     if (args.is(2, "always") || edit.head.revision() == 0) {
       PasswordChange requirepass = decode(args.text(3));
       edit.after.clear();
@@ -176,19 +189,36 @@ public final class UserWrites {
     reply.ok();
   }
 
-  /** The users before and after a command. Nothing is written before {@link #write}. */
+  /**
+   * The users that a command may change, before and after it. Nothing is written before {@link
+   * #write}.
+   */
   private static final class Edit {
     final Keyspace keyspace;
     final UserRows.Head head;
     final SortedMap<String, byte[]> before;
     final SortedMap<String, byte[]> after;
+
+    /** Those of all users, before the command. */
+    final UserRows.Totals totals;
+
     int nextNumber;
     boolean isChanged;
 
-    Edit(Keyspace keyspace) {
+    /**
+     * @param names null if the command may change any user
+     */
+    Edit(Keyspace keyspace, @Nullable List<String> names) {
       this.keyspace = keyspace;
       head = UserRows.head(keyspace);
-      before = UserRows.all(keyspace);
+      UserRows.Totals stored = keyspace.has(Feature.USER_TOTALS) ? head.totals() : null;
+      if (names == null || stored == null) {
+        before = UserRows.all(keyspace.reads());
+        totals = UserRows.Totals.of(before);
+      } else {
+        before = UserRows.named(keyspace.reads(), names);
+        totals = stored;
+      }
       after = new TreeMap<>(before);
       nextNumber = head.nextNumber();
     }
@@ -214,8 +244,9 @@ public final class UserWrites {
 
     /** Writes the differences, and begins the reply. */
     void write(ReplySink reply) {
-      long bytes = after.values().stream().mapToLong(row -> row.length).sum();
-      if (after.size() > MAX_USERS || bytes > MAX_BYTES) {
+      UserRows.Totals newTotals =
+          totals.replace(UserRows.Totals.of(before), UserRows.Totals.of(after));
+      if (newTotals.userCount() > MAX_USERS || newTotals.bytes() > MAX_BYTES) {
         throw new CommandException(
             "ERR there can be at most "
                 + MAX_USERS
@@ -237,7 +268,8 @@ public final class UserWrites {
             }
           });
       if (isChanged) {
-        UserRows.markChanged(keyspace, nextNumber);
+        UserRows.markChanged(
+            keyspace, nextNumber, keyspace.has(Feature.USER_TOTALS) ? newTotals : null);
       }
       reply.array(2);
       reply.integer(isChanged ? keyspace.context().revision() : head.revision());

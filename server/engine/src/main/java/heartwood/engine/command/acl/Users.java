@@ -16,6 +16,7 @@ import heartwood.engine.version.ClusterVersion;
 import heartwood.engine.version.Feature;
 import heartwood.resp.Request;
 import heartwood.storage.ReadTxn;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,10 +48,14 @@ public final class Users {
     this.commands = commands;
   }
 
-  /** Reads the users of a state. Returns whether they have changed. Apply thread. */
-  public boolean load(ReadTxn txn) {
+  /**
+   * Reads the users of a state. Returns whether they have changed. Apply thread.
+   *
+   * @param names the only users that may have changed since the last call; null if any may
+   */
+  public boolean load(ReadTxn txn, @Nullable Collection<String> names) {
     UserTable former = table;
-    table = former.reloaded(txn);
+    table = former.reloaded(txn, names);
     return table.revision() != former.revision();
   }
 

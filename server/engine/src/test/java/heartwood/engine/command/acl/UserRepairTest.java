@@ -19,7 +19,7 @@ class UserRepairTest {
     server.lifecycle.begin(server.store.write(server.revision), server.context());
     UserRows.put(keyspace, "zoe", UserFormat.encode(User.empty(7, "zoe").with(List.of("on"))));
     if (hasHead) {
-      UserRows.markChanged(keyspace, 7);
+      UserRows.markChanged(keyspace, 7, null);
     }
 
     UserRepair.turnOff(keyspace, true);
