@@ -2,6 +2,7 @@ package heartwood.engine.types.zset;
 
 import heartwood.engine.keyspace.PackedElements;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,10 @@ public final class ScorePoint {
   }
 
   private static int compare(ByteBuffer row, int offset, int length, byte[] name) {
+    if (row.hasArray()) {
+      int from = row.arrayOffset() + offset;
+      return Arrays.compareUnsigned(row.array(), from, from + length, name, 0, name.length);
+    }
     int same = row.slice(offset, length).mismatch(ByteBuffer.wrap(name));
     return same < 0 || same == length || same == name.length
         ? length - name.length

@@ -210,6 +210,11 @@ final class ScoreRow {
   }
 
   private long varint() {
+    byte first = row.get(offset);
+    if (first >= 0) { // Most lengths and ids have one byte.
+      offset++;
+      return first;
+    }
     long value = Varint.get(row.position(offset));
     offset = row.position();
     return value;
