@@ -49,19 +49,33 @@ public final class ByteText {
 
   /** An escape has only the low byte of its character. */
   public String of(String text) {
-    StringBuilder shown = new StringBuilder(text.length());
-    for (int i = 0; i < text.length(); i++) {
+    int plainCount = 0;
+    while (plainCount < text.length() && isPlain(text.charAt(plainCount))) {
+      plainCount++;
+    }
+    if (plainCount == text.length()) {
+      return text;
+    }
+    StringBuilder shown = new StringBuilder(text.length()).append(text, 0, plainCount);
+    for (int i = plainCount; i < text.length(); i++) {
       char letter = text.charAt(i);
-      if (shortened.indexOf(letter) >= 0) {
+      if (isPlain(letter)) {
+        shown.append(letter);
+      } else if (shortened.indexOf(letter) >= 0) {
         int control = "\n\r\t\7\b".indexOf(letter);
         shown.append('\\').append(control < 0 ? letter : "nrtab".charAt(control));
-      } else if (letter >= ' ' && letter <= lastPlain && reserved.indexOf(letter) < 0) {
-        shown.append(letter);
       } else {
         shown.append(escape((byte) letter));
       }
     }
     return shown.toString();
+  }
+
+  private boolean isPlain(char letter) {
+    return letter >= ' '
+        && letter <= lastPlain
+        && (reserved.isEmpty() || reserved.indexOf(letter) < 0)
+        && (shortened.isEmpty() || shortened.indexOf(letter) < 0);
   }
 
   /** The four characters {@code \xHH}. */

@@ -4,7 +4,6 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Connection;
 import heartwood.resp.ReplySink;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +18,10 @@ final class InfoCommand {
   static final String REDIS_VERSION = "7.4.0";
 
   private static final Set<String> EVERYTHING = Set.of("all", "everything");
+
+  // The usual sizes of a reply.
+  private static final int WHOLE_BYTES = 12 << 10;
+  private static final int SECTION_BYTES = 1 << 10;
 
   private record NamedSection(
       String name, boolean isDefault, BiConsumer<Connection, InfoLines> section) {}
@@ -89,17 +92,16 @@ final class InfoCommand {
     }
     boolean wantsAll = wanted.stream().anyMatch(EVERYTHING::contains);
     boolean wantsDefault = args.count() == 1 || wanted.contains("default");
-    List<String> texts = new ArrayList<>();
+    InfoLines lines = new InfoLines(wantsAll || wantsDefault ? WHOLE_BYTES : SECTION_BYTES);
     for (NamedSection section : sections) {
       boolean isNamed =
           !wanted.isEmpty() && wanted.contains(section.name().toLowerCase(Locale.ROOT));
       if (wantsAll || isNamed || (wantsDefault && section.isDefault())) {
-        InfoLines lines = new InfoLines(section.name());
+        lines.beginSection(section.name());
         section.section().accept(connection, lines);
-        texts.add(lines.toString());
       }
     }
-    reply.verbatim("txt", String.join("\r\n", texts));
+    reply.verbatim("txt", lines.toString());
   }
 
   private boolean isSection(String name) {

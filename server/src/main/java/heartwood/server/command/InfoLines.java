@@ -3,12 +3,17 @@ package heartwood.server.command;
 import heartwood.engine.command.RedisText;
 import heartwood.resp.ByteText;
 
-/** The lines of a section of INFO, each ended by CR LF. Confined to one thread. */
+/** The lines of INFO, each ended by CR LF. Confined to one thread. */
 final class InfoLines {
-  private final StringBuilder text = new StringBuilder(1024);
+  private final StringBuilder text;
 
-  InfoLines(String section) {
-    text.append("# ").append(section).append("\r\n");
+  InfoLines(int expectedBytes) {
+    text = new StringBuilder(expectedBytes);
+  }
+
+  /** An empty line separates it from the section before. */
+  void beginSection(String name) {
+    text.append(text.isEmpty() ? "# " : "\r\n# ").append(name).append("\r\n");
   }
 
   void put(String name, Object value) {

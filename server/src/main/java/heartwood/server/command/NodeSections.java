@@ -19,6 +19,7 @@ import java.util.Locale;
 /** The sections of INFO about the process and its clients. */
 final class NodeSections {
   private static final long SECONDS_PER_DAY = 86_400;
+  private static final String EXECUTABLE = Path.of(property("java.home"), "bin", "java").toString();
 
   private final NodeServices node;
 
@@ -42,9 +43,9 @@ final class NodeSections {
     lines.put("java_version", property("java.version"));
     lines.put("process_id", ProcessHandle.current().pid());
     lines.put("run_id", identity.runId());
-    lines.put("tcp_port", port(connection));
-    lines.put("admin_port", node.config().get(Directives.ADMIN_PORT));
     ClusterMember own = node.cluster().topology(connection).own();
+    lines.put("tcp_port", port(connection, own));
+    lines.put("admin_port", node.config().get(Directives.ADMIN_PORT));
     ServerConfig config = node.config().current();
     lines.put(
         "plain_port",
@@ -54,7 +55,7 @@ final class NodeSections {
     lines.put("server_time_usec", now.getEpochSecond() * 1_000_000 + now.getNano() / 1000);
     lines.put("uptime_in_seconds", uptimeSeconds);
     lines.put("uptime_in_days", uptimeSeconds / SECONDS_PER_DAY);
-    lines.put("executable", Path.of(property("java.home"), "bin", "java"));
+    lines.put("executable", EXECUTABLE);
     lines.put("config_file", file == null ? "" : file);
     lines.put("io_threads_active", true);
     Sizing sizing = Sizing.of(node.config().current());
@@ -87,14 +88,13 @@ final class NodeSections {
     }
   }
 
-  private int port(Connection connection) {
+  private int port(Connection connection, ClusterMember own) {
     String address = connection.localAddress();
     int local = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     if (connection.portKind() == PortKind.SENTINEL || connection.portKind() == PortKind.REPLICA) {
       return local;
     }
     // With cluster-enabled no, a node can have two proxy ports.
-    ClusterMember own = node.cluster().topology(connection).own();
     boolean isSecond =
         connection.isUnixSocket()
             || (!node.config().get(Directives.CLUSTER_ENABLED)

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The sections of INFO with counters. Counters of Redis that do not apply here are 0 if tools need
@@ -89,6 +90,8 @@ final class StatisticsSections {
           "migrate_cached_sockets",
           "slave_expires_tracked_keys",
           "dump_payload_sanitizations");
+
+  private static final Pattern SPACES = Pattern.compile("\\s+");
 
   private final NodeStatistics statistics;
   private final ClientRegistry clients;
@@ -230,7 +233,7 @@ final class StatisticsSections {
     lines.put("defrag_in_progress", defrag.isRunning());
     lines.put("defrag_current_perc", defrag.percent());
     lines.put("defrag_last_status", defrag.lastError().isEmpty() ? "ok" : "err");
-    lines.put("defrag_last_error", defrag.lastError().replaceAll("\\s+", " "));
+    lines.put("defrag_last_error", SPACES.matcher(defrag.lastError()).replaceAll(" "));
     lines.put("defrag_last_freed_bytes", defrag.lastFreedBytes());
   }
 

@@ -3,9 +3,9 @@ package heartwood.server.report;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +45,8 @@ public record OpenFlush(
 
   /** The value of its field in INFO. */
   public String encode() {
+    StringJoiner numbers = new StringJoiner(" ");
+    databases.forEach(database -> numbers.add(database.toString()));
     return "revision="
         + revision
         + ",time_ms="
@@ -52,7 +54,7 @@ public record OpenFlush(
         + ",keys="
         + keys
         + ",databases="
-        + databases.stream().map(String::valueOf).collect(Collectors.joining(" "))
+        + numbers
         + (hasOtherWrites ? OTHER_WRITES : "");
   }
 

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,9 @@ public final class ClusterState implements ClusterView {
   private final int tickMillis;
   private final NodeParts parts;
 
+  /** Those of present and former members, because each topology would hash them again. */
+  private final Map<NodeId, String> redisIds = new ConcurrentHashMap<>();
+
   /** The failed members that a leader last reported; null before the first report. */
   private volatile @Nullable FailedMembers told;
 
@@ -99,6 +103,10 @@ public final class ClusterState implements ClusterView {
   public static String redisId(long clusterId, String what) {
     byte[] text = (clusterId + " " + what).getBytes(StandardCharsets.UTF_8);
     return HexFormat.of().formatHex(Sha1.of(text, 0, text.length));
+  }
+
+  private String redisId(NodeId node) {
+    return redisIds.computeIfAbsent(node, each -> redisId(clusterId, each.toString()));
   }
 
   /** The same on all members of the cluster, and on no other node. */
@@ -192,7 +200,7 @@ public final class ClusterState implements ClusterView {
       long silentNanos = silentNanos(member, present);
       members.add(
           new ClusterMember(
-              redisId(clusterId, member.id().toString()),
+              redisId(member.id()),
               member.id().number(),
               vote(member.id(), configuration),
               member.host(),
@@ -213,8 +221,8 @@ public final class ClusterState implements ClusterView {
     boolean isServing =
         present.isKnown() || System.nanoTime() - present.sinceNanos() < leaderWaitNanos;
     return new Topology(
-        redisId(clusterId, self.id().toString()),
-        leader == null ? null : redisId(clusterId, leader.id().toString()),
+        redisId(self.id()),
+        leader == null ? null : redisId(leader.id()),
         leader != null && present.isKnown(),
         isServing,
         present.term(),

@@ -64,7 +64,11 @@ final class DataEvents {
   /** The newest last. */
   private final ArrayDeque<Series> series = new ArrayDeque<>();
 
+  /** The events of the series, which each INFO reads. Null if a series has changed since. */
+  private @Nullable List<Event> events;
+
   void add(long id, Total total, String user, long revision, long stampMillis) {
+    events = null;
     Series before = removeContinued(total.kind(), user, stampMillis);
     Set<Integer> emptied =
         new HashSet<>(total.kind() == Kind.FLUSH ? total.databases() : List.of());
@@ -84,6 +88,7 @@ final class DataEvents {
 
   /** Takes a flush from the history. A snapshot may also have the undo of a known one. */
   void addPast(long id, PastFlushes.Flush flush) {
+    events = null;
     for (Series each : series) {
       if (each.total.kind() == Kind.FLUSH && each.revision == flush.revision()) {
         each.emptied.retainAll(flush.emptied());
@@ -120,6 +125,7 @@ final class DataEvents {
   }
 
   void onUndo(Undo undo) {
+    events = null;
     for (Series each : series) {
       if (undo.toRevision() < each.revision && each.revision <= undo.untilRevision()) {
         each.leftCounts.put(undo.database(), undo.leftCount());
@@ -145,7 +151,10 @@ final class DataEvents {
   }
 
   List<Event> events() {
-    return series.stream().map(DataEvents::eventOf).toList();
+    if (events == null) {
+      events = series.stream().map(DataEvents::eventOf).toList();
+    }
+    return events;
   }
 
   private static Event eventOf(Series each) {

@@ -418,7 +418,7 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public List<MassDeletion> massDeletions() {
-    return state.listeners().massDeletions().open(history().horizonRevision());
+    return state.listeners().massDeletions().open(state.statistics().horizon().revision());
   }
 
   @Override

@@ -216,6 +216,11 @@ final class RecentEvents {
     add("fault", text + ", on request");
   }
 
+  /** Only the flushes, rewinds and purges. */
+  synchronized List<Event> dataEvents() {
+    return dataEvents.events();
+  }
+
   synchronized List<Event> events() {
     return Stream.of(
             events,

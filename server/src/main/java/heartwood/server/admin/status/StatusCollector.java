@@ -252,7 +252,7 @@ public final class StatusCollector implements NodeReporter {
 
   /** The flushes that can be undone, the newest first. Any thread. */
   public List<OpenFlush> openFlushes() {
-    return OpenFlush.among(events.events(), statistics.history().horizonRevision());
+    return OpenFlush.among(events.dataEvents(), keyspace.horizon().revision());
   }
 
   /** Adds an event. Any thread. */

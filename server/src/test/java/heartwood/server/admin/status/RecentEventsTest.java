@@ -116,6 +116,18 @@ class RecentEventsTest {
   }
 
   @Test
+  void flushesAreDescribedAgainOnlyAfterAChange() {
+    events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(3), 2), "ada", 10, 0);
+    assertThat(events.dataEvents()).hasSize(1).isSameAs(events.dataEvents());
+
+    events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(4), 2), "ada", 11, 0);
+    assertThat(OpenFlush.among(events.dataEvents(), 0)).hasSize(2);
+
+    events.onUndo(new Undo(3, 5, 20));
+    assertThat(OpenFlush.among(events.dataEvents(), 0)).hasSize(1);
+  }
+
+  @Test
   void rewindsDoNotPushOutAFlush() {
     events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(0), 2), "ada", 10, 0);
 
