@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,12 +47,21 @@ public final class ListedUsers {
   /** The names of the users that have lost their lines after a change. Not persistent. */
   private final Set<String> changed = new TreeSet<>();
 
-  private Map<String, String> written;
+  /** The names that have a mark, but none of the last lines. */
+  private final Set<String> unlisted = new TreeSet<>();
+
+  private record Noted(Map<String, List<String>> lines, UserTable table) {}
+
+  /** What the last update has seen; null before the first. */
+  private @Nullable Noted noted;
+
+  /** Whether the file has the present marks, or is about to get them. */
+  private boolean isWritten;
 
   /** Blocks. */
   public ListedUsers(Path directory, ServerConfig config) {
     file = new LastConfiguration(directory, NodeFile.LISTED);
-    written = Objects.requireNonNullElse(file.read(), Map.of());
+    Map<String, String> written = Objects.requireNonNullElse(file.read(), Map.of());
     marks = new TreeMap<>(written);
     boolean hasFile = !config.get(Directives.ACLFILE).isEmpty();
     hasLostFile = marks.containsKey(ACLFILE) && !hasFile && config.get(Directives.USER).isEmpty();
@@ -62,6 +72,7 @@ public final class ListedUsers {
     } else {
       marks.remove(ACLFILE);
     }
+    isWritten = marks.equals(written);
   }
 
   /**
@@ -93,33 +104,55 @@ public final class ListedUsers {
     if (hasLostFile) {
       return List.of();
     }
-    lines.forEach((name, rules) -> noteLine(name, rules, table));
+    noteLines(lines, table);
     changed.removeIf(name -> table.named(name) == null || lines.containsKey(name));
     List<User> removed = new ArrayList<>();
-    for (String key : List.copyOf(marks.keySet())) {
-      if (key.startsWith(USER) && !lines.containsKey(key.substring(USER.length()))) {
-        User user = table.named(key.substring(USER.length()));
-        String mark = marks.getOrDefault(key, "");
-        boolean isSameUser =
-            user != null && (mark.startsWith(user.number() + "/") || mark.startsWith(ANY_NUMBER));
-        if (user != null
-            && isSameUser
-            && mark.endsWith(LastConfiguration.fingerprint(user.rules()))) {
-          removed.add(user);
-        } else if (isCurrent) {
-          marks.remove(key);
-          if (user != null && isSameUser) {
-            changed.add(user.name());
-          }
+    for (String name : List.copyOf(unlisted)) {
+      User user = table.named(name);
+      String mark = marks.getOrDefault(USER + name, "");
+      boolean isSameUser =
+          user != null && (mark.startsWith(user.number() + "/") || mark.startsWith(ANY_NUMBER));
+      if (user != null
+          && isSameUser
+          && mark.endsWith(LastConfiguration.fingerprint(user.rules()))) {
+        removed.add(user);
+      } else if (isCurrent) {
+        marks.remove(USER + name);
+        unlisted.remove(name);
+        isWritten = false;
+        if (user != null && isSameUser) {
+          changed.add(user.name());
         }
       }
     }
-    if (!marks.equals(written)) {
+    if (!isWritten) {
       Map<String, String> copy = new TreeMap<>(marks);
-      written = copy;
+      isWritten = true;
       disk.execute(() -> file.write(copy));
     }
     return removed;
+  }
+
+  /** While the lines stay the same, only those of changed users are compared again. */
+  private void noteLines(Map<String, List<String>> lines, UserTable table) {
+    Noted former = noted;
+    noted = new Noted(lines, table);
+    if (former != null && former.lines().equals(lines)) {
+      for (String name : table.namesChangedSince(former.table())) {
+        List<String> rules = lines.get(name);
+        if (rules != null) {
+          noteLine(name, rules, table);
+        }
+      }
+      return;
+    }
+    lines.forEach((name, rules) -> noteLine(name, rules, table));
+    unlisted.clear();
+    for (String key : marks.keySet()) {
+      if (key.startsWith(USER) && !lines.containsKey(key.substring(USER.length()))) {
+        unlisted.add(key.substring(USER.length()));
+      }
+    }
   }
 
   /** An edit that the cluster has not loaded leaves the earlier mark. */
@@ -128,10 +161,14 @@ public final class ListedUsers {
     if (name.equals(Login.DEFAULT_NAME)) {
       return;
     } else if (stored != null && stored.rules().equals(rules)) {
-      marks.put(USER + name, markOf(stored));
-    } else {
-      marks.putIfAbsent(USER + name, ANY_NUMBER + LastConfiguration.fingerprint(rules));
+      putMark(name, markOf(stored));
+    } else if (!marks.containsKey(USER + name)) {
+      putMark(name, ANY_NUMBER + LastConfiguration.fingerprint(rules));
     }
+  }
+
+  private void putMark(String name, String mark) {
+    isWritten &= mark.equals(marks.put(USER + name, mark));
   }
 
   /** The users that stay although their lines were removed, because they differ from those. */

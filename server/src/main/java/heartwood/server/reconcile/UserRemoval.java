@@ -64,6 +64,9 @@ public final class UserRemoval {
 
   private @Nullable Inputs reviewed;
 
+  /** The rules that the reviewed lines grant. */
+  private Map<String, List<String>> granted = Map.of();
+
   /** The next deletion waits until this index is applied. It is the largest while one is open. */
   private long awaitedIndex;
 
@@ -114,8 +117,13 @@ public final class UserRemoval {
     if (now.equals(reviewed)) {
       return;
     }
+    if (reviewed == null
+        || !now.lines().equals(reviewed.lines())
+        || now.hasRedisUsers() != reviewed.hasRedisUsers()) {
+      granted = sharing.granted(now.lines());
+    }
     reviewed = now;
-    List<User> own = listed.update(sharing.granted(now.lines()), table, now.isCurrent(), writer);
+    List<User> own = listed.update(granted, table, now.isCurrent(), writer);
     removable.clear();
     for (User user : now.ofPeers().isEmpty() ? own : table.all()) {
       if (removable.size() < MAX_USERS

@@ -90,6 +90,23 @@ class ManyUsersTest {
     }
   }
 
+  @Test
+  void tableNamesOnlyTheUsersThatHaveChangedSinceAnEarlierOne() {
+    rig.lead();
+    rig.upgrade();
+    create(0, 10);
+    UserTable before = rig.engine.logins().users().table();
+
+    admin.ask("ACL SETUSER alice");
+    admin.ask("ACL SETUSER user4 on");
+    admin.ask("ACL DELUSER user2 user9");
+
+    UserTable after = rig.engine.logins().users().table();
+    assertThat(after.namesChangedSince(before)).containsExactly("alice", "user2", "user4", "user9");
+    assertThat(before.namesChangedSince(after)).containsExactly("alice", "user2", "user4", "user9");
+    assertThat(after.namesChangedSince(after)).isEmpty();
+  }
+
   private static String nameOf(UserTable table, int number) {
     User user = table.numbered(number);
     return user == null ? "" : user.name();

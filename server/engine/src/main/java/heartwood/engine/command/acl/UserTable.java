@@ -103,6 +103,30 @@ public final class UserTable {
     return Collections.unmodifiableCollection(byName);
   }
 
+  /**
+   * The names of the users that were created, changed or deleted since an earlier table. If all
+   * users were read again in between, unchanged ones are among them.
+   */
+  @SuppressWarnings("ReferenceEquality") // The next table keeps the objects of unchanged users.
+  public List<String> namesChangedSince(UserTable former) {
+    List<String> names = new ArrayList<>();
+    int here = 0;
+    int there = 0;
+    while (here < byName.size() && there < former.byName.size()) {
+      User is = byName.get(here);
+      User was = former.byName.get(there);
+      int order = is == was ? 0 : is.name().compareTo(was.name());
+      if (is != was) {
+        names.add(order <= 0 ? is.name() : was.name());
+      }
+      here += order <= 0 ? 1 : 0;
+      there += order >= 0 ? 1 : 0;
+    }
+    byName.listIterator(here).forEachRemaining(user -> names.add(user.name()));
+    former.byName.listIterator(there).forEachRemaining(user -> names.add(user.name()));
+    return names;
+  }
+
   private static ToIntFunction<User> searchFor(String name) {
     return user -> user.name().compareTo(name);
   }
