@@ -212,6 +212,8 @@ CHECKS = {
                             "--rounds 3 --pipelines 16 --count 40000 --connections 40000"),
         "write-cost": Case("write_cost", "the CPU time and history of SET, HSET, a transaction and a script, beside 0.11.0",
                            "--rounds 3 --loads HSET MULTI --count 40000"),
+        "corner-cost": Case("corner_cost", "the CPU time of ACL SETUSER among 10,000 users, of INFO, and of long scripts",
+                            "--rounds 3 --parts info zincrby"),
         "tracing-cost": Case("java_programs", "tracing must allocate nothing while it is off", "--writes 500"),
     },
     "packages": {
