@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
  * ScoreNode#encode} would make. Valid as long as the row's buffer is. Confined to one command.
  */
 final class ScoreRow {
-  /** A step from an inner node to one of its children. */
-  record Step(int at, long child, boolean isLast) {}
+  /**
+   * A step from an inner node to one of its children.
+   *
+   * @param nextOffset where the next child begins in the row
+   */
+  record Step(int at, long child, boolean isLast, int nextOffset) {}
 
   /** A child's position, and the number of members before it. */
   record Share(int at, long before) {}
@@ -56,8 +60,15 @@ final class ScoreRow {
     offset = begin + 1;
     long child = varint();
     skipEntry();
-    int at = 0;
-    while (offset < end) {
+    return stepBefore(point, new Step(0, child, offset == end, offset));
+  }
+
+  /** The same, but goes on from the step to a point that is not later. */
+  Step stepBefore(ScorePoint point, Step earlier) {
+    int at = earlier.at();
+    long child = earlier.child();
+    int nextOffset = earlier.nextOffset();
+    for (offset = nextOffset; offset < end; nextOffset = offset) {
       long next = varint();
       if (!trySkipEntryBefore(point)) {
         break;
@@ -65,7 +76,7 @@ final class ScoreRow {
       child = next;
       at++;
     }
-    return new Step(at, child, offset == end);
+    return new Step(at, child, nextOffset == end, nextOffset);
   }
 
   long[] childIds() {
@@ -209,14 +220,15 @@ final class ScoreRow {
     offset += length;
   }
 
+  /** Like {@link Varint#get}, which is slower because it moves the buffer's position. */
   private long varint() {
-    byte first = row.get(offset);
-    if (first >= 0) { // Most lengths and ids have one byte.
-      offset++;
-      return first;
+    long value = 0;
+    for (int shift = 0; ; shift += 7) {
+      byte next = row.get(offset++);
+      value |= (next & 0x7fL) << shift;
+      if (next >= 0) {
+        return value;
+      }
     }
-    long value = Varint.get(row.position(offset));
-    offset = row.position();
-    return value;
   }
 }

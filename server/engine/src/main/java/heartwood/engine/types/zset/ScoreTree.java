@@ -302,11 +302,14 @@ final class ScoreTree {
 
   /** Changes a member's score. Writes one row if the member stays in its leaf. */
   void move(ScoredMember from, ScoredMember to) {
+    boolean rises = from.score() < to.score();
     long id = ROOT;
     ScoreRow row = node(id);
     while (row.isInner()) {
-      ScoreRow.Step left = row.stepBefore(after(from));
-      ScoreRow.Step entered = row.stepBefore(after(to));
+      ScoreRow.Step lower = row.stepBefore(after(rises ? from : to));
+      ScoreRow.Step higher = row.stepBefore(after(rises ? to : from), lower);
+      ScoreRow.Step left = rises ? lower : higher;
+      ScoreRow.Step entered = rises ? higher : lower;
       if (left.at() != entered.at()) {
         if (!keyspace.has(Feature.SHORT_SCORE_MOVES) || !tryMove(id, left, from, entered, to)) {
           remove(from);
