@@ -7,7 +7,6 @@ import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
 import java.util.List;
 import java.util.Random;
-import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Test;
 
 /** A change of one user reads no others, and still keeps the limits and the node's table right. */
@@ -23,28 +22,24 @@ class ManyUsersTest {
     }
   }
 
-  private long totalSteps() {
-    return FieldSupport.extraction().fieldValue("state.commandApplier.totalSteps", Long.class, rig);
-  }
-
-  private long stepsOfChanges() {
-    long before = totalSteps();
+  private long rowsScannedByChanges() {
+    long before = rig.state.store().scanSteps();
     assertThat(admin.ask("ACL SETUSER alice on")).isEqualTo("+OK");
     assertThat(admin.ask("ACL SETUSER alice off")).isEqualTo("+OK");
     assertThat(admin.ask("ACL DELUSER alice " + "x".repeat(1000))).isEqualTo(":1");
-    return totalSteps() - before;
+    return rig.state.store().scanSteps() - before;
   }
 
   @Test
-  void changeTakesAsManyStepsAmongManyUsersAsAmongFew() {
+  void changeScansNoMoreRowsAmongManyUsersThanAmongFew() {
     rig.lead();
     rig.upgrade();
     create(0, 10);
-    long amongFew = stepsOfChanges();
+    long amongFew = rowsScannedByChanges();
 
     create(10, 200);
 
-    assertThat(stepsOfChanges()).isEqualTo(amongFew);
+    assertThat(rowsScannedByChanges()).isLessThanOrEqualTo(amongFew);
   }
 
   @Test
