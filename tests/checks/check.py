@@ -214,6 +214,8 @@ CHECKS = {
                            "--rounds 3 --loads HSET MULTI --count 40000"),
         "corner-cost": Case("corner_cost", "the CPU time of ACL SETUSER among 10,000 users, of INFO, and of long scripts",
                             "--rounds 3 --parts info zincrby"),
+        "no-op-cost": Case("no_op_cost", "the CPU time and log entries of writes that change nothing, beside Redis",
+                           "--rounds 3 --loads XREADGROUP LTRIM EXPIRE-GT"),
         "tracing-cost": Case("java_programs", "tracing must allocate nothing while it is off", "--writes 500"),
     },
     "packages": {

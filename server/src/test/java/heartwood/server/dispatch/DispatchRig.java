@@ -30,6 +30,7 @@ import heartwood.raft.node.NodeExecutors;
 import heartwood.raft.node.NodeListener;
 import heartwood.raft.node.NodeOptions;
 import heartwood.raft.node.RaftNode;
+import heartwood.raft.node.StandInExecutor;
 import heartwood.server.command.ConnectionFamilies;
 import heartwood.server.command.ScriptKill;
 import heartwood.server.config.LiveConfig;
@@ -150,6 +151,9 @@ public final class DispatchRig implements NodeListener {
 
   /** Whether the apply thread ends Raft's tasks before the raft loop goes on. */
   public boolean isApplyEager;
+
+  /** Whether the raft loop may run quick tasks in place of the idle apply thread. */
+  public boolean mayStandIn;
 
   public boolean areReadersStuck;
   public boolean areBatchReadersStuck;
@@ -318,7 +322,7 @@ public final class DispatchRig implements NodeListener {
             configuration,
             this::onSent,
             new NodeExecutors(
-                raftLoop::addLast, logWork::addLast, this::submitToApply, snapshotWork::addLast),
+                raftLoop::addLast, logWork::addLast, new ApplyThread(), snapshotWork::addLast),
             this,
             new LeaderLease(clock, LEASE_NANOS, () -> isLeaseWanted));
     FreeSpace space =
@@ -500,10 +504,22 @@ public final class DispatchRig implements NodeListener {
     runAll(apply);
   }
 
-  private void submitToApply(Runnable task) {
-    apply.addLast(task);
-    if (isApplyEager) {
-      runAll(apply);
+  private final class ApplyThread implements StandInExecutor {
+    @Override
+    public void execute(Runnable task) {
+      apply.addLast(task);
+      if (isApplyEager) {
+        runAll(apply);
+      }
+    }
+
+    @Override
+    public boolean tryStandIn(Runnable task) {
+      boolean isFree = mayStandIn && apply.isEmpty();
+      if (isFree) {
+        task.run();
+      }
+      return isFree;
     }
   }
 

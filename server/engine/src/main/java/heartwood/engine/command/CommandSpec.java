@@ -138,7 +138,7 @@ public final class CommandSpec {
 
   /** Whether {@link NoOpWrites} can find out that this request of a write changes nothing. */
   public boolean mayBeNoOp(Request request) {
-    return noOpCandidates.test(request);
+    return noOpCandidates.test(request) && !mayWait(request);
   }
 
   public boolean isRead() {

@@ -18,20 +18,24 @@ import java.util.function.Predicate;
  * Decides whether a write would change nothing, so that it needs no log entry. Stateless.
  *
  * <p>There is no second description of what commands do. A dry run executes the command's own code
- * on a read transaction, and stops it at its first change or notification.
+ * on a read transaction, and stops it at its first change or notification. The one change that it
+ * leaves out is the refresh of a stream's consumer within a second.
  */
 public final class NoOpWrites {
   /**
-   * The commands that often change nothing, and find that out with a few lookups. A listed command
-   * must not use randomness or the timestamp to decide whether it writes, as EXPIRE GT does. The
-   * expiry of keys and fields is the exception, because {@code CommandClock} records it.
+   * The commands that often change nothing. A listed command must not use randomness to decide
+   * whether it writes. If a later timestamp may change its result, it must tell {@code
+   * CommandClock.dependOn}. If it may read many rows, it must count them in its {@code ReadBudget}.
    */
   private static final Set<String> LISTED =
       Set.of(
           """
-          del unlink getdel delex delifeq persist setnx msetnx hsetnx hdel
-          lpop rpop lmpop lmove rpoplpush lpushx rpushx
-          sadd srem smove spop zadd zrem zpopmin zpopmax zmpop"""
+          del unlink persist expire pexpire expireat pexpireat
+          getdel getex delex delifeq setnx msetnx bitfield pfadd hsetnx hdel
+          lpop rpop lmpop lmove rpoplpush lpushx rpushx lrem ltrim
+          sadd srem smove spop zadd zrem zpopmin zpopmax zmpop
+          zremrangebyscore zremrangebyrank zremrangebylex
+          xreadgroup xautoclaim xack script|load"""
               .split("\\s"));
 
   private static final List<String> SET_CONDITIONS = List.of("nx", "xx", "ifeq", "ifne");
@@ -43,7 +47,7 @@ public final class NoOpWrites {
 
   private NoOpWrites() {}
 
-  /** Selects the requests of a command that are worth a dry run. None has a large no-op reply. */
+  /** Selects the requests of a command that are worth a dry run. */
   static Predicate<Request> candidatesOf(String name) {
     if (name.equals("set")) {
       return request -> isConditionalSet(request) && isCandidate(request);
@@ -76,6 +80,7 @@ public final class NoOpWrites {
    * command that fails is left to its entry too, which reports the failure.
    *
    * @param context its clock is the timestamp that an entry would get now
+   * @throws LongReadException if the command reads more rows than the keyspace's budget allows
    */
   public static boolean tryRun(
       CommandSpec spec,
@@ -100,13 +105,13 @@ public final class NoOpWrites {
     try {
       lifecycle.beginMetering();
       CommandCall.run(command, args, database, Place.TOPLEVEL, keyspace, reply);
-    } catch (StoppedWriteException | LongReadException | DiscardException e) {
+    } catch (StoppedWriteException | DiscardException e) {
       return false;
     } finally {
       keyspace.meter().watchLargeRead(null);
       lifecycle.endDryRun();
     }
-    // Only the log decides what has expired. A key that is due by the clock needs an entry.
+    // Only the log moves time. A result that the clock has outdated needs an entry.
     return hasSucceeded[0] && keyspace.clock().soonestExpiryMet() > context.clockMillis();
   }
 

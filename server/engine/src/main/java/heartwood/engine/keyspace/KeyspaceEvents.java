@@ -92,8 +92,11 @@ public final class KeyspaceEvents implements RevisionParticipant {
   }
 
   private boolean isWanted(NotificationClass kind) {
-    command.beforeChange(); // Another node may want the event, even if this one does not.
-    return listener != null && wanted.contains(kind);
+    if (!wanted.contains(kind)) {
+      return false;
+    }
+    command.beforeChange(); // All nodes must have this setting, and publish only what is logged.
+    return listener != null;
   }
 
   /** Records an event for a key of the selected database. */

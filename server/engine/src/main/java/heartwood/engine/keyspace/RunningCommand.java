@@ -151,14 +151,20 @@ public final class RunningCommand {
   }
 
   /**
-   * Precedes everything that outlasts a command: a row, an object id, a notification.
+   * Precedes everything that outlasts a command: a row, an object id, a notification. A command may
+   * call it earlier, to spare a dry run costly work.
    *
    * @throws StoppedWriteException in a dry run
    */
-  void beforeChange() {
+  public void beforeChange() {
     if (isDryRun) {
       throw new StoppedWriteException();
     }
+  }
+
+  /** Whether the command runs only to find out if it needs a log entry. */
+  public boolean isDryRun() {
+    return isDryRun;
   }
 
   // The selected database.

@@ -56,9 +56,9 @@ final class LoneWrites {
 
   /**
    * The same limit for the arguments of a write. Each can be a lookup on the disk, and the raft
-   * loop sends no heartbeat meanwhile.
+   * loop sends no heartbeat meanwhile. An XREADGROUP of one stream with COUNT and NOACK has ten.
    */
-  private static final int MAX_QUICK_ARGUMENTS = 8;
+  private static final int MAX_QUICK_ARGUMENTS = 10;
 
   /** New entries can outdate a dry run. After this many runs, its writes are logged instead. */
   private static final int MAX_RUNS = 4;
@@ -78,6 +78,9 @@ final class LoneWrites {
 
     /** Whether the apply thread has yet to report its result. */
     boolean isRunning;
+
+    /** Whether the last run has judged each write within its limit of rows. */
+    boolean isComplete;
 
     /** Whether its writes have gone to the queue, whatever the result. */
     boolean isLogged;
@@ -101,15 +104,17 @@ final class LoneWrites {
     }
 
     /** Apply thread. */
-    void execute() {
-      dryRuns.look(
-          batch,
-          () -> {
-            seen = applied.present();
-            for (LoneWrite write : lone) {
-              write.noOp = write.isClaimed() ? null : dryRuns.judge(batch, write.operation);
-            }
-          });
+    void execute(long maxRows) {
+      isComplete =
+          dryRuns.look(
+              batch,
+              maxRows,
+              () -> {
+                seen = applied.present();
+                for (LoneWrite write : lone) {
+                  write.noOp = write.isClaimed() ? null : dryRuns.judge(batch, write.operation);
+                }
+              });
     }
   }
 
@@ -153,7 +158,11 @@ final class LoneWrites {
       return false;
     }
     DryRun run = new DryRun(batch, lone);
-    if (pending.isEmpty() && isQuick(batch, lone) && node.tryRunOnState(run::execute)) {
+    boolean hasRun =
+        pending.isEmpty()
+            && isQuick(batch, lone)
+            && node.tryRunOnState(() -> run.execute(DryRuns.MAX_QUICK_ROWS));
+    if (hasRun && (run.isComplete || needsEntry)) {
       pending.addLast(run);
       routeFinished();
     } else if (needsEntry) {
@@ -229,7 +238,7 @@ final class LoneWrites {
     run.isRunning = true;
     when.execute(
         () -> {
-          run.execute();
+          run.execute(DryRuns.MAX_ROWS);
           raftLoop.execute(() -> writes.update(() -> onDryRunEnded(run)));
         });
   }

@@ -3,7 +3,10 @@ package heartwood.server.replication.read;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.NoOpWrites;
 import heartwood.engine.keyspace.CommandContext;
+import heartwood.engine.keyspace.limit.LongReadException;
+import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.engine.keyspace.statistics.KeyspaceCounters;
+import heartwood.resp.ReplySink;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;
@@ -16,8 +19,17 @@ import org.jspecify.annotations.Nullable;
  * NoOpWrites}. The caller decides when a reply is linearizable. Confined to the apply thread.
  */
 public final class DryRuns {
-  /** The longest reply of a write that changes nothing. A dry run does not build a longer one. */
-  private static final int MAX_REPLY_BYTES = 128;
+  /** A write with a longer reply is logged, because no limit counts the replies that wait here. */
+  private static final int MAX_REPLY_BYTES = 4 << 10;
+
+  /** The rows that a write may read on the raft loop, which sends no heartbeat meanwhile. */
+  public static final long MAX_QUICK_ROWS = 16;
+
+  /**
+   * The rows that it may read on the apply thread. An XAUTOCLAIM without COUNT needs 1,001. Longer
+   * work is logged, so that it waits for its turn, and is done only once.
+   */
+  public static final long MAX_ROWS = 2000;
 
   /**
    * The result of a write that changes nothing.
@@ -40,6 +52,12 @@ public final class DryRuns {
   /** The log time of the runs in progress. */
   private long nowMillis;
 
+  /** The rows that each of them may read. */
+  private long maxRows;
+
+  /** Whether one of them has needed more rows. */
+  private boolean isCutShort;
+
   DryRuns(
       CurrentState state,
       BatchReplies replies,
@@ -56,13 +74,18 @@ public final class DryRuns {
   /**
    * Runs an action that calls {@link #judge} for the lone writes of a batch. It is skipped until
    * the state has an entry of the batch's term, because the writes of earlier leaders come first.
+   *
+   * @return false if a write was not judged to its end, because it reads too many rows
    */
-  public void look(CommandBatch batch, Runnable action) {
+  public boolean look(CommandBatch batch, long maxRowsOfEach, Runnable action) {
+    maxRows = maxRowsOfEach;
+    isCutShort = false;
     if (state.store().applied().term() == batch.term()) {
       nowMillis = clockMillis.getAsLong();
       coldPages.look(batch, action);
       arguments.clear();
     }
+    return !isCutShort;
   }
 
   /**
@@ -77,21 +100,35 @@ public final class DryRuns {
       capture = replies.unobserved().newCapture();
     }
     long begin = System.nanoTime();
-    long stampMillis = state.stampMillis();
-    boolean isNoOp =
-        NoOpWrites.tryRun(
-            batch.spec(operation),
-            batch.arguments(operation, arguments),
-            batch.database(operation),
-            state.lifecycle(),
-            state.rows(),
-            new CommandContext(stampMillis, 0, state.revision(), Math.max(stampMillis, nowMillis))
-                .as(state.rightsOf(batch, operation)),
-            capture.begin(batch.version(operation), MAX_REPLY_BYTES));
-    if (!isNoOp) {
+    if (!tryRun(batch, operation, capture.begin(batch.version(operation), MAX_REPLY_BYTES))) {
       return null;
     }
-    return new NoOp(capture.end(), state.appliedIndex(), System.nanoTime() - begin);
+    byte[] reply = capture.end();
+    boolean isTooLong = reply[0] == '-'; // The command itself has succeeded.
+    return isTooLong ? null : new NoOp(reply, state.appliedIndex(), System.nanoTime() - begin);
+  }
+
+  private boolean tryRun(CommandBatch batch, int operation, ReplySink reply) {
+    long stampMillis = state.stampMillis();
+    ReadBudget budget = state.keyspace().budget();
+    long maxRowsOfReads = budget.maxRows();
+    budget.limitRows(maxRows);
+    try {
+      return NoOpWrites.tryRun(
+          batch.spec(operation),
+          batch.arguments(operation, arguments),
+          batch.database(operation),
+          state.lifecycle(),
+          state.rows(),
+          new CommandContext(stampMillis, 0, state.revision(), Math.max(stampMillis, nowMillis))
+              .as(state.rightsOf(batch, operation)),
+          reply);
+    } catch (LongReadException e) {
+      isCutShort = true;
+      return false;
+    } finally {
+      budget.limitRows(maxRowsOfReads);
+    }
   }
 
   /** Replies to a write, and reports it like a logged one. */

@@ -140,6 +140,104 @@ class LoneWritesTest {
     assertThat(unloggedCount()).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "XREADGROUP GROUP g ann COUNT 10 STREAMS s >",
+        "XREADGROUP GROUP g ann CLAIM 60000 STREAMS s >",
+        "XAUTOCLAIM s g ann 60000 0"
+      })
+  void idleWorkerNeedsOneEntryASecond(String poll) {
+    other.run("XGROUP CREATE s g 0 MKSTREAM", "XADD s 1 f v");
+    client.run(poll).run(poll);
+    rig.elapse(100);
+    client.heard.clear();
+    long index = lastIndex();
+
+    for (int i = 0; i < 30; i++) {
+      client.run(poll);
+      rig.elapse(100);
+    }
+
+    assertThat(client.heard).hasSize(30).noneMatch(reply -> reply.startsWith("-"));
+    assertThat(lastIndex() - index).isBetween(2L, 3L);
+    assertThat(rig.ask(other, "XINFO CONSUMERS s g")).containsPattern("idle :(\\d{1,3}|1000) ");
+  }
+
+  @Test
+  void trimThatRemovesNothingIsLoggedOnlyForItsNotification() {
+    other.ask("RPUSH q a");
+    client.ask("LTRIM q 0 9");
+    assertThat(unloggedCount()).isEqualTo(1);
+    Listener.publishEvents(rig, "El");
+    Listener subscriber = new Listener(rig).after("SUBSCRIBE", "__keyevent@0__:ltrim");
+
+    client.ask("LTRIM q 0 9");
+
+    rig.drainLoop();
+    assertThat(subscriber.heard.toString())
+        .isEqualTo(Listener.encode('*', "message", "__keyevent@0__:ltrim", "q"));
+  }
+
+  @Test
+  void emptyPollAbortsNoWatchAndInvalidatesNothing() {
+    other.run("XGROUP CREATE s g 0 MKSTREAM", "XGROUP CREATECONSUMER s g ann");
+    other.run("WATCH s");
+    Listener cache = new Listener(rig).after("HELLO", "3").track(0);
+    rig.elapse(100);
+
+    client.ask("XREADGROUP GROUP g ann STREAMS s >");
+    rig.drainLoop();
+
+    assertThat(cache.heard).isEmpty();
+    assertThat(rig.ask(other, "MULTI", "XLEN s", "EXEC")).isEqualTo("*1 :0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4000, 1", "5000, 0"})
+  void longReplyNeedsAnEntry(int length, int unloggedCount) {
+    String value = "v".repeat(length);
+    other.ask("SET k " + value);
+
+    assertThat(client.ask("GETEX k")).isEqualTo("$" + length + " " + value);
+    assertThat(unloggedCount()).isEqualTo(unloggedCount);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 1, 1", "1500, 0, 1", "2500, 0, 0"})
+  void longScanLeavesTheRaftLoopAndALongerOneIsLogged(int pending, int onLoop, int unloggedCount) {
+    other.ask("XGROUP CREATE s g 0 MKSTREAM");
+    for (int i = 1; i <= pending; i++) {
+      other.send("XADD s " + i + " f v");
+    }
+    other.run("XREADGROUP GROUP g ann STREAMS s >");
+    rig.mayStandIn = true;
+    rig.isApplyStuck = true;
+
+    client.run("XAUTOCLAIM s g ann 60000 0 COUNT 1000");
+    assertThat(unloggedCount()).isEqualTo(onLoop);
+    rig.isApplyStuck = false;
+    rig.settle();
+
+    assertThat(client.heard).singleElement().asString().contains("0-0");
+    assertThat(unloggedCount()).isEqualTo(unloggedCount);
+  }
+
+  @Test
+  void loadOfAKnownScriptFollowsAnEarlierFlush() {
+    String sha1 = client.ask("SCRIPT LOAD return(1)");
+    assertThat(client.ask("SCRIPT LOAD return(1)")).isEqualTo(sha1);
+    assertThat(unloggedCount()).isEqualTo(1);
+    rig.areEntriesLost = true;
+    other.run("SCRIPT FLUSH");
+
+    client.run("SCRIPT LOAD return(1)");
+    deliverEntries();
+
+    assertThat(rig.ask(client, "EVALSHA " + sha1.substring("$40 ".length()) + " 0"))
+        .isEqualTo(":1");
+  }
+
   // ---- Order ----
 
   @ParameterizedTest

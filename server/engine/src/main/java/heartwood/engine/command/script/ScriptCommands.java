@@ -132,8 +132,14 @@ public final class ScriptCommands {
   /** SCRIPT LOAD script: keeps a script until SCRIPT FLUSH, and replies with its SHA-1. */
   private void load(Arguments args, Keyspace keyspace, ReplySink reply) {
     byte[] sha1 = Sha1.of(args.array(), args.offset(2), args.length(2));
-    ScriptThread.run(
-        () -> new ScriptBodies(keyspace).load(sha1, compile(sha1, args.slice(2), keyspace).text()));
+    ScriptBodies bodies = new ScriptBodies(keyspace);
+    Script known = compiled.find(sha1, args.slice(2));
+    if (known != null) {
+      bodies.load(sha1, known.text());
+    } else {
+      keyspace.command().beforeChange(); // A dry run may be on the raft loop, so it never compiles.
+      ScriptThread.run(() -> bodies.load(sha1, compile(sha1, args.slice(2), keyspace).text()));
+    }
     reply.bulk(Sha1.hex(sha1));
   }
 

@@ -9,6 +9,7 @@ import heartwood.engine.keyspace.ValueComparison.Result;
 import heartwood.engine.keyspace.collection.BulkRemoval;
 import heartwood.engine.keyspace.collection.ElementRun;
 import heartwood.engine.keyspace.collection.SizeSample;
+import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.engine.version.Feature;
 import heartwood.resp.ReplySink;
 import java.nio.ByteBuffer;
@@ -180,6 +181,15 @@ public final class ListValue implements Value {
         return;
       }
       passed++;
+    }
+  }
+
+  /**
+   * Ends a dry run that passes too many elements. Those that a filter rules out are not charged.
+   */
+  private void requireShortSearch(long elementCount) {
+    if (keyspace.command().isDryRun()) {
+      keyspace.budget().requireShort(elementCount * STEPS_A_COMPARISON / ReadBudget.STEPS_A_ROW);
     }
   }
 
@@ -386,6 +396,7 @@ public final class ListValue implements Value {
     if (!keyspace.has(Feature.BULK_REMOVAL) || Math.min(max, size()) <= BulkRemoval.MANY_ELEMENTS) {
       return removeInPlace(end, end == ListEnd.LEFT ? 0 : size() - 1, max, value);
     }
+    requireShortSearch(size());
     LongSummaryStatistics matches = new LongSummaryStatistics();
     search(
         end,
@@ -418,6 +429,7 @@ public final class ListValue implements Value {
     long next = firstIndex;
     ListWalk walk = new ListWalk(tree);
     while (removed < max && next >= 0 && next < size) {
+      requireShortSearch(Math.abs(next - firstIndex));
       walk.moveTo(next);
       long from = walk.from();
       List<ByteBuffer> present = walk.mayContain(bits) ? walk.elements().views() : List.of();

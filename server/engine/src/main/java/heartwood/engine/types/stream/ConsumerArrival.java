@@ -11,19 +11,14 @@ import java.util.stream.IntStream;
  * consumers that look idle, and lose their pending entries with them. Immutable.
  */
 record ConsumerArrival(StreamRequest request) implements BlockingRequest.Arrival {
-  /**
-   * A consumer's seen time is refreshed at most this often, because each refresh needs a log entry.
-   */
-  private static final long REFRESH_MILLIS = 1000;
-
   @Override
   public boolean isDue(Arguments args, Keyspace keyspace) {
-    long staleMillis = keyspace.context().clockMillis() - REFRESH_MILLIS;
+    long nowMillis = keyspace.context().clockMillis();
     return keyspace.has(Feature.WAITING_CONSUMERS)
         && !keyspace.participants().importMode().isOn()
         && IntStream.range(0, request.keyCount())
             .mapToObj(i -> request.requireGroup(args, i, keyspace).consumer(request.consumer(args)))
-            .anyMatch(consumer -> consumer == null || consumer.seenMillis() <= staleMillis);
+            .anyMatch(consumer -> consumer == null || consumer.staleAtMillis() <= nowMillis);
   }
 
   @Override

@@ -146,13 +146,7 @@ final class DeliveryIndex {
     boolean[] isFound = {false};
     int[] deletedCount = {0};
     Predicate<PendingEntry> isIdle =
-        each -> {
-          if (each.isIdle(minIdleMillis, nowMillis)) {
-            return true;
-          }
-          keyspace.clock().dependOn(each.idleAt(minIdleMillis));
-          return false;
-        };
+        each -> each.checkIdle(minIdleMillis, nowMillis, keyspace.clock());
     scan(
         each -> {
           if (!isIdle.test(each)) {
@@ -201,7 +195,7 @@ final class DeliveryIndex {
     List<PendingEntry> deleted = new ArrayList<>();
     scan(
         each -> {
-          if (!each.isIdle(minIdleMillis, nowMillis)) {
+          if (!each.checkIdle(minIdleMillis, nowMillis, keyspace.clock())) {
             return false;
           }
           if (stream.contains(each.id())) {

@@ -1,5 +1,6 @@
 package heartwood.engine.types.stream;
 
+import heartwood.engine.keyspace.CommandClock;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.storage.history.Varint;
 import java.nio.ByteBuffer;
@@ -57,9 +58,14 @@ public record PendingEntry(
     return isReleased || minIdleMillis == 0 || nowMillis - deliveredMillis >= minIdleMillis;
   }
 
-  /** The time at which the entry reaches this idle time, in milliseconds since 1970. */
-  long idleAt(long minIdleMillis) {
-    return deliveredMillis + Math.min(minIdleMillis, Long.MAX_VALUE - Math.max(0, deliveredMillis));
+  /** Like {@link #isIdle}. If the entry is not idle yet, the clock learns when it will be. */
+  boolean checkIdle(long minIdleMillis, long nowMillis, CommandClock clock) {
+    if (isIdle(minIdleMillis, nowMillis)) {
+      return true;
+    }
+    clock.dependOn(
+        deliveredMillis + Math.min(minIdleMillis, Long.MAX_VALUE - Math.max(0, deliveredMillis)));
+    return false;
   }
 
   /** About how much memory the entry takes. */

@@ -189,7 +189,7 @@ final class StreamClaimCommands {
     StreamGroup group = StreamGroupCommands.requireGroupOfKey(args, keyspace);
     StreamConsumer consumer = StreamGroupCommands.consumer(group, args.bytes(3), keyspace);
     long now = keyspace.context().stampMillis();
-    Search search = new Search(group, minIdle, now, count, new FoundBytes(keyspace));
+    Search search = new Search(group, minIdle, now, count, keyspace);
     group.forEachPending(start, StreamId.MAX, false, search::visit);
     Claimed claimed = new Claimed(group, consumer, wantsIds, keyspace);
     for (PendingEntry each : search.idle) {
@@ -209,6 +209,7 @@ final class StreamClaimCommands {
 
   /** Finds the pending entries that XAUTOCLAIM takes. */
   private static final class Search {
+    private final Keyspace keyspace;
     private final StreamGroup group;
     private final long minIdle;
     private final long now;
@@ -225,8 +226,9 @@ final class StreamClaimCommands {
      */
     StreamId next = StreamId.ZERO;
 
-    Search(StreamGroup group, long minIdle, long now, long count, FoundBytes bytes) {
-      this.bytes = bytes;
+    Search(StreamGroup group, long minIdle, long now, long count, Keyspace keyspace) {
+      this.keyspace = keyspace;
+      this.bytes = new FoundBytes(keyspace);
       this.group = group;
       this.minIdle = minIdle;
       this.now = now;
@@ -242,13 +244,14 @@ final class StreamClaimCommands {
       attempts--;
       if (!group.stream().contains(pending.id())) {
         take(pending, deleted);
-      } else if (pending.isIdle(minIdle, now)) {
+      } else if (pending.checkIdle(minIdle, now, keyspace.clock())) {
         take(pending, idle);
       }
       return true;
     }
 
     private void take(PendingEntry pending, List<PendingEntry> target) {
+      keyspace.command().beforeChange();
       bytes.add(pending.memoryBytes());
       target.add(pending);
       rest--;

@@ -31,6 +31,9 @@ public final class StreamConsumer {
    */
   static final long NO_NUMBER = 0;
 
+  /** A poll that finds nothing needs a log entry only if the seen time is this old. */
+  private static final long REFRESH_MILLIS = 1000;
+
   private static final byte FORMAT = 1 << 4;
   private static final byte HAS_NUMBER = 1;
 
@@ -108,6 +111,11 @@ public final class StreamConsumer {
   /** When it last asked for entries: milliseconds since 1970. */
   public long seenMillis() {
     return seenMillis;
+  }
+
+  /** When a poll that finds nothing must store a new seen time: milliseconds since 1970. */
+  long staleAtMillis() {
+    return seenMillis + Math.min(REFRESH_MILLIS, Long.MAX_VALUE - Math.max(0, seenMillis));
   }
 
   /** When it last got entries: milliseconds since 1970, or {@link #NEVER}. */

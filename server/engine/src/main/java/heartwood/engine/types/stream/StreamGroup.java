@@ -385,9 +385,16 @@ public final class StreamGroup {
     return added;
   }
 
-  /** Sets a consumer's seen time to now, because it asks for entries. */
+  /**
+   * Sets a consumer's seen time to now, because it asks for entries. A dry run keeps the time, and
+   * its result holds only until that time is stale.
+   */
   public void seen(StreamConsumer consumer) {
-    consumer.seen(now());
+    if (keyspace.command().isDryRun() && consumer.seenMillis() <= now()) {
+      keyspace.clock().dependOn(consumer.staleAtMillis());
+    } else {
+      consumer.seen(now());
+    }
     pendingRows.skipAcknowledged();
   }
 

@@ -148,7 +148,7 @@ final class StreamReadCommands {
         if (request.claims()) {
           claim(group, consumer, request, keyspace, found);
         }
-        deliverNew(group, consumer, request, found);
+        deliverNew(group, consumer, request, keyspace, found);
       } else {
         deliverAgain(group, consumer, id, request.count(), keyspace, found);
       }
@@ -185,7 +185,11 @@ final class StreamReadCommands {
   }
 
   private static void deliverNew(
-      StreamGroup group, StreamConsumer consumer, StreamRequest request, FoundEntries found) {
+      StreamGroup group,
+      StreamConsumer consumer,
+      StreamRequest request,
+      Keyspace keyspace,
+      FoundEntries found) {
     StreamValue stream = group.stream();
     StreamId from = group.lastDelivered().next();
     if (from == null || found.count() == request.count()) {
@@ -197,6 +201,7 @@ final class StreamReadCommands {
         StreamId.MAX,
         false,
         each -> {
+          keyspace.command().beforeChange();
           found.add(each, request.claims() ? FoundEntries.Delivery.NEVER : null);
           ids.add(each.id());
           return found.count() < request.count();

@@ -69,10 +69,20 @@ public final class ExpiryCommands {
       if (expiry > Long.MAX_VALUE - stampMillis) {
         throw Errors.invalidExpireTime(command);
       }
+      if (expiry > 0) {
+        keyspace.clock().dependOn(Long.MAX_VALUE - expiry + 1); // From then on, it is invalid.
+      }
       expiry += stampMillis;
     }
 
     KeyEntry entry = keyspace.find(args.bytes(1));
+    if (!isAbsolute
+        && conditions.contains(ExpiryCondition.GT)
+        && expiry > stampMillis
+        && expiry <= entry.expiry()) {
+      // The new expiry grows with the time, and passes the present one before the key expires.
+      keyspace.clock().dependOn(stampMillis + (entry.expiry() - expiry) + 1);
+    }
     boolean mayWrite = entry.exists();
     for (ExpiryCondition each : conditions) {
       mayWrite &= each.allows(entry.expiry(), expiry);
