@@ -40,6 +40,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compares dry runs with the real execution, on a server and on a twin that makes no dry runs. */
 class NoOpWritesTest {
   private static final Map<String, WriteExample> EXAMPLES = WriteExample.readAll();
+
+  /** Their examples increment, or claim without an idle time. Their families have no-ops. */
+  private static final Set<String> ALWAYS_WRITE = Set.of("bitfield", "xautoclaim");
+
   private static final int SEEDS = 2;
   private static final Pattern SEEN_TIME = Pattern.compile("seen-time\\W+(\\d+)");
 
@@ -98,7 +102,9 @@ class NoOpWritesTest {
     }
 
     boolean isCandidate = isCandidate(words(example.command(), 0));
-    assertThat(hasNoOp).as("some run is a no-op").isEqualTo(isCandidate);
+    assertThat(hasNoOp)
+        .as("some run is a no-op")
+        .isEqualTo(isCandidate && !ALWAYS_WRITE.contains(name));
   }
 
   @ParameterizedTest
