@@ -23,7 +23,7 @@ public final class DryRuns {
   private static final int MAX_REPLY_BYTES = 4 << 10;
 
   /** The rows that a write may read on the raft loop, which sends no heartbeat meanwhile. */
-  public static final long MAX_QUICK_ROWS = 16;
+  public static final long MAX_QUICK_ROWS = 32;
 
   /**
    * The rows that it may read on the apply thread. An XAUTOCLAIM without COUNT needs 1,001. Longer

@@ -180,7 +180,7 @@ class NoOpWritesTest {
   }
 
   private String expiry(RandomCommands draw) {
-    long millis = draw.random.nextInt(300) - 20;
+    long millis = draw.random.nextInt(300) - 20L;
     long then = server.stampMillis + millis;
     String condition = draw.oneOf("", " NX", " XX", " GT", " GT", " XX GT", " LT");
     return switch (draw.random.nextInt(12)) {
