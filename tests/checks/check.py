@@ -216,6 +216,8 @@ CHECKS = {
                             "--rounds 3 --parts info zincrby"),
         "no-op-cost": Case("no_op_cost", "the CPU time and log entries of writes that change nothing, beside Redis",
                            "--rounds 3 --loads XREADGROUP LTRIM EXPIRE-GT"),
+        "read-cost": Case("read_cost", "the CPU time of small reads of collections without pipelines, beside 0.11.0",
+                          "--rounds 3 --loads HGETALL GET"),
         "tracing-cost": Case("java_programs", "tracing must allocate nothing while it is off", "--writes 500"),
     },
     "packages": {

@@ -1,6 +1,8 @@
 package heartwood.storage;
 
 import java.util.List;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A read transaction: it sees the commit that was the last one when the reader was opened or
@@ -12,6 +14,13 @@ public interface TablesReader extends TablesView {
 
   /** Hints that the rows under these keys will be read soon. Waits for none of them. */
   default void readAhead(Table table, List<byte[]> keys) {}
+
+  /**
+   * Reports the size of each single row before its checksum is computed, which reads all of it.
+   *
+   * @param listener may throw to end the lookup or the move; null ends the reports
+   */
+  default void reportChecksTo(@Nullable IntConsumer listener) {}
 
   /**
    * About how many pages the calling thread has read from a disk so far, including those that it

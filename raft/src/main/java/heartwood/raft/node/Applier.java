@@ -202,7 +202,8 @@ final class Applier {
 
   /** See {@link RaftNode#tryRunOnState}. */
   boolean tryStandIn(Runnable task) {
-    return executors.apply() instanceof StandInExecutor thread && thread.tryStandIn(task);
+    return executors.apply() instanceof StandInExecutor thread
+        && thread.tryStandIn(() -> stateMachine.runInline(task));
   }
 
   /**

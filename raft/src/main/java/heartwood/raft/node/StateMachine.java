@@ -49,6 +49,14 @@ public interface StateMachine {
   }
 
   /**
+   * Runs a task of the apply thread on the raft loop, which calls this while the apply thread is
+   * idle. The state machine may limit what the task does there.
+   */
+  default void runInline(Runnable task) {
+    task.run();
+  }
+
+  /**
    * Applies a committed entry of any kind.
    *
    * @param proposal this node's proposal that became the entry; null if the entry came from another

@@ -155,6 +155,9 @@ public final class DispatchRig implements NodeListener {
   /** Whether the raft loop may run quick tasks in place of the idle apply thread. */
   public boolean mayStandIn;
 
+  /** Runs before each look at the monotonic clock, so that time can pass within a task. */
+  public Runnable onClockRead = () -> {};
+
   public boolean areReadersStuck;
   public boolean areBatchReadersStuck;
 
@@ -198,6 +201,7 @@ public final class DispatchRig implements NodeListener {
       new NodeClock() {
         @Override
         public long monotonicNanos() {
+          onClockRead.run();
           return monotonicNanos;
         }
 

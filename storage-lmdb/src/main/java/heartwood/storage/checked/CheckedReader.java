@@ -7,6 +7,7 @@ import heartwood.storage.TablesView;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A read transaction that checks what it reads. Confined to one thread at a time. */
@@ -58,6 +59,11 @@ final class CheckedReader implements TablesReader, CheckedView {
   @Override
   public void readAhead(Table table, List<byte[]> keys) {
     reader.readAhead(table, keys);
+  }
+
+  @Override
+  public void reportChecksTo(@Nullable IntConsumer listener) {
+    checksum.reportTo(listener);
   }
 
   @Override

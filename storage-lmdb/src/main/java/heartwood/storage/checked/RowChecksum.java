@@ -5,7 +5,9 @@ import heartwood.storage.RowBatch;
 import heartwood.storage.StorageException;
 import heartwood.storage.Table;
 import java.nio.ByteBuffer;
+import java.util.function.IntConsumer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checksum of a row, which follows the value:
@@ -24,6 +26,12 @@ final class RowChecksum {
   static final int BYTES = 4;
 
   private final CRC32C crc = new CRC32C();
+  private @Nullable IntConsumer onRequire;
+
+  /** Sets or removes a listener that gets the size of each row before {@link #require} reads it. */
+  void reportTo(@Nullable IntConsumer listener) {
+    onRequire = listener;
+  }
 
   /** The checksum of a row to be written. Does not change any buffer's position. */
   int of(ByteBuffer key, byte[] value, int length) {
@@ -61,6 +69,9 @@ final class RowChecksum {
    * @throws StorageException.DamagedRow when the checksum does not match
    */
   void require(Table table, ByteBuffer key, ByteBuffer row) {
+    if (onRequire != null) {
+      onRequire.accept(row.remaining());
+    }
     if (!holds(key, row)) {
       throw new StorageException.DamagedRow(table.name(), key);
     }

@@ -117,6 +117,20 @@ final class Layers {
     onValue = listener;
   }
 
+  /** See {@link VersionedStore#reportWorkTo}. */
+  void reportWorkTo(@Nullable IntConsumer listener) {
+    onValue = listener;
+    reader.reportChecksTo(listener);
+  }
+
+  /** Reports a tombstone like an empty value. */
+  private void onTombstone() {
+    IntConsumer listener = onValue;
+    if (listener != null) {
+      listener.accept(0);
+    }
+  }
+
   /** Reports that a value is being read, and returns it. */
   ByteBuffer reported(ByteBuffer value) {
     IntConsumer listener = onValue;
@@ -255,7 +269,8 @@ final class Layers {
 
   private Cursor merge(List<RowSource> sources, byte[] from, byte[] to, boolean isForward) {
     openCursors++;
-    Cursor merged = new MergeCursor(sources, from, to, isForward, this::onScanClosed);
+    Cursor merged =
+        new MergeCursor(sources, from, to, isForward, this::onTombstone, this::onScanClosed);
     return onVisit == null && onValue == null ? merged : new CountedCursor(merged, this);
   }
 

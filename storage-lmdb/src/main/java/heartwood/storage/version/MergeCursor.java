@@ -53,6 +53,7 @@ final class MergeCursor implements Cursor {
   private final @Nullable KeySpan end;
 
   private final boolean isForward;
+  private final Runnable onTombstone;
   private final LongConsumer onClose;
   private boolean isStarted;
 
@@ -82,10 +83,16 @@ final class MergeCursor implements Cursor {
    * @param from the lowest key, included; empty: no bound
    * @param to the highest key, excluded; empty: no bound
    * @param sources from the uppermost down; closed with this
+   * @param onTombstone runs before a tombstone or a run of them is passed, and may throw
    * @param onClose gets the number of times that a layer was moved
    */
   MergeCursor(
-      List<RowSource> sources, byte[] from, byte[] to, boolean isForward, LongConsumer onClose) {
+      List<RowSource> sources,
+      byte[] from,
+      byte[] to,
+      boolean isForward,
+      Runnable onTombstone,
+      LongConsumer onClose) {
     sources.forEach(source -> layers.add(new Layer(source)));
     this.from = from;
     this.to = to;
@@ -93,6 +100,7 @@ final class MergeCursor implements Cursor {
     this.end = last.length == 0 ? null : new KeySpan(last);
 
     this.isForward = isForward;
+    this.onTombstone = onTombstone;
     this.onClose = onClose;
   }
 
@@ -118,6 +126,7 @@ final class MergeCursor implements Cursor {
       if (!top.source.isVisible()) {
         move(layers.indexOf(top)); // Then the layers below decide about the key.
       } else if (top.source instanceof IndexCursor cursor && cursor.isDeletion()) {
+        onTombstone.run();
         if (singleStepsLeft > 0) {
           singleStepsLeft--;
           pass(top); // No run is open, because returning a row ends them all.

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -375,6 +376,16 @@ public final class VersionedStore implements Store {
    */
   public void stopCachingRows() {
     layers.stopCachingRows();
+  }
+
+  /**
+   * Reports the work of {@link #read} before it is done: the size of each row that is checked, of
+   * each value that is returned, and 0 for each tombstone that a scan passes. Apply thread.
+   *
+   * @param listener may throw to end the read; null ends the reports
+   */
+  public void reportWorkTo(@Nullable IntConsumer listener) {
+    layers.reportWorkTo(listener);
   }
 
   /** See {@link TablesReader#diskReads}. Apply thread. */

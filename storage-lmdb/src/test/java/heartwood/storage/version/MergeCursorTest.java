@@ -112,6 +112,7 @@ class MergeCursorTest {
         new byte[] {(byte) from},
         new byte[] {(byte) to},
         isForward,
+        () -> {},
         steps -> {});
   }
 }

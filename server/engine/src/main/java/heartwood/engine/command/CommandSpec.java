@@ -17,6 +17,7 @@ import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,11 +28,19 @@ import org.jspecify.annotations.Nullable;
  * it. Complete when the table is filled, then immutable and thread-safe.
  */
 public final class CommandSpec {
+  /**
+   * Scripts need a large stack. A search may move a cursor, which a second run would find changed.
+   * The others read rows that are seldom in memory.
+   */
+  private static final List<AclCategory> NOT_INLINE =
+      List.of(AclCategory.SCRIPTING, AclCategory.HISTORY, AclCategory.SEARCH, AclCategory.ADMIN);
+
   private final CommandDescription facts;
   private final CommandAction action;
   private final int onlyKey;
   private final boolean isAudited;
   private final boolean isQuick;
+  private final boolean mayReadInline;
   private final Predicate<Request> noOpCandidates;
   private final @Nullable CarriedCommands carried;
   private final TreeMap<String, CommandSpec> subcommands = new TreeMap<>();
@@ -69,6 +78,10 @@ public final class CommandSpec {
     this.onlyKey = facts.keySpecs().size() == 1 ? facts.keySpecs().get(0).onlyKey() : -1;
     this.isQuick =
         action instanceof OnKeyspace && (isWrite ? has(CommandTrait.QUICK) : has(CommandFlag.FAST));
+    this.mayReadInline =
+        action instanceof Read
+            && carried == null
+            && (isQuick || NOT_INLINE.stream().noneMatch(this::isIn));
     this.isAudited =
         !has(CommandTrait.NOT_AUDITED)
             && (isAdministrative()
@@ -219,9 +232,14 @@ public final class CommandSpec {
     return "ERR wrong number of arguments for '" + name() + "' command";
   }
 
-  /** Whether a short request of this command is quick enough to run on the raft loop. */
+  /** Whether a short request is quick enough that the raft loop may apply its entry. */
   public boolean isQuick() {
     return isQuick;
+  }
+
+  /** Whether this is a read that the raft loop may run, for as long as the read stays small. */
+  public boolean mayReadInline() {
+    return mayReadInline;
   }
 
   /** Whether requests of this command can have keys. */

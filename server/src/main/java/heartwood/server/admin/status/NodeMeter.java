@@ -202,6 +202,11 @@ public final class NodeMeter {
       }
 
       @Override
+      public void runInline(Runnable task) {
+        state.runInline(task);
+      }
+
+      @Override
       public void requestDurable() {
         state.requestDurable();
       }

@@ -50,6 +50,11 @@ public final class BatchCompletion {
     replies.flush(); // This also sends replies that waited for this batch.
   }
 
+  /** See {@link Reads#tryAdmitInline}. Called on the raft loop. */
+  boolean tryAdmitInline(CommandBatch batch) {
+    return reads.tryAdmitInline(batch);
+  }
+
   /** Refuses reads after READONLY, because this node's state may be too old for them. */
   void tooStale(CommandBatch batch) {
     batch.endInTurn(

@@ -32,8 +32,8 @@ public final class ReadPath {
   /** The reads that have failed, and those that came after them. Each tick retries them. */
   private final ArrayDeque<PendingRead> parked = new ArrayDeque<>();
 
-  /** A batch with more reads than this is left to the apply thread. */
-  private static final int MAX_QUICK_READS = 64;
+  /** A quick write to the log may span one tick. After more, the disk is slow or stalled. */
+  private static final int MAX_QUICK_WRITE_TICKS = 1;
 
   private static final long LATE_LOG_TIME_NANOS = 3_000_000;
 
@@ -110,7 +110,9 @@ public final class ReadPath {
 
           @Override
           public boolean isQuick() {
-            return batch.isQuick(MAX_QUICK_READS);
+            // On a stalled disk, a page fault would stop the raft loop.
+            return node.logWriteTicks() <= MAX_QUICK_WRITE_TICKS
+                && completion.tryAdmitInline(batch);
           }
 
           @Override

@@ -310,6 +310,11 @@ public final class ReplicatedKeyspace implements StateMachine {
             && !sweeper.hasExpired());
   }
 
+  @Override
+  public void runInline(Runnable task) {
+    reads.runInline(task);
+  }
+
   // ---- Applying an entry ----
 
   @Override

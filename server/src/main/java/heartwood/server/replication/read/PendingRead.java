@@ -21,6 +21,15 @@ final class PendingRead {
   boolean isLarge;
 
   /**
+   * False for a read that must run, or get its snapshot, before the present task goes on. A read in
+   * an entry, for example, must not see the next write of its client.
+   */
+  boolean mayAwaitApplyThread;
+
+  /** How many uses of cache keys its abandoned runs have reported. */
+  int reportedUses;
+
+  /**
    * The place that is reserved for its reply among its client's replies, or null. Invariant: if
    * there is one, {@link #isTimeSettled} is true.
    */
@@ -35,6 +44,7 @@ final class PendingRead {
   PendingRead(ReadBatch batch, int operation) {
     this.batch = batch;
     this.operation = operation;
+    this.mayAwaitApplyThread = batch.mode != Reads.Mode.IN_ENTRY;
     isTimeSettled = batch.sinceMillis == 0;
   }
 

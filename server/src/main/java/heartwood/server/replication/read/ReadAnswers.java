@@ -1,5 +1,10 @@
 package heartwood.server.replication.read;
 
+import static heartwood.server.replication.read.ReadOutcome.AWAITS_APPLY_THREAD;
+import static heartwood.server.replication.read.ReadOutcome.AWAITS_MEMORY;
+import static heartwood.server.replication.read.ReadOutcome.AWAITS_TIME;
+import static heartwood.server.replication.read.ReadOutcome.TAKEN;
+
 import heartwood.engine.command.CommandAction.PubSub;
 import heartwood.engine.keyspace.Rights;
 import heartwood.engine.keyspace.limit.LongReadException;
@@ -23,6 +28,7 @@ final class ReadAnswers {
   private final BatchReplies replies;
   private final KeyspaceCounters counters;
   private final LongReads longReads;
+  private final InlineReads inline;
   private @Nullable PublishRunner publishRunner;
 
   ReadAnswers(
@@ -30,12 +36,14 @@ final class ReadAnswers {
       ReadRunner runner,
       BatchReplies replies,
       KeyspaceCounters counters,
-      LongReads longReads) {
+      LongReads longReads,
+      InlineReads inline) {
     this.state = state;
     this.runner = runner;
     this.replies = replies;
     this.counters = counters;
     this.longReads = longReads;
+    this.inline = inline;
   }
 
   void attachTo(MessageExchange exchange, Readers readers) {
@@ -74,14 +82,14 @@ final class ReadAnswers {
   }
 
   /**
-   * Sends the reply that a reader has prepared, or runs the read. Returns false if the reply
-   * depends on a time that the log has not reached, or if it must be small and is not.
+   * Sends the reply that a reader has prepared, or runs the read. Unless the read is taken, it has
+   * sent and counted nothing.
    *
    * @param mustBeSmall only for a read with a reserved place
    */
-  boolean tryAnswer(PendingRead read, boolean mustBeSmall) {
+  ReadOutcome answer(PendingRead read, boolean mustBeSmall) {
     if (read.reply != null) {
-      return tryRunReserved(read, read.reply, mustBeSmall);
+      return runReserved(read, read.reply, mustBeSmall);
     }
     CommandBatch commands = read.batch.commands;
     int operation = read.operation;
@@ -93,44 +101,48 @@ final class ReadAnswers {
       counters.parallelReads.increment();
       replies.end(
           commands, operation, commands.arguments(operation), result.reply(), result.nanos());
-      return true;
+      return TAKEN;
     }
     long begin = System.nanoTime();
     if (!tryRunHere(read, replies.begin(commands, operation))) {
       replies.cancel();
-      return tryStartLongRead(read);
+      return move(read, false);
     }
     if (!read.isTimeSettled && runner.isOutdated(read.batch)) {
       replies.cancel();
-      return false;
+      return AWAITS_TIME;
     }
     runner.countIn(counters);
     replies.end(commands, operation, runner.arguments(), begin);
     runner.arguments().clear();
-    return true;
+    return TAKEN;
   }
 
-  private boolean tryRunReserved(PendingRead read, DeferredReply reply, boolean mustBeSmall) {
+  private ReadOutcome runReserved(PendingRead read, DeferredReply reply, boolean mustBeSmall) {
     if (mustBeSmall) {
       reply.limitToSmall();
     }
     long begin = System.nanoTime();
     replies.calls().begin(read.batch.commands.spec(read.operation), read.client());
-    if (!tryRunHere(read, reply.sink()) || (mustBeSmall && reply.isDropped())) {
+    boolean hasFinished = tryRunHere(read, reply.sink());
+    if (!hasFinished || (mustBeSmall && reply.isDropped())) {
       replies.calls().cancel();
       reply.clear();
-      return !mustBeSmall && tryStartLongRead(read);
+      return hasFinished ? AWAITS_MEMORY : move(read, mustBeSmall);
     }
     runner.countIn(counters);
     replies.end(read.batch.commands, read.operation, runner.arguments(), begin, reply);
     runner.arguments().clear();
-    return true;
+    return TAKEN;
   }
 
-  /** Returns false if the read visits so many rows that it must run on another thread. */
+  /** Returns false if the read is so large that it must run on another thread. */
   private boolean tryRunHere(PendingRead read, ReplySink reply) {
     read.client().lastReadIndex(state.appliedIndex());
     Rights rights = state.rightsOf(read.batch.commands, read.operation);
+    boolean isInline = inline.tryBegin(read);
+    boolean hasFinished = true;
+    runner.skipUses(read.reportedUses);
     try {
       runner.run(
           read.batch.commands,
@@ -138,16 +150,28 @@ final class ReadAnswers {
           rights,
           read.batch.clockMillis(read.operation),
           reply);
-      return true;
     } catch (LongReadException e) {
       runner.arguments().clear();
-      return false;
+      hasFinished = false;
+    } finally {
+      if (isInline) {
+        inline.end(read, hasFinished);
+      }
     }
+    read.reportedUses = Math.max(read.reportedUses, runner.cacheFoundCount());
+    return hasFinished;
   }
 
-  private boolean tryStartLongRead(PendingRead read) {
+  /** Moves a read from the raft loop to the apply thread, or from there to a reader. */
+  private ReadOutcome move(PendingRead read, boolean mustBeSmall) {
+    if (inline.mayMove(read)) {
+      return AWAITS_APPLY_THREAD;
+    }
+    if (mustBeSmall) {
+      return AWAITS_MEMORY;
+    }
     if (!read.isTimeSettled && runner.mayBeOutdated(read, true)) {
-      return false;
+      return AWAITS_TIME;
     }
     if (longReads.isFull()) {
       reject(read, LongReads.TOO_MANY);
@@ -155,7 +179,7 @@ final class ReadAnswers {
       ReadLimit limit = longReads.limit(read.client());
       longReads.add(new LongRead(read, state, runner, limit, reserve(read), replies));
     }
-    return true;
+    return TAKEN;
   }
 
   /**

@@ -7,6 +7,8 @@ package heartwood.server.replication.read;
 enum ReadOutcome {
   /** It was answered, or passed on with a reserved place for its reply. */
   TAKEN,
+  /** It is too large for the raft loop. A task on the apply thread wakes it. */
+  AWAITS_APPLY_THREAD,
   /** A reader computes the replies of its batch. That reader's end wakes it. */
   AWAITS_READER,
   /** The size of an earlier long read's reply is not known yet. That reply wakes it. */

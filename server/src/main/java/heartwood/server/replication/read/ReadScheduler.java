@@ -1,5 +1,6 @@
 package heartwood.server.replication.read;
 
+import static heartwood.server.replication.read.ReadOutcome.AWAITS_APPLY_THREAD;
 import static heartwood.server.replication.read.ReadOutcome.AWAITS_LONG_READ;
 import static heartwood.server.replication.read.ReadOutcome.AWAITS_MEMORY;
 import static heartwood.server.replication.read.ReadOutcome.AWAITS_READER;
@@ -65,6 +66,7 @@ final class ReadScheduler {
   private final CurrentState state;
   private final ReadAnswers answers;
   private final LongReads longReads;
+  private final InlineReads inline;
   private final Replies replies;
   private final ReadClock clock;
 
@@ -76,15 +78,20 @@ final class ReadScheduler {
   /** The earliest stamp that a waiting read needs, or {@link #NOT_WANTED}. */
   private volatile long wantedMillis = NOT_WANTED;
 
+  /** Whether a client waits for the apply thread. */
+  private boolean hasMovedReads;
+
   ReadScheduler(
       CurrentState state,
       ReadAnswers answers,
       LongReads longReads,
+      InlineReads inline,
       Replies replies,
       ReadClock clock) {
     this.state = state;
     this.answers = answers;
     this.longReads = longReads;
+    this.inline = inline;
     this.replies = replies;
     this.clock = clock;
     replies.onRoom(() -> wake(AWAITS_MEMORY));
@@ -128,6 +135,7 @@ final class ReadScheduler {
    * log time, after which it may have to block again.
    */
   boolean tryAddBlocked(PendingRead read) {
+    read.mayAwaitApplyThread = false;
     ReadOutcome outcome = attempt(read, false);
     if (outcome == AWAITS_MEMORY && answers.tryReserve(read)) {
       add(read);
@@ -154,6 +162,9 @@ final class ReadScheduler {
     if (stampAfterMoment(read) > state.stampMillis()) {
       return AWAITS_TIME;
     }
+    if (inline.mustMove(read)) {
+      return AWAITS_APPLY_THREAD;
+    }
     // Replies can be a thousand times larger than their requests, so they could fill the memory.
     Client client = read.client();
     if (!isUrgent && !read.isSilent()) {
@@ -164,7 +175,7 @@ final class ReadScheduler {
         return attemptWithoutRoom(read);
       }
     }
-    return answers.tryAnswer(read, false) ? TAKEN : AWAITS_TIME;
+    return answers.answer(read, false);
   }
 
   /**
@@ -181,8 +192,9 @@ final class ReadScheduler {
     if (!answers.tryReserve(read)) {
       return AWAITS_TIME;
     }
-    read.isLarge = !answers.tryAnswer(read, true);
-    return read.isLarge ? AWAITS_MEMORY : TAKEN;
+    ReadOutcome outcome = answers.answer(read, true);
+    read.isLarge = outcome == AWAITS_MEMORY;
+    return outcome;
   }
 
   private boolean hasRoom(Client client) {
@@ -209,6 +221,7 @@ final class ReadScheduler {
 
   private void hold(ClientQueue queue, PendingRead first, ReadOutcome reason) {
     queue.reason = reason;
+    hasMovedReads |= reason == AWAITS_APPLY_THREAD;
     if (reason == AWAITS_TIME) {
       long momentMillis = stampAfterMoment(first);
       boolean needsAnyEntry =
@@ -226,6 +239,16 @@ final class ReadScheduler {
   }
 
   // ---- Wake-ups ----
+
+  boolean hasMovedReads() {
+    return hasMovedReads;
+  }
+
+  /** Runs the reads that the raft loop has left to the apply thread. */
+  void runMovedReads() {
+    hasMovedReads = false;
+    wake(AWAITS_APPLY_THREAD);
+  }
 
   void onReaderEnded(ReadBatch batch) {
     batch.awaitsReader = false;

@@ -62,6 +62,7 @@ public final class Reads {
   private final ColdPages coldPages;
   private final ParallelReads parallelReads;
   private final DryRuns dryRuns;
+  private final InlineReads inline;
   private final Set<StateView> views = ConcurrentHashMap.newKeySet();
   private final Set<Trial> trials = ConcurrentHashMap.newKeySet();
 
@@ -86,9 +87,10 @@ public final class Reads {
     long seed = clockMillis.getAsLong(); // Deterministic in the simulation.
     cursors = new Cursors(clockMillis);
     runner = new ReadRunner(state, cursors, new ReadTimes(clockMillis), seed);
-    answers = new ReadAnswers(state, runner, replies, counters, longReads);
-    scheduler = new ReadScheduler(state, answers, longReads, replies.unobserved(), clock);
     coldPages = new ColdPages(state, table);
+    inline = new InlineReads(state, clock.monotonicNanos());
+    answers = new ReadAnswers(state, runner, replies, counters, longReads, inline);
+    scheduler = new ReadScheduler(state, answers, longReads, inline, replies.unobserved(), clock);
     dryRuns = new DryRuns(state, replies, counters, coldPages, clockMillis);
     parallelReads =
         new ParallelReads(readers, state, runner, replies.unobserved(), coldPages, scheduler);
@@ -116,6 +118,11 @@ public final class Reads {
       coldPages.read(commands, () -> scheduler.add(batch, null));
     }
     replies.flush();
+  }
+
+  /** Whether the raft loop should attempt to run a batch itself. Called on the raft loop. */
+  public boolean tryAdmitInline(CommandBatch commands) {
+    return inline.tryAdmit(commands);
   }
 
   /** Answers each read of a batch with {@code refusal}, after the earlier reads of its client. */
@@ -224,6 +231,14 @@ public final class Reads {
   }
 
   // ---- For the state machine ----
+
+  /** Runs a task on the raft loop, and leaves its larger reads to the apply thread. */
+  public void runInline(Runnable task) {
+    inline.runTask(task);
+    if (scheduler.hasMovedReads()) {
+      readers.apply().execute(scheduler::runMovedReads);
+    }
+  }
 
   /** Enables PUBLISH and the other commands in batches of reads that involve all nodes. */
   public void attachTo(MessageExchange exchange) {

@@ -222,6 +222,16 @@ public final class MemberScan {
 
   /** Visits {@code count} elements, each drawn from all {@code size} elements. */
   public void randomRepeated(long count, long size, Visitor visitor) {
+    drawRepeated(
+        count,
+        size,
+        (rawKey, value) -> {
+          keyspace.budget().willRepeat(value.remaining());
+          visitor.row(rawKey, value);
+        });
+  }
+
+  private void drawRepeated(long count, long size, Visitor visitor) {
     if (skipsToDraws(count, size)) {
       keyspace.budget().willSkip(size + count);
       skipToRepeated((int) count, size, visitor);

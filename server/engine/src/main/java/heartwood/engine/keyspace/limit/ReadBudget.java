@@ -12,6 +12,9 @@ public final class ReadBudget {
   /** This many steps, of about a nanosecond each, cost as much as visiting one row. */
   public static final int STEPS_A_ROW = 300;
 
+  /** Checking or copying this many bytes costs about as much as visiting one row. */
+  public static final int BYTES_A_ROW = 2048;
+
   /** About the steps between two runs of the watch, in work that is counted in portions. */
   public static final int STEPS_A_PORTION = 1 << 14;
 
@@ -28,6 +31,8 @@ public final class ReadBudget {
   /** The moves of cursors. They may differ between nodes, so nothing is charged for them. */
   private long scannedRows;
 
+  private long repeatedBytes;
+
   /** The {@link #visitedRows} beyond which a script's call stops its write. */
   private long capRows = Long.MAX_VALUE;
 
@@ -43,6 +48,7 @@ public final class ReadBudget {
     computedSteps = 0;
     visitedRows = 0;
     scannedRows = 0;
+    repeatedBytes = 0;
     capRows = Long.MAX_VALUE;
     matchStepsLeft = Long.MAX_VALUE;
   }
@@ -94,6 +100,14 @@ public final class ReadBudget {
   public void willSkip(long rows) {
     requireShort(visitedRows + rows / 2);
     visitedRows += rows;
+  }
+
+  /** Announces bytes that a read has loaded once, but copies again. A write pays nothing here. */
+  public void willRepeat(int bytes) {
+    if (!isWrite) {
+      repeatedBytes += bytes;
+      requireShort(repeatedBytes / BYTES_A_ROW);
+    }
   }
 
   /** Ends a read that would visit too many rows, or a write beyond its cap. Counts no rows. */

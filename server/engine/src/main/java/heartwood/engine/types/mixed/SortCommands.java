@@ -66,7 +66,9 @@ public final class SortCommands {
     reply.array(Math.toIntExact(count));
     for (byte[] element : elements) {
       for (SortPattern get : gets) {
-        ReplyParts.bulkOrNull(reply, get.valueFor(element, keyspace));
+        ByteBuffer value = get.valueFor(element, keyspace);
+        keyspace.budget().willRepeat(value == null ? 0 : value.remaining());
+        ReplyParts.bulkOrNull(reply, value);
       }
     }
   }

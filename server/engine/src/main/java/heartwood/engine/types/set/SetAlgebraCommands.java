@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Commands that combine sets: unions, intersections and differences. */
 public final class SetAlgebraCommands {
@@ -105,9 +106,15 @@ public final class SetAlgebraCommands {
     int end = 2 + (int) keys;
     long limit = requireLimit(args, end);
     List<SetValue> sets = sets(args, 2, end, keyspace);
-    keyspace.budget().willVisit(SetCombination.INTERSECTION.rows(sets, keyspace));
     long[] count = new long[1];
-    SetCombination.INTERSECTION.visit(sets, keyspace, member -> ++count[0] != limit);
+    Predicate<byte[]> counting = member -> ++count[0] != limit;
+    if (limit == 0 || keyspace.present().budget().isWrite()) { // All nodes must charge alike.
+      keyspace.budget().willVisit(SetCombination.INTERSECTION.rows(sets, keyspace));
+      SetCombination.INTERSECTION.visit(sets, keyspace, counting);
+    } else {
+      // The limit may come early. The moves of cursors count by themselves.
+      SetCombination.intersect(sets, keyspace.budget()::onRow, counting);
+    }
     reply.integer(count[0]);
   }
 

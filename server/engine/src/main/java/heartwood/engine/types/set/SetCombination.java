@@ -27,21 +27,7 @@ enum SetCombination {
   INTERSECTION {
     @Override
     void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor) {
-      SetValue smallest = smallest(sets);
-      List<SetValue> others = new ArrayList<>(sets);
-      others.remove(smallest);
-      if (!others.isEmpty() && smallest.tryJoin(others.get(0).entry(), true) != null) {
-        others.remove(0);
-      }
-      smallest.walk(
-          member -> {
-            for (SetValue other : others) {
-              if (!other.contains(member)) {
-                return true;
-              }
-            }
-            return visitor.test(member);
-          });
+      intersect(sets, () -> {}, visitor);
     }
 
     @Override
@@ -79,6 +65,26 @@ enum SetCombination {
       case INTERSECTION -> LeastSize.ofIntersection(sizes);
       case DIFFERENCE -> LeastSize.ofDifference(sizes);
     };
+  }
+
+  /** Visits an intersection, and runs {@code onLookup} before each lookup of a single member. */
+  static void intersect(List<SetValue> sets, Runnable onLookup, Predicate<byte[]> visitor) {
+    SetValue smallest = smallest(sets);
+    List<SetValue> others = new ArrayList<>(sets);
+    others.remove(smallest);
+    if (!others.isEmpty() && smallest.tryJoin(others.get(0).entry(), true) != null) {
+      others.remove(0);
+    }
+    smallest.walk(
+        member -> {
+          for (SetValue other : others) {
+            onLookup.run();
+            if (!other.contains(member)) {
+              return true;
+            }
+          }
+          return visitor.test(member);
+        });
   }
 
   private static SetDifference subtraction(List<SetValue> sets, Keyspace keyspace) {
