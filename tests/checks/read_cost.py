@@ -39,10 +39,9 @@ LOADS = {
 
 def fill(node: Node) -> None:
     names = [f"element{number}" for number in range(FEW)]
-    for key in range(KEYS):
-        send_all(node, [["HSET", f"hash:{key}", *(word for name in names for word in (name, key))],
-                        ["ZADD", f"zset:{key}", *(word for pair in enumerate(names) for word in pair)],
-                        ["RPUSH", f"list:{key}", *names], ["SADD", f"set:{key}", *names], ["SET", f"string:{key}", key]])
+    scored = [word for pair in enumerate(names) for word in pair]
+    values = {"HSET hash": scored, "ZADD zset": scored, "RPUSH list": names, "SADD set": names, "SET string": ["value"]}
+    send_all(node, ([*f"{write}:{key}".split(), *words] for write, words in values.items() for key in range(KEYS)))
     node.call("HSET", "long", *(word for number in range(MANY) for word in (f"field{number}", number)))
     for key in "{huge}a", "{huge}b":
         node.call("SADD", key, *(f"member{number}" for number in range(HUGE)))

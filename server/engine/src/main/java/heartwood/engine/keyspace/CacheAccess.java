@@ -21,7 +21,6 @@ public final class CacheAccess implements RevisionParticipant {
   private final RunningCommand command;
   private @Nullable CacheListener listener;
   private Lookup lookups = Lookup.USE;
-  private int skippedUses;
   private int foundCount;
   private int missedCount;
 
@@ -52,11 +51,6 @@ public final class CacheAccess implements RevisionParticipant {
     return before;
   }
 
-  /** From now on, the first so many cache keys that a command finds count as no use. */
-  public void skipUses(int count) {
-    skippedUses = count;
-  }
-
   /** How many lookups of the present command found a cache key. */
   public int foundCount() {
     return foundCount;
@@ -74,7 +68,7 @@ public final class CacheAccess implements RevisionParticipant {
     }
     if (entry.exists()) {
       foundCount++;
-      if (lookups == Lookup.USE && foundCount > skippedUses) {
+      if (lookups == Lookup.USE) {
         cache.onUse(entry.rawKey);
       }
     } else {

@@ -20,6 +20,9 @@ import java.util.function.LongSupplier;
  * bytes of each row before it checks or returns that row, and each tombstone that a scan passes. No
  * count bounds a page fault, so each report also looks at the clock. On a slow disk, the raft loop
  * therefore waits for about one lookup, however many rows the read has.
+ *
+ * <p>An abandoned attempt has sent and counted nothing. It may have touched cache keys, but
+ * eviction counts a burst of reads as one use.
  */
 final class InlineReads {
   /** The rows that one read may visit. So many take a few times as long as a hand-over. */

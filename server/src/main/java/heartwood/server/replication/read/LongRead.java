@@ -48,7 +48,6 @@ final class LongRead {
   /** Whether there is no memory for another reply. */
   private final BooleanSupplier isFull;
 
-  private int reportedUses;
   private boolean isLarge;
   private long largeBytes = MemoryBounds.LARGE_READ_BYTES;
   private BooleanSupplier takeSlot = () -> false;
@@ -70,7 +69,6 @@ final class LongRead {
     this.operation = read.operation;
     this.rights = state.rightsOf(batch, operation);
     this.clockMillis = read.batch.clockMillis(read.operation);
-    this.reportedUses = read.reportedUses;
     this.limit = limit;
     this.reply = reply;
     this.calls = replies.newRecorder();
@@ -127,7 +125,6 @@ final class LongRead {
     try {
       run(counters);
     } catch (LongReadException e) {
-      reportedUses = Math.max(reportedUses, runner.cacheFoundCount());
       calls.cancel();
       reply.clear();
       isOver = false;
@@ -152,7 +149,6 @@ final class LongRead {
             });
     try {
       awaitWhile(isFull);
-      runner.skipUses(reportedUses);
       runner.run(batch, operation, rights, clockMillis, reply.sink());
     } catch (CommandException e) {
       reply.sink().error(e.reply());

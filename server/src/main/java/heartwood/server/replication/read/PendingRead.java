@@ -26,9 +26,6 @@ final class PendingRead {
    */
   boolean mayAwaitApplyThread;
 
-  /** How many uses of cache keys its abandoned runs have reported. */
-  int reportedUses;
-
   /**
    * The place that is reserved for its reply among its client's replies, or null. Invariant: if
    * there is one, {@link #isTimeSettled} is true.

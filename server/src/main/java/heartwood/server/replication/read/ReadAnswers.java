@@ -142,7 +142,6 @@ final class ReadAnswers {
     Rights rights = state.rightsOf(read.batch.commands, read.operation);
     boolean isInline = inline.tryBegin(read);
     boolean hasFinished = true;
-    runner.skipUses(read.reportedUses);
     try {
       runner.run(
           read.batch.commands,
@@ -158,7 +157,6 @@ final class ReadAnswers {
         inline.end(read, hasFinished);
       }
     }
-    read.reportedUses = Math.max(read.reportedUses, runner.cacheFoundCount());
     return hasFinished;
   }
 

@@ -96,11 +96,6 @@ final class ReadRunner {
     onLarge = action;
   }
 
-  /** The next read has run before, and has reported so many uses of cache keys. */
-  void skipUses(int count) {
-    state.keyspace().participants().cache().skipUses(count);
-  }
-
   /** Drops the cached rows of history, because the state or its horizon has changed. */
   void forgetHistory() {
     historyRows = null;
@@ -129,7 +124,6 @@ final class ReadRunner {
       }
     } finally {
       state.keyspace().participants().cache().lookups(Lookup.USE);
-      skipUses(0);
     }
   }
 

@@ -31,7 +31,7 @@ class EveryInlineReadTest {
           EXISTS string hash; TOUCH string; TYPE hash; TTL string; PTTL hash; EXPIRETIME string
           PEXPIRETIME string; OBJECT ENCODING set; OBJECT FREQ none; OBJECT IDLETIME set
           OBJECT REFCOUNT set; DBSIZE; RANDOMKEY; SCAN 0; MEMORY USAGE hash
-          CLUSTER COUNTKEYSINSLOT 1; CLUSTER GETKEYSINSLOT 1 10; TIMELINE NOW; TIMELINE REVISION
+          CLUSTER COUNTKEYSINSLOT 1; CLUSTER GETKEYSINSLOT 1 10; TIMELINE NOW; TIMELINE REVISION hash
           STRLEN string; GETBIT string 9; BITFIELD_RO string GET u8 8; GETRANGE string 0 9
           HGET hash f0; HMGET hash f0 f0 f0; HEXISTS hash f0; HLEN hash; HSTRLEN hash f0
           HTTL hash FIELDS 1 f0; HPTTL hash FIELDS 1 f0; HEXPIRETIME hash FIELDS 1 f0
@@ -90,7 +90,9 @@ class EveryInlineReadTest {
 
   private static final List<String> SMALL = concat(FLAT, GROWING, List.of("PFCOUNT hll"));
 
-  /** Far less than any of the large values needs. It includes the rig's copies of a reply. */
+  private static final int MAX_REPLY_BYTES = 300_000;
+
+  /** This includes the rig's copies of a reply. */
   private static final long MAX_ALLOCATED_BYTES = 3 << 20;
 
   private final InlineRig loop = new InlineRig();
@@ -136,7 +138,7 @@ class EveryInlineReadTest {
 
   /** An element of the smaller size fits into the budget once. */
   @ParameterizedTest
-  @ValueSource(ints = {50_000, 2_000_000})
+  @ValueSource(ints = {50_000, 600_000})
   void wideElementsAreNotCopiedOnTheRaftLoop(int bytes) {
     fill(3, bytes, bytes);
 
@@ -195,6 +197,8 @@ class EveryInlineReadTest {
     boolean isInline = !loop.sendInline(read).isEmpty();
     softly.assertThat(allocatedBytes() - before).as(name).isLessThan(MAX_ALLOCATED_BYTES);
 
+    softly.assertThat(isInline ? expected.length() : 0).as(name).isLessThan(MAX_REPLY_BYTES);
+
     String actual = String.join(" | ", loop.release());
     softly
         .assertThat(comparable(read, actual).equals(comparable(read, expected)))
@@ -215,7 +219,9 @@ class EveryInlineReadTest {
 
   /** Of a reply that depends on chance or time, only the type. */
   private static String comparable(String read, String reply) {
-    return read.contains("RAND") || read.startsWith("TIMELINE") ? reply.substring(0, 1) : reply;
+    return read.contains("RAND") || read.startsWith("TIMELINE") || read.contains("CONSUMERS")
+        ? reply.substring(0, 1)
+        : reply;
   }
 
   /** Element 0 of each value is padded. */
@@ -237,8 +243,7 @@ class EveryInlineReadTest {
             "JSON.SET json $ {\"a\":[\"" + pad + "\"" + words(10 * count, ",\"%d\"") + "]}",
             "XADD stream 1-0 f v" + pad)
         .forEach(write -> assertThat(client.ask(write)).doesNotStartWith("-"));
-    client.send(words(count, "XADD stream 1-* f v%d\n").split("\n"));
-    rig.settle();
+    client.run(words(count, "XADD stream 1-* f v%d\n").split("\n")).heard.clear();
     client.ask("XGROUP CREATE stream group 0");
     client.ask("XREADGROUP GROUP group c" + pad + " STREAMS stream >");
   }

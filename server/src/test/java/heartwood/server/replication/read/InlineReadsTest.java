@@ -3,11 +3,9 @@ package heartwood.server.replication.read;
 import static heartwood.server.replication.read.InlineRig.words;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.engine.keyspace.CacheListener;
+import heartwood.engine.tracking.TrackingOptions;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
-import java.lang.reflect.Proxy;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +77,7 @@ class InlineReadsTest {
   @Test
   void movedReadIsCountedOnce() {
     client.ask("SET string " + LARGE);
+    client.ask("CONFIG SET cache-keys *");
     rig.observer.reset();
     rig.engine.counters().reset();
 
@@ -90,6 +89,8 @@ class InlineReadsTest {
         .containsExactly("mget 1");
     assertThat(rig.engine.counters().hits.sum()).isEqualTo(2);
     assertThat(rig.engine.counters().misses.sum()).isEqualTo(1);
+    assertThat(rig.engine.counters().cacheHits.sum()).isEqualTo(2);
+    assertThat(rig.engine.counters().cacheMisses.sum()).isEqualTo(1);
   }
 
   @Test
@@ -97,8 +98,9 @@ class InlineReadsTest {
     client.ask("HSET wide f " + LARGE.repeat(4));
     String value = client.ask("HGET wide f");
 
-    assertThat(loop.sendInline("SET k 1", "HGET wide f", "HSET wide f short"))
-        .containsExactly("+OK", value, ":0");
+    loop.sendInline("SET k 1", "HGET wide f", "HSET wide f short");
+
+    assertThat(loop.release()).containsExactly("+OK", value, ":0");
     assertThat(rig.longReads().begun()).isEqualTo(1);
   }
 
@@ -120,7 +122,8 @@ class InlineReadsTest {
     loop.requireMoved("HGETALL big");
 
     assertThat(loop.sendInline("HKEYS hash")).hasSize(1);
-    loop.requireMoved("HGETALL hash");
+    assertThat(loop.sendInline("HGETALL hash")).isEmpty();
+    loop.release();
     assertThat(loop.sendInline("HGETALL hash")).hasSize(1);
   }
 
@@ -160,34 +163,13 @@ class InlineReadsTest {
   }
 
   @Test
-  void movedReadUsesItsCacheKeysOnce() {
-    client.ask("SET string " + LARGE);
-    client.ask("CONFIG SET cache-keys *");
-    List<byte[]> uses = new ArrayList<>();
-    CacheListener listener =
-        (CacheListener)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {CacheListener.class},
-                (proxy, method, args) ->
-                    method.getName().equals("onUse") && uses.add((byte[]) args[0]));
-    rig.state.applied().present().participants().cache().listener(listener);
-
-    assertThat(loop.sendInline("MGET k string k")).isEmpty();
-    assertThat(loop.release()).hasSize(1);
-
-    assertThat(uses).hasSize(3);
-  }
-
-  @Test
   void movedReadIsTrackedAndInvalidatedOnce() {
-    client.ask("HELLO 3");
-    client.ask("CLIENT TRACKING ON");
+    client.track(TrackingOptions.Mode.READ, false);
     assertThat(loop.sendInline("HKEYS big")).isEmpty();
     loop.release();
 
     rig.client().ask("HSET big one more");
 
-    assertThat(client.heard).hasSize(2).last().asString().contains("invalidate", "big");
+    assertThat(client.heard).containsExactly("! big");
   }
 }

@@ -42,7 +42,9 @@ final class InlineRig {
     rig.mayRunInline = false;
     rig.isApplyStuck = false;
     rig.settle();
-    return List.copyOf(client.heard);
+    List<String> replies = List.copyOf(client.heard);
+    client.heard.clear();
+    return replies;
   }
 
   /** Afterwards no overlay has the rows. This fails if a read has left a cursor open. */
