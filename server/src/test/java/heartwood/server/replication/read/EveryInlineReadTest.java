@@ -217,11 +217,13 @@ class EveryInlineReadTest {
     client.ask("SELECT 0");
   }
 
-  /** Of a reply that depends on chance or time, only the type. */
+  /** Leaves out what depends on randomness or time. */
   private static String comparable(String read, String reply) {
-    return read.contains("RAND") || read.startsWith("TIMELINE") || read.contains("CONSUMERS")
-        ? reply.substring(0, 1)
-        : reply;
+    if (read.contains("RAND")) {
+      return reply.substring(0, 1);
+    }
+    boolean hasTimes = read.matches("TIMELINE NOW|XINFO CONSUMERS .*|XPENDING .* - \\+ .*");
+    return hasTimes ? reply.replaceAll(":\\d+", ":n") : reply;
   }
 
   /** Element 0 of each value is padded. */
