@@ -30,7 +30,7 @@ final class InlineRig {
   /** Returns the replies that need no apply thread. */
   List<String> sendInline(String... commands) {
     client.heard.clear();
-    rig.mayRunInline = true;
+    rig.mayStandIn = true;
     rig.isApplyStuck = true;
     client.send(commands);
     rig.settle();
@@ -39,7 +39,7 @@ final class InlineRig {
 
   /** Lets the apply thread run again, and returns all replies since the last commands. */
   List<String> release() {
-    rig.mayRunInline = false;
+    rig.mayStandIn = false;
     rig.isApplyStuck = false;
     rig.settle();
     List<String> replies = List.copyOf(client.heard);
