@@ -12,7 +12,7 @@
  *     ▼
  *   ReadAnswers         sends the prepared reply, or runs the read
  *     ├─ PublishRunner   it is PUBLISH or PUBSUB: see replication.pubsub
- *     ├─ InlineReads    limits it on the raft loop; a larger one waits for the apply thread
+ *     ├─ InlineReads     limits it on the raft loop; a larger one waits for the apply thread
  *     └─ LongReads       it visits many rows ◄────────► LongRead runs it, within a ReadLimit
  * </pre>
  *

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     summary Sets fields of a hash.
  * </pre>
  *
- * ACL categories follow from the flags and the group; {@code acl=} replaces the group's part.
+ * {@code since=} is the version of Redis that added the command. For a command of our own, it is
+ * our release, which begins with 0. ACL categories follow from the flags and the group; {@code acl=} replaces the group's part.
  * {@code cursor=2} says that argument 2 is a cursor, {@code past=no} that a command cannot read the
  * past, {@code cluster=1} that the cluster must have version 1: see {@link ClusterVersion}. {@code
  * traits=} lists {@link CommandTrait}s. {@code data_option=get} says that a write returns data if

@@ -14,12 +14,15 @@ import heartwood.storage.WriteTxn;
  *                └───────────────────────────────────────┴────────┘
  * </pre>
  *
- * <p>To add a feature, implement the methods that it needs, and give it a field in {@code
- * Participants}. Rows that it writes are part of the replicated state, so they must be the same on
+ * <p>A command that replies with an error, such as WRONGTYPE, still commits. Only a bug, a limit or
+ * a rollback discards a revision. So a command changes a participant after its last check.
+ *
+ * <p>To add a feature, implement the methods that it needs, and let it join in the constructor of
+ * {@code Participants}. Rows that it writes are part of the replicated state, so they must be the same on
  * every node, and need a {@code Feature}.
  */
 public interface RevisionParticipant {
-  /** Replaces all state in memory by what a store has: at the start, and after Raft's snapshot. */
+  /** Reads its stored state again: at the start, and after Raft's snapshot. */
   default void onLoad(ReadTxn txn) {}
 
   /**
