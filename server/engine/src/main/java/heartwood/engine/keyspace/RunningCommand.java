@@ -43,9 +43,6 @@ public final class RunningCommand {
   /** The write transaction, which is also {@link #reads}; null unless a revision is open. */
   private @Nullable WriteTxn writes;
 
-  /** The cluster version of the open revision. A script asks for it many times in each call. */
-  private int revisionVersion;
-
   /** Whether a write runs on a read transaction, to find out if it would change anything. */
   boolean isDryRun;
 
@@ -81,7 +78,6 @@ public final class RunningCommand {
     if (writes != null) {
       throw new IllegalStateException("the last revision was neither committed nor discarded");
     }
-    revisionVersion = clusterVersion.getAsInt();
     reads = txn;
     writes = writeTxn == null ? null : new MeteredTxn(writeTxn, meter);
     meter.begin(writeTxn != null);
@@ -240,7 +236,7 @@ public final class RunningCommand {
 
   /** The cluster version by which entries are applied. To test it, use {@link Keyspace#has}. */
   public int clusterVersion() {
-    return writes != null ? revisionVersion : clusterVersion.getAsInt();
+    return clusterVersion.getAsInt();
   }
 
   /** A seed for a script's random number generator. */
