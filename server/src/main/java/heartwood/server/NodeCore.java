@@ -746,6 +746,11 @@ final class NodeCore {
     }
 
     @Override
+    public boolean awaitsEntries() {
+      return network.hasWaitingClients() || toEngine.get().hasListeners();
+    }
+
+    @Override
     public void onTimeRequest() {
       toEngine.get().onTimeRequest();
     }

@@ -4,6 +4,7 @@ import heartwood.engine.command.pubsub.PubSubCommands;
 import heartwood.engine.pubsub.Message;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
+import heartwood.raft.node.Cadence;
 import heartwood.server.admin.status.ClusterState;
 import heartwood.server.admin.status.IsolationDetector;
 import heartwood.server.admin.status.MasterChoice;
@@ -40,6 +41,12 @@ final class SentinelService {
   private final IsolationDetector isolation;
   private final NodeNetwork network;
   private final ClientService service;
+
+  /** A switch of the master is published at once, and other events every tenth tick. */
+  private final Cadence refreshes = new Cadence(10);
+
+  /** The master's number at the last refresh of the events. */
+  private int refreshedMaster;
 
   /**
    * The {@link #unwantedMaster} in this node's last gossip about it, so that a change is sent at
@@ -105,8 +112,8 @@ final class SentinelService {
     return true;
   }
 
-  /** To be called once a tick. */
-  void tick(Configuration configuration, Leadership present) {
+  /** To be called once a tick. The count includes skipped ticks. */
+  void tick(int count, Configuration configuration, Leadership present) {
     IsolationDetector.Disconnect which = isolation.tick(present);
     network.setSentinelIsolated(isolation.isIsolated());
     maybeDisconnect(which);
@@ -126,7 +133,9 @@ final class SentinelService {
       core.transfer.handOver(
           voter -> core.contacts.isConnected(voter) && !choice.isSilent(voter.number()));
     }
-    if (network.sentinelPort() != 0) {
+    boolean isRefreshDue = refreshes.advance(count) || choice.master() != refreshedMaster;
+    if (isRefreshDue && network.sentinelPort() != 0) {
+      refreshedMaster = choice.master();
       events.refresh(cluster.topology());
     }
   }

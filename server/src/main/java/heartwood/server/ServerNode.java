@@ -393,7 +393,7 @@ public final class ServerNode implements AutoCloseable {
     versionWarnings.tick();
     users.tick();
     userRemoval.tick();
-    sentinel.tick(core.node.core().configuration(), core.engine.leadership().present());
+    sentinel.tick(count, core.node.core().configuration(), core.engine.leadership().present());
   }
 
   /**

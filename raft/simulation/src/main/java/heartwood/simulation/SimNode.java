@@ -572,6 +572,12 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     server.onProposalSlot();
   }
 
+  /** Every second node applies late even while clients wait, which may only delay them. */
+  @Override
+  public boolean awaitsEntries() {
+    return id.number() % 2 == 1;
+  }
+
   @Override
   public void schedule(long delayNanos, Runnable task) {
     SimExecutor executor = loop;

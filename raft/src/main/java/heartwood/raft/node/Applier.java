@@ -39,6 +39,7 @@ final class Applier {
   private final NodeExecutors executors;
   private final Consumer<LogException.Corrupt> onDamage;
   private final Consumer<Throwable> onFailure;
+  private final LateEntries late;
 
   /** The blocked ranges of entries, by first index. */
   private final TreeMap<Long, Range> blocked = new TreeMap<>();
@@ -78,17 +79,22 @@ final class Applier {
    */
   private record Range(long fromIndex, long toIndex, TreeMap<Long, Proposal> own) {}
 
+  /**
+   * @param mayBeLate whether committed entries may wait for the next tick
+   */
   Applier(
       StateMachine stateMachine,
       Source source,
       NodeExecutors executors,
       Consumer<LogException.Corrupt> onDamage,
-      Consumer<Throwable> onFailure) {
+      Consumer<Throwable> onFailure,
+      BooleanSupplier mayBeLate) {
     this.stateMachine = stateMachine;
     this.source = source;
     this.executors = executors;
     this.onDamage = onDamage;
     this.onFailure = onFailure;
+    this.late = new LateEntries(mayBeLate, (from, to) -> applyNow(from, to, Map.of()));
   }
 
   /** Tells the applier that there is no state. Call this only before the first entry. */
@@ -122,6 +128,18 @@ final class Applier {
    * @param own proposals of this node among the entries, by index; must not change afterwards
    */
   void apply(long fromIndex, long toIndex, Map<Long, Proposal> own) {
+    if (!own.isEmpty() || !late.tryAdd(fromIndex, toIndex)) {
+      late.flush();
+      applyNow(fromIndex, toIndex, own);
+    }
+  }
+
+  /** Applies the entries that would wait for the next tick. */
+  void applyLateEntries() {
+    late.flush();
+  }
+
+  private void applyNow(long fromIndex, long toIndex, Map<Long, Proposal> own) {
     Range range = new Range(fromIndex, toIndex, new TreeMap<>(own));
     if (blocked.isEmpty() && !isStateLost) {
       submit(range);
@@ -149,6 +167,7 @@ final class Applier {
    * before it.
    */
   void reportOutcome(Runnable report) {
+    late.flush();
     executors.apply().execute(() -> reportViaLoop(report));
   }
 
@@ -168,7 +187,7 @@ final class Applier {
 
   /** Answers reads in order, once the state has applied the index that they need. */
   void serve(List<ReadRequest> requests, long index) {
-
+    late.flush();
     runApplying(
         areQuick(requests),
         () -> true,
@@ -237,6 +256,7 @@ final class Applier {
 
   /** Counts a tick. Fails reads that have waited too long for blocked entries. */
   void tick() {
+    late.tick();
     blockedTicks = blocked.isEmpty() && !isStateLost ? 0 : blockedTicks + 1;
     if (blockedTicks >= READ_PATIENCE_TICKS && !isFailingReads) {
       blockedTicks = 0;
@@ -250,7 +270,7 @@ final class Applier {
   }
 
   boolean needsTicks() {
-    return isBlocked() || mayHaveReadyReads;
+    return isBlocked() || mayHaveReadyReads || !late.isEmpty();
   }
 
   private void failWaitingReads() {

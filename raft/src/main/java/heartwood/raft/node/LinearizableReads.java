@@ -126,7 +126,9 @@ final class LinearizableReads {
     } else {
       ready.forEach(each -> counters.onFollowerReads(each.request().count()));
     }
-    applier.serve(ready.stream().map(Waiting::request).toList(), index);
+    List<ReadRequest> requests = new ArrayList<>(ready.size());
+    ready.forEach(each -> requests.add(each.request()));
+    applier.serve(requests, index);
   }
 
   void onFailed(long readId) {

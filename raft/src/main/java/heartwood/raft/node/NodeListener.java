@@ -21,6 +21,14 @@ public interface NodeListener {
   default void onTimeRequest() {}
 
   /**
+   * Whether anything on this follower may wait for the next entries to be applied. If not, a busy
+   * follower applies them with its next tick. A read that has asked Raft never waits for that tick.
+   */
+  default boolean awaitsEntries() {
+    return true;
+  }
+
+  /**
    * This node's digest differs from another's, so its stored state should be checked for damage.
    * Until then, the node takes no side.
    *

@@ -153,7 +153,13 @@ public final class RaftNode {
             this, listener, stateMachine.digests(), transport, options.digestIntervalTicks());
     this.repair = new LogRepair(this, transport, executors, maxAppendBytes);
     this.applier =
-        new Applier(stateMachine, sender::entries, executors, repair::onDamage, this::fail);
+        new Applier(
+            stateMachine,
+            sender::entries,
+            executors,
+            repair::onDamage,
+            this::fail,
+            this::mayApplyLate);
     if (start.isStateLost()) {
       applier.onStateLost();
     }
@@ -260,6 +266,11 @@ public final class RaftNode {
     return !snapshotPull.isInstalling() && !applier.isStateLost();
   }
 
+  /** A snapshot may replace the log, so no entry may still be needed then. */
+  private boolean mayApplyLate() {
+    return core.role() == Role.FOLLOWER && !isReceivingSnapshot() && !listener.awaitsEntries();
+  }
+
   private void tickSnapshotRequester() {
     snapshotRequester.tick();
     if (applier.isStateLost() && !snapshotPull.isInProgress()) {
@@ -279,6 +290,7 @@ public final class RaftNode {
     if (message instanceof Message.PullSnapshot pull) {
       snapshotSource.onPull(from, pull);
     } else if (message instanceof Message.SnapshotChunk chunk) {
+      applier.applyLateEntries();
       snapshotPull.onChunk(chunk);
     } else if (message instanceof Message.StateDigest told) {
       divergence.onDigest(from, told);
@@ -395,6 +407,7 @@ public final class RaftNode {
    */
   public boolean tryRunOnState(Runnable task) {
     ThreadCheck.requireOn(loop);
+    applier.applyLateEntries();
     return applier.tryStandIn(task);
   }
 
@@ -744,6 +757,7 @@ public final class RaftNode {
   private void onRoleChanged(Effect.RoleChanged changed) {
     hasNews = true;
     roundTrips.clear();
+    applier.applyLateEntries();
     if (changed.role() != Role.LEADER) {
       proposals.onLeadershipLost();
     }

@@ -33,7 +33,8 @@ class ApplierTest {
           damage -> met.add(damage.index()),
           failure -> {
             throw new AssertionError(failure);
-          });
+          },
+          () -> false);
 
   private final class ApplyThread implements StandInExecutor {
     @Override

@@ -42,6 +42,8 @@ abstract class RigNode implements StateMachine, SnapshotStore, NodeListener {
   /** How often the node reported that it was ready for a proposal. */
   int slots;
 
+  boolean awaitsEntries = true;
+
   RigNode(NodeId id, int voterCount) {
     this.id = id;
     configuration =
@@ -74,6 +76,11 @@ abstract class RigNode implements StateMachine, SnapshotStore, NodeListener {
     if (proposal != null) {
       ((NodeRig.TestProposal) proposal).outcomes.add("executed");
     }
+  }
+
+  @Override
+  public boolean awaitsEntries() {
+    return awaitsEntries;
   }
 
   @Override

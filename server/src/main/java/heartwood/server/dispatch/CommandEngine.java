@@ -342,6 +342,11 @@ public final class CommandEngine {
     return (int) Math.min(next.idleTicks(), idleNanos / (TICK_MILLIS * 1_000_000L));
   }
 
+  /** Whether a client of this node gets messages, invalidations or the feed as entries apply. */
+  public boolean hasListeners() {
+    return local.exchange.registry().hasNames() || expiryListeners.areLocal();
+  }
+
   /** Wakes the raft loop, so that it computes again how long it may sleep. Any thread. */
   public void wakeRaftLoop() {
     threads.raftLoop().execute(() -> {});

@@ -477,6 +477,16 @@ public final class NodeNetwork {
     return seconds.idleTicks();
   }
 
+  /** Whether a client was active in the last second, or waits for a reply. */
+  public boolean hasWaitingClients() {
+    for (LoopContext context : contexts.values()) {
+      if (context.needsTicks() || context.hadUnansweredCommands()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Closes all ports and connections. */
   public void close() {
     listeners.forEach(listener -> listener.close().syncUninterruptibly());

@@ -266,4 +266,14 @@ public final class SubscriberRegistry implements Subscribers {
   public int nameCount(ChannelKind kind) {
     return of(kind).size();
   }
+
+  /** Whether any channel or pattern has a subscriber. */
+  public boolean hasNames() {
+    for (ChannelKind kind : ChannelKind.values()) {
+      if (nameCount(kind) > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -55,6 +55,8 @@ public final class LoopContext {
   /** For how many more ticks the clients need them on time. The raft loop reads it. */
   private volatile int activeTicks;
 
+  private volatile boolean hadUnansweredCommands;
+
   /**
    * What all event loops of a node share.
    *
@@ -197,6 +199,7 @@ public final class LoopContext {
       int left = activeTicks;
       activeTicks = Math.max(0, left - 1);
     }
+    hadUnansweredCommands = !dispatcher.isIdle();
     dispatcher.onTick();
     forwarder.onTick();
     flushAll();
@@ -222,6 +225,11 @@ public final class LoopContext {
   /** Whether {@link #tick} must be on time. Otherwise once a second will do. Any thread. */
   public boolean needsTicks() {
     return activeTicks > 0;
+  }
+
+  /** Whether a command was unanswered at the last tick, such as a blocked one. Any thread. */
+  public boolean hadUnansweredCommands() {
+    return hadUnansweredCommands;
   }
 
   void flushAll() {
