@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps empty outboxes for reuse. It keeps all small ones but only a few large ones, so that a
+ * Keeps empty outboxes for reuse. It keeps all small ones but only 8 MB of large ones, so that a
  * burst of large replies does not hold its memory for ever. Thread-safe.
  */
 final class SpareOutboxes {
@@ -14,15 +14,15 @@ final class SpareOutboxes {
   /** A larger outbox is never used again. */
   static final int MAX_BYTES = 2 << 20;
 
-  private static final int MAX_LARGE = 4;
+  private static final int MAX_LARGE_BYTES = 4 * MAX_BYTES;
 
   private final ConcurrentLinkedQueue<Outboxes.Outbox> spare = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger largeCount = new AtomicInteger();
+  private final AtomicInteger largeBytes = new AtomicInteger();
 
   Outboxes.@Nullable Outbox poll() {
     Outboxes.Outbox outbox = spare.poll();
     if (outbox != null && outbox.capacity() > SMALL_BYTES) {
-      largeCount.decrementAndGet();
+      largeBytes.addAndGet(-outbox.capacity());
     }
     return outbox;
   }
@@ -30,11 +30,12 @@ final class SpareOutboxes {
   /** Keeps an empty outbox, or drops it. */
   void offer(Outboxes.Outbox outbox) {
     int capacity = outbox.capacity();
-    if (capacity > MAX_BYTES || (capacity > SMALL_BYTES && largeCount.get() >= MAX_LARGE)) {
+    if (capacity > MAX_BYTES
+        || (capacity > SMALL_BYTES && largeBytes.get() + capacity > MAX_LARGE_BYTES)) {
       return;
     }
     if (capacity > SMALL_BYTES) {
-      largeCount.incrementAndGet();
+      largeBytes.addAndGet(capacity);
     }
     spare.offer(outbox);
   }
