@@ -1,8 +1,7 @@
 """Measures the speed table of docs/reference/performance.md, and compares the result with the table on that page.
 
 One node runs beside one Redis that fsyncs each write. Three nodes run beside three such Redis servers, whose clients wait
-for a replica's fsync, and beside three members of etcd. With --redisraft, they also run beside three nodes of RedisRaft.
-With --write, the tables replace those of the page and of the README.
+for a replica's fsync, and beside three members of etcd. With --write, the tables replace those of the page and of the README.
 """
 import argparse
 import os
@@ -23,23 +22,17 @@ class Load(NamedTuple):
     name: str  # In heartwood bench.
     clients: str
     has_etcd: bool
-    value_bytes: int = 100
 
 
 # Of these loads, LPUSH and ZADD compare worst with Redis on one node.
 LOADS = {
     "SET": Load("`SET`", "overwrite", "50", True),
     "GET": Load("`GET`", "get", "50", True),
-    "GET-10KB": Load("`GET` of 10 KB", "get", "50", True, 10_000),
-    "SET-1000": Load("`SET`, 1,000 clients", "overwrite", "1000", True),
-    "GET-1000": Load("`GET`, 1,000 clients", "get", "1000", True),
     "SET-pipelined": Load("`SET`, pipelined", "overwrite", "50x16", True),
     "LPUSH": Load("`LPUSH`, pipelined", "lpush", "50x16", False),
     "ZADD": Load("`ZADD`, pipelined", "update-large-zset", "50x16", False),
 }
 PAGE_HEAD = ["load", "nodes", "replies a second", "p99 in ms", "rate ÷ Redis' rate", "rate ÷ etcd's rate"]
-REDISRAFT_HEAD = "rate ÷ RedisRaft's rate"
-MAX_DATA_BYTES = 100_000_000  # A load with large values has fewer keys.
 README_HEAD = ["load", "one node: replies a second", "÷ Redis", "three nodes: replies a second", "÷ Redis", "÷ etcd"]
 Table = list[list[str]]
 
@@ -50,21 +43,15 @@ def version(*command: str) -> str:
 
 def measure(rig: Rig, options: argparse.Namespace, load: Load, nodes: int, path: str) -> list[str]:
     """Returns a row of the page. Each row gets new servers, so that no load inherits the data of another."""
-    columns = ["redis", ""] if nodes == 1 else ["waitaof", "etcd" if load.has_etcd else ""]
-    if options.redisraft:
-        columns.append("" if nodes == 1 else "redisraft")
-    others = [options.redisraft if other == "redisraft" else other for other in columns if other]
-    loader = ["--redisraft-server", options.redisraft_server] if options.redisraft_server and "redisraft" in columns else []
-    table = run(*rig.heartwood, "bench", "--markdown", "--dir", rig.directory, "--nodes", nodes, "--against", ",".join(others), *loader,
-                "--loads", load.name, "--clients", load.clients, "--size", load.value_bytes,
-                "--keys", min(options.keys, MAX_DATA_BYTES // load.value_bytes), "--rounds", options.rounds,
+    others = ["redis"] if nodes == 1 else ["waitaof", "etcd"] if load.has_etcd else ["waitaof"]
+    table = run(*rig.heartwood, "bench", "--markdown", "--dir", rig.directory, "--nodes", nodes, "--against", ",".join(others),
+                "--loads", load.name, "--clients", load.clients, "--keys", options.keys, "--rounds", options.rounds,
                 "--for", f"{options.seconds}s", "--jit-warm-up", f"{options.warm_up * nodes}s", "--warm-up", "300ms",
                 "--settle", f"{options.seconds}s", env=os.environ | {"PATH": path})
     print(table, file=sys.stderr)
     own = table_rows(table)[0]
-    ratios = [other and f"{own['ratio' if other == columns[0] else f'to {other}']} ({own[f'range to {other}'].replace('-', ' to ')})"
-              for other in columns]
-    return [load.label, str(nodes), f"{round(int(own['replies/s']), -2):,}", own["p99 ms"], *ratios]
+    ratios = [f"{own['ratio' if other == others[0] else f'to {other}']} ({own[f'range to {other}'].replace('-', ' to ')})" for other in others]
+    return [load.label, str(nodes), f"{round(int(own['replies/s']), -2):,}", own["p99 ms"], *ratios, *[""] * (2 - len(ratios))]
 
 
 def median_in(cell: str) -> Decimal:
@@ -83,20 +70,19 @@ def markdown(head: list[str], rows: Table) -> str:
 
 
 def table_in(file: Path, head: list[str]) -> str:
-    """Finds the table whose columns begin with these."""
-    found = re.search(re.escape(f"| {' | '.join(head)} |") + r".*\n(\|.*\n)*", file.read_text())
+    found = re.search(re.escape(markdown(head, [])) + r"(\|.*\n)*", file.read_text())
     assert found, f"{file.name} has no table with the columns {head}"
     return found[0]
 
 
-def compare(rig: Rig, head: list[str], rows: Table) -> None:
+def compare(rig: Rig, rows: Table) -> None:
     """The medians of a second run on the same machine should be close to the published ones."""
     published = {(row["load"], row["nodes"]): row for row in table_rows(table_in(PAGE, PAGE_HEAD))}
     for row in rows:
-        for column in 2, *range(4, len(head)):
-            if before := published.get((row[0], row[1]), {}).get(head[column]):
+        for column in 2, 4, 5:
+            if before := published.get((row[0], row[1]), {}).get(PAGE_HEAD[column]):
                 deviation = median_in(row[column]) / median_in(before) - 1
-                print(text := f"{row[0]}, nodes {row[1]}, {head[column]}: {deviation:+.0%} from the page")
+                print(text := f"{row[0]}, nodes {row[1]}, {PAGE_HEAD[column]}: {deviation:+.0%} from the page")
                 rig.verdict.target(abs(deviation) <= MAX_DEVIATION, text)
 
 
@@ -106,20 +92,11 @@ def speed(rig: Rig) -> None:
     rig.option("--seconds", 10, "of each round")
     rig.option("--warm-up", 12, "seconds for each node, before the first round")
     rig.option("--keys", 100_000, "or members of the sorted set")
-    rig.option("--redisraft", None, "the path to its module, for a further column")
-    rig.option("--redisraft-server", None, "the Redis 7.2 that loads that module, if the usual Redis cannot")
     rig.option("--write", False, "put the tables into docs/reference/performance.md and the README; needs the default sizes")
     options = rig.parse()
     is_default = all(getattr(options, name) == rig.parser.get_default(name) for name in ("rounds", "seconds", "warm_up", "keys"))
     if options.write and not (is_default and options.rows == list(LOADS)):
         rig.parser.error("--write needs all rows and the default sizes, because the pages describe those")
-    if options.redisraft and not (options.redisraft.endswith(".so") and os.path.isfile(options.redisraft)):
-        rig.parser.error(f"--redisraft {options.redisraft} (expected: the path to redisraft.so)")
-    if options.redisraft_server and not (options.redisraft and os.path.isfile(options.redisraft_server)):
-        rig.parser.error("--redisraft-server needs the path to a redis-server, and --redisraft")
-    if options.write and not options.redisraft and REDISRAFT_HEAD in PAGE.read_text():
-        rig.parser.error("--write needs --redisraft, because the page has that column")
-    page_head = PAGE_HEAD + [REDISRAFT_HEAD] * bool(options.redisraft)
     require_linux()
     redis, etcd = peer("redis", "redis-server"), peer("etcd", "etcd")
     if options.write and not all(each.startswith(os.environ.get("HEARTWOOD_TEST_SERVERS", "?")) for each in (redis, etcd)):
@@ -132,10 +109,9 @@ def speed(rig: Rig) -> None:
 
     cpu = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
     print(f"Release {version(*rig.heartwood)} on {len(os.sched_getaffinity(0))} cores of {cpu[1] if cpu else os.uname().machine},"
-          f" beside Redis {version(redis)} and etcd {version(etcd)}:\n\n{markdown(page_head, rows)}")
+          f" beside Redis {version(redis)} and etcd {version(etcd)}:\n\n{markdown(PAGE_HEAD, rows)}")
     if is_default:
-        compare(rig, page_head, rows)
+        compare(rig, rows)
     if options.write:
-        for file, head, table in ((PAGE, PAGE_HEAD, markdown(page_head, rows)),
-                                  (ROOT / "README.md", README_HEAD, markdown(README_HEAD, summary_of(rows)))):
-            file.write_text(file.read_text().replace(table_in(file, head), table))
+        for file, head, table in (PAGE, PAGE_HEAD, rows), (ROOT / "README.md", README_HEAD, summary_of(rows)):
+            file.write_text(file.read_text().replace(table_in(file, head), markdown(head, table)))
