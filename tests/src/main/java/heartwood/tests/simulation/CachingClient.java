@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandExecutor;
 import heartwood.engine.keyspace.CommandContext;
-import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.types.DataTypes;
 import heartwood.resp.RespVersion;
@@ -136,7 +135,6 @@ final class CachingClient extends SimClient implements SimPeer {
       return 0; // The leader answers the reads, and this node has no data yet.
     }
     KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL);
-    Keyspace keyspace = lifecycle.keyspace();
     lifecycle.load(state.store());
     Arguments get = Arguments.of("GET", KEY);
     BoundedCapture capture = new BoundedCapture();

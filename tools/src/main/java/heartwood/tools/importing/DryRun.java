@@ -66,7 +66,6 @@ final class DryRun {
       txn.commit();
     }
     KeyspaceLifecycle lifecycle = new KeyspaceLifecycle(DataTypes.ALL, Indexer::new);
-    Keyspace keyspace = lifecycle.keyspace();
     lifecycle.load(store);
     executor = new CommandExecutor(lifecycle);
     run(Words.of("IMPORT", "BEGIN", ""), true);

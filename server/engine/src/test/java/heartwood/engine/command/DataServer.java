@@ -192,7 +192,6 @@ public final class DataServer implements Server {
     CommandSpec spec = requireNonNull(table.lookup(args));
     ReadTxn view = present.past().at(pastRevision);
     KeyspaceLifecycle ofView = new KeyspaceLifecycle(keyspace.types().all());
-    Keyspace then = ofView.keyspace();
     ofView.loadPast(keyspace, view, pastRevision);
     CommandContext of =
         new CommandContext(keyspace.history().stampOf(pastRevision), 42, pastRevision);
