@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * {@code since=} is the version of Redis that added the command. For a command of our own, it is
- * our release, which begins with 0. ACL categories follow from the flags and the group; {@code acl=} replaces the group's part.
- * {@code cursor=2} says that argument 2 is a cursor, {@code past=no} that a command cannot read the
- * past, {@code cluster=1} that the cluster must have version 1: see {@link ClusterVersion}. {@code
- * traits=} lists {@link CommandTrait}s. {@code data_option=get} says that a write returns data if
- * it has the option GET. {@code secrets=auth:2} hides the two arguments after AUTH in logs; without
- * a number it hides all that follow. {@link KeySpecReader} and {@link SyntaxReader} explain the
- * other lines.
+ * our release, which begins with 0. ACL categories follow from the flags and the group; {@code
+ * acl=} replaces the group's part. {@code cursor=2} says that argument 2 is a cursor, {@code
+ * past=no} that a command cannot read the past, {@code cluster=1} that the cluster must have
+ * version 1: see {@link ClusterVersion}. {@code traits=} lists {@link CommandTrait}s. {@code
+ * data_option=get} says that a write returns data if it has the option GET. {@code secrets=auth:2}
+ * hides the two arguments after AUTH in logs; without a number it hides all that follow. {@link
+ * KeySpecReader} and {@link SyntaxReader} explain the other lines.
  */
 public final class CommandFile {
   private static final Map<String, AclCategory> CATEGORY_OF_GROUP =

@@ -18,8 +18,8 @@ import heartwood.storage.WriteTxn;
  * a rollback discards a revision. So a command changes a participant after its last check.
  *
  * <p>To add a feature, implement the methods that it needs, and let it join in the constructor of
- * {@code Participants}. Rows that it writes are part of the replicated state, so they must be the same on
- * every node, and need a {@code Feature}.
+ * {@code Participants}. Rows that it writes are part of the replicated state, so they must be the
+ * same on every node, and need a {@code Feature}.
  */
 public interface RevisionParticipant {
   /** Reads its stored state again: at the start, and after Raft's snapshot. */
