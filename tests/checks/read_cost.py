@@ -40,7 +40,8 @@ LOADS = {
 def fill(node: Node) -> None:
     names = [f"element{number}" for number in range(FEW)]
     scored = [word for pair in enumerate(names) for word in pair]
-    values = {"HSET hash": scored, "ZADD zset": scored, "RPUSH list": names, "SADD set": names, "SET string": ["value"]}
+    values: dict[str, Sequence[object]] = {"HSET hash": scored, "ZADD zset": scored, "RPUSH list": names, "SADD set": names,
+                                           "SET string": ["value"]}
     send_all(node, ([*f"{write}:{key}".split(), *words] for write, words in values.items() for key in range(KEYS)))
     node.call("HSET", "long", *(word for number in range(MANY) for word in (f"field{number}", number)))
     for key in "{huge}a", "{huge}b":

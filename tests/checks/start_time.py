@@ -112,7 +112,7 @@ def tool_start(rig: Rig) -> None:
         line, max_ratio = TOOLS[tool]
         arguments = line.replace("PORT", str(node.port)).split()
         rounds = [[cpu_millis(*launcher, *arguments) for launcher in launchers] for _ in range(options.rounds)]
-        new, old = map(statistics.median, zip(*rounds))
+        new, old = (statistics.median(each[side] for each in rounds) for side in (0, 1))
         print(f"| {tool} | {kind} | {new:.0f} | {old:.0f} | {new / old:.2f} |")
         judge = rig.verdict.expect_in_time if new > FAILING_RATIO * max_ratio * old else rig.verdict.target
         judge(new <= max_ratio * old, f"{tool}, {kind}: {new / old:.2f} times the CPU time (expected: at most {max_ratio})")

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -231,6 +232,11 @@ public final class MovableTables implements Tables {
     @Override
     public void readAhead(Table table, List<byte[]> keys) {
       reader.readAhead(file.of(table), keys);
+    }
+
+    @Override
+    public void reportChecksTo(@Nullable IntConsumer listener) {
+      reader.reportChecksTo(listener);
     }
 
     @Override
