@@ -38,6 +38,14 @@ final class WriteRun {
 
   private int comparedCount;
 
+  /**
+   * The revision of the first write that changed each number at least fivefold, among the oldest
+   * {@link #jumpsComparedCount} writes.
+   */
+  private final Map<Part, Long> jumps = new HashMap<>();
+
+  private int jumpsComparedCount;
+
   WriteRun(Keyspace present, KeyVersion after) {
     this.present = present;
     this.after = after;
@@ -88,26 +96,31 @@ final class WriteRun {
 
   /**
    * The revisions from the first write that changed a number at least fivefold to its last write.
-   * The span is unbounded if the run is too long to tell.
+   * The span is unbounded if the run is too large to tell.
    */
   WriteSpan sinceJumpOf(Part part, long lastWrite) {
     if (versions.size() == MAX_VERSIONS) {
       return WriteSpan.of(0);
     }
-    List<Long> jumps = new ArrayList<>();
-    for (int i = versions.size() - 2;
-        i >= 0 && jumps.isEmpty() && versions.get(i).revision < lastWrite;
-        i--) {
-      KeyVersion newer = versions.get(i);
+    while (!jumps.containsKey(part) && jumpsComparedCount + 1 < versions.size()) {
+      int position = versions.size() - 2 - jumpsComparedCount;
+      KeyVersion newer = versions.get(position);
+      if (jumps.size() == MAX_PARTS) {
+        return WriteSpan.of(0);
+      } else if (newer.revision >= lastWrite) {
+        break;
+      }
       ValueDiff.Visitor remember =
           (type, each, was, is) -> {
-            if (NumberRules.isJump(was, is)) {
-              jumps.add(newer.revision);
+            if (jumps.size() < MAX_PARTS && NumberRules.isJump(was, is)) {
+              jumps.putIfAbsent(each, newer.revision);
             }
           };
-      new ValueDiff(present, part::equals, remember).compare(versions.get(i + 1), newer);
+      new ValueDiff(present, each -> true, remember).compare(versions.get(position + 1), newer);
+      jumpsComparedCount++;
     }
-    return jumps.isEmpty() ? WriteSpan.of(lastWrite) : new WriteSpan(jumps.get(0), lastWrite);
+    long firstJump = jumps.getOrDefault(part, lastWrite);
+    return firstJump < lastWrite ? new WriteSpan(firstJump, lastWrite) : WriteSpan.of(lastWrite);
   }
 
   /**

@@ -108,6 +108,25 @@ class SummaryCommandTest {
   }
 
   @Test
+  void workForAFactorInOneHashGrowsWithItsFields() {
+    assertThat(rowsToSumUpAFactor(800)).isLessThan(6 * rowsToSumUpAFactor(200));
+  }
+
+  private long rowsToSumUpAFactor(int fieldCount) {
+    rig.writeEach(fieldCount, GOOD, "HSET prices:" + fieldCount + " sku# 1#");
+    String from = rig.now();
+    for (int first = 0; first < 4; first++) {
+      StringBuilder write = new StringBuilder("HSET prices:" + fieldCount);
+      for (int field = first + 1; field <= fieldCount; field += 4) {
+        write.append(" sku").append(field).append(" 1").append(field).append("00");
+      }
+      rig.write(write.toString());
+    }
+    assertThat(rig.since(from, "").maps("rows").get(0).rule()).startsWith("factor 100");
+    return rig.server.keyspace.budget().visitedRows();
+  }
+
+  @Test
   void newPricesInTheWrongUnitAreRoughlyExplained() {
     rig.writeEach(30, GOOD, "SET price:# 1#0");
     String from = rig.now();
