@@ -143,7 +143,7 @@ class AuthorsTest {
 
   @Test
   void writesThatHistoryDoesNotListAddNoAuthor() {
-    rig.call(billing, "LTRIM none 0 1", "SCRIPT LOAD return", "TIMELINE PIN here now");
+    rig.call(billing, "LINSERT none BEFORE a b", "SCRIPT LOAD return", "TIMELINE PIN here now");
 
     assertThat(rig.node.state.statistics().authorCount()).isZero();
   }

@@ -62,7 +62,7 @@ class DestructiveWritesTest {
 
     for (int i = 0; i < 15; i++) {
       listeners.maybeReportPastFlushes();
-      call("LTRIM none 0 1"); // Each entry sweeps a slice.
+      call("LINSERT none BEFORE a b"); // Each entry sweeps a slice.
     }
 
     assertThat(reported).isEqualTo(hasOrder ? List.of("late [0]") : List.of());

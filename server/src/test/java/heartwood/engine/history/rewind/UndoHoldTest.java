@@ -289,7 +289,7 @@ class UndoHoldTest {
 
   private void pass(int minutes) {
     rig.advance(MINUTES.toMillis(minutes));
-    call("LTRIM none 0 1"); // Its entry moves the log's time.
+    call("LINSERT none BEFORE a b"); // Its entry moves the log's time.
     rig.tick(20);
   }
 
