@@ -3,8 +3,10 @@ package heartwood.server.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.ClientPause.Mode;
+import heartwood.engine.tracking.TrackingOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** For how long the engine and an event loop let their node sleep. */
@@ -70,6 +72,32 @@ class IdleTicksTest {
 
     assertThat(client.heard).containsExactly("+OK");
     assertThat(rig.context.needsTicks()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET k, false",
+    "BLPOP q 0, true",
+    "XREAD BLOCK 0 STREAMS __changes__:* $, true",
+    "SUBSCRIBE news, true",
+    "SSUBSCRIBE news, true"
+  })
+  void silentClientMayStillAwaitEntries(String command, boolean awaitsEntries) {
+    client.send(command);
+    rig.settle();
+    for (int i = 0; i < 150; i++) {
+      rig.elapse(100);
+    }
+
+    assertThat(rig.context.hadUnansweredCommands() || rig.engine.hasListeners())
+        .isEqualTo(awaitsEntries);
+  }
+
+  @Test
+  void trackingClientAwaitsEntries() {
+    client.track(TrackingOptions.Mode.READ, false);
+
+    assertThat(rig.engine.hasListeners()).isTrue();
   }
 
   @Test

@@ -161,7 +161,9 @@ class RollbackModelTest {
         };
 
     List<String> replies = failing.send(failing.unlucky, sent);
-    twin.send(twin.unlucky, List.<byte[][]>of(words("LTRIM nothing 0 1", 0))); // Uses a revision.
+    twin.send(
+        twin.unlucky,
+        List.<byte[][]>of(words("LINSERT nothing BEFORE a b", 0))); // Uses a revision.
 
     failureCount++;
     assertThat(replies.get(replies.size() - 1)).as(name).startsWith("-").contains("planted");
