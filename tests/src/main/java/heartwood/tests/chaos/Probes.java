@@ -71,7 +71,7 @@ final class Probes {
   }
 
   private Probe setLock(Random random) {
-    String key = "lock:" + numbers.incrementAndGet();
+    String key = "deadline:" + numbers.incrementAndGet(); // The workload has the keys lock:*.
     int place = random.nextInt(RECENT_LOCKS);
     return new Probe(
         "locks",

@@ -282,7 +282,8 @@ class LoneDamageTest {
     long outdated =
         report.contains("Any entries") || report.contains("state is older")
             ? Long.MAX_VALUE
-            : SalvageLoad.KEYS_AN_ENTRY * count(report, "(\\d+) (?:entries|records) of the log");
+            : SalvageLoad.KEYS_AN_ENTRY
+                * count(report, "(\\d+) (?:entry|entries|records?) of the log");
     for (String key : wrong) {
       boolean isNamed = report.contains(" " + key + "\n");
       boolean isEarlier = load.hasHad(key, found.get(key));
