@@ -8,7 +8,6 @@ import io.netty.util.internal.logging.Slf4JLoggerFactory;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.Signals;
 import org.slf4j.Logger;
@@ -83,8 +82,8 @@ public final class OwnJvm implements Jvm {
   }
 
   @Override
-  public void trimHeap(BooleanSupplier isIdle, LongSupplier vectorCopyBytes) {
-    HeapTrimmer.start(isIdle, vectorCopyBytes);
+  public void trimHeap(BooleanSupplier isIdle) {
+    HeapTrimmer.start(isIdle);
   }
 
   @Override
