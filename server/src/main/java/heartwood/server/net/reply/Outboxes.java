@@ -30,8 +30,14 @@ import org.jspecify.annotations.Nullable;
  * is then used again. {@link ReplyMemory} limits how much may be in all of them.
  */
 public final class Outboxes implements Replies {
-  /** An outbox above this size is sent before the batch ends. */
-  private static final int MAX_BYTES = 1 << 20;
+  /**
+   * An outbox above this size is sent before the batch ends. Each spare outbox sooner or later
+   * grows to about twice this size, and there may be one in flight for each client.
+   */
+  private static final int MAX_BYTES = 48 << 10;
+
+  /** What a reply may have beyond its client's limit, for the framing of a value of that size. */
+  private static final int SLACK_BYTES = 1 << 20;
 
   private static final int INITIAL_BYTES = 16 * 1024;
   private static final int INITIAL_RUNS = 64;
@@ -105,7 +111,7 @@ public final class Outboxes implements Replies {
   }
 
   private static long limitOf(Recipient receiver) {
-    return receiver.maxReplyBytes() + MAX_BYTES;
+    return receiver.maxReplyBytes() + SLACK_BYTES;
   }
 
   @Override

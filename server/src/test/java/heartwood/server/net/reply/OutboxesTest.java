@@ -31,4 +31,17 @@ class OutboxesTest {
 
     assertThat(answers).containsExactly("first :1", "second -UNCERTAIN");
   }
+
+  /** Otherwise each spare outbox would grow to the largest batch, and few could be kept. */
+  @Test
+  void longRepliesLeaveBeforeTheirBatchEnds() {
+    for (int i = 0; i < 50; i++) {
+      outboxes.begin(first, RespVersion.RESP2).bulk("x".repeat(10_000));
+      outboxes.end();
+    }
+    assertThat(answers).hasSizeGreaterThan(40);
+
+    outboxes.flush();
+    assertThat(answers).hasSize(50);
+  }
 }

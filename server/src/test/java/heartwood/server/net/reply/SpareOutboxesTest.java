@@ -19,7 +19,8 @@ class SpareOutboxesTest {
   }
 
   @Test
-  void keepsLargeOutboxesUpToEightMegabytes() {
+  void keepsOutboxesUpToEightMegabytes() {
+    assertThat(keptOf(200, 64 << 10)).isEqualTo(128);
     assertThat(keptOf(20, 512 << 10)).isEqualTo(16);
     assertThat(keptOf(5, SpareOutboxes.MAX_BYTES)).isEqualTo(4);
     assertThat(keptOf(1, SpareOutboxes.MAX_BYTES + 1)).isZero();
