@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from rig import ROOT, Failed, Rig, peer, require_linux, run, table_rows
+from rig.bench import bench
 
 PAGE = ROOT / "docs/reference/performance.md"
 MAX_DEVIATION = 0.25
@@ -44,10 +45,9 @@ def version(*command: str) -> str:
 def measure(rig: Rig, options: argparse.Namespace, load: Load, nodes: int, path: str) -> list[str]:
     """Returns a row of the page. Each row gets new servers, so that no load inherits the data of another."""
     others = ["redis"] if nodes == 1 else ["waitaof", "etcd"] if load.has_etcd else ["waitaof"]
-    table = run(*rig.heartwood, "bench", "--markdown", "--dir", rig.directory, "--nodes", nodes, "--against", ",".join(others),
-                "--loads", load.name, "--clients", load.clients, "--keys", options.keys, "--rounds", options.rounds,
-                "--for", f"{options.seconds}s", "--jit-warm-up", f"{options.warm_up * nodes}s", "--warm-up", "300ms",
-                "--settle", f"{options.seconds}s", env=os.environ | {"PATH": path})
+    command = bench(rig, load.name, load.clients, keys=options.keys, rounds=options.rounds, seconds=options.seconds,
+                    warm_up_seconds=options.warm_up * nodes)
+    table = run(*command, "--nodes", nodes, "--against", ",".join(others), env=os.environ | {"PATH": path})
     print(table, file=sys.stderr)
     own = table_rows(table)[0]
     ratios = [f"{own['ratio' if other == others[0] else f'to {other}']} ({own[f'range to {other}'].replace('-', ' to ')})" for other in others]

@@ -1,4 +1,6 @@
 """Measures three nodes for two tables of docs/reference/performance.md: beside RedisRaft, and as an estimate for more cores."""
+import argparse
+import math
 import os
 import re
 import subprocess
@@ -6,6 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from rig import Rig, peer, require_linux, run, table_rows
+from rig.bench import bench
 from rig.builds import BUILD_HELP, RELEASE_0_11, launcher_of
 
 MAX_DATA_BYTES = 100_000_000  # A load with large values has fewer keys.
@@ -33,14 +36,14 @@ def declare_sizes(rig: Rig, loads: list[str]) -> None:
     rig.option("--loads", loads, "each has its own servers", choices=LOADS)
     rig.option("--rounds", 5, "of each server", least=2)
     rig.option("--seconds", 2, "of each round")
-    rig.option("--warm-up", 15, "seconds for each Heartwood, before the first round of each row")
+    rig.option("--warm-up", 60, "seconds for each Heartwood and load, divided among its rows; three nodes on two cores compile that long")
     rig.option("--keys", 100_000, "or members of the sorted set")
 
 
-def bench(rig: Rig, load: Load, clients: str, rounds: int, seconds: int, warm_up: int, keys: int) -> list[object]:
-    return [*rig.heartwood, "bench", "--markdown", "--dir", rig.directory, "--loads", load.name, "--clients", clients,
-            "--size", load.value_bytes, "--keys", min(keys, MAX_DATA_BYTES // load.value_bytes), "--rounds", rounds,
-            "--for", f"{seconds}s", "--jit-warm-up", f"{warm_up}s", "--warm-up", "300ms", "--settle", f"{seconds}s"]
+def command_of(rig: Rig, options: argparse.Namespace, load: Load, clients: list[str]) -> list[object]:
+    command = bench(rig, load.name, ",".join(clients), keys=min(options.keys, MAX_DATA_BYTES // load.value_bytes),
+                    rounds=options.rounds, seconds=options.seconds, warm_up_seconds=math.ceil(options.warm_up / len(clients)))
+    return [*command, "--size", load.value_bytes]
 
 
 def three_nodes(rig: Rig) -> None:
@@ -58,7 +61,7 @@ def three_nodes(rig: Rig) -> None:
         others += ["--against", options.redisraft, "--redisraft-server", options.redisraft_server]
     lines = ["| load | clients | replies a second | rate ÷ RedisRaft's rate | rate ÷ 0.11.0's rate | rate ÷ one Redis' rate |", "|---" * 6 + "|"]
     for load in map(LOADS.__getitem__, options.loads):
-        command = bench(rig, load, ",".join(load.targets), options.rounds, options.seconds, options.warm_up, options.keys)
+        command = command_of(rig, options, load, list(load.targets))
         print(table := run(*command, *others, env=os.environ | {"PATH": path}))
         for clients, target in load.targets.items():
             own, *rows = (row for row in table_rows(table) if row["clients"] == clients)
@@ -81,7 +84,7 @@ def many_cores(rig: Rig) -> None:
     flags = f"{os.environ.get('HEARTWOOD_OPTS', '')} -XX:ActiveProcessorCount={CORES} -Dheartwood.cpu.quota=true"
     lines = ["| load | clients | busiest thread | its CPU time for a request, in µs | estimated replies a second |", "|---" * 5 + "|"]
     for load in map(LOADS.__getitem__, options.loads):
-        command = bench(rig, load, "50x16,1000", options.rounds, options.seconds, options.warm_up, options.keys)
+        command = command_of(rig, options, load, ["50x16", "1000"])
         output = run(*command, stderr=subprocess.STDOUT, env=os.environ | {"HEARTWOOD_OPTS": flags})
         reports = re.findall(r", (\S+) clients, threads of heartwood: (.*)", output)
         rig.verdict.expect_judged(len(reports) == 2, f"bench has not reported the threads of {load.label}")
