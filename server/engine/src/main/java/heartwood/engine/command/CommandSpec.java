@@ -232,7 +232,10 @@ public final class CommandSpec {
     return "ERR wrong number of arguments for '" + name() + "' command";
   }
 
-  /** Whether a short request is quick enough that the raft loop may apply its entry. */
+  /**
+   * Whether a short request takes little time, whatever its keys hold. The raft loop may apply the
+   * entry of such a write. For reads it goes by {@link #mayReadInline} instead.
+   */
   public boolean isQuick() {
     return isQuick;
   }

@@ -79,7 +79,7 @@ final class LoneWrites {
     /** Whether the apply thread has yet to report its result. */
     boolean isRunning;
 
-    /** Whether the last run has judged each write within its limit of rows. */
+    /** Whether the last run has judged each write within its limits. */
     boolean isComplete;
 
     /** Whether its writes have gone to the queue, whatever the result. */
@@ -104,11 +104,10 @@ final class LoneWrites {
     }
 
     /** Apply thread. */
-    void execute(long maxRows) {
+    void execute() {
       isComplete =
           dryRuns.look(
               batch,
-              maxRows,
               () -> {
                 seen = applied.present();
                 for (LoneWrite write : lone) {
@@ -161,7 +160,7 @@ final class LoneWrites {
     boolean hasRun =
         pending.isEmpty()
             && isQuick(batch, lone)
-            && node.tryRunOnState(() -> run.execute(DryRuns.MAX_QUICK_ROWS));
+            && node.tryRunOnState(run::execute);
     if (hasRun && (run.isComplete || needsEntry)) {
       pending.addLast(run);
       routeFinished();
@@ -238,7 +237,7 @@ final class LoneWrites {
     run.isRunning = true;
     when.execute(
         () -> {
-          run.execute(DryRuns.MAX_ROWS);
+          run.execute();
           raftLoop.execute(() -> writes.update(() -> onDryRunEnded(run)));
         });
   }

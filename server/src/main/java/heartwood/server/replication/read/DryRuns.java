@@ -22,14 +22,12 @@ public final class DryRuns {
   /** A write with a longer reply is logged, because no limit counts the replies that wait here. */
   private static final int MAX_REPLY_BYTES = 4 << 10;
 
-  /** The rows that a write may read on the raft loop, which sends no heartbeat meanwhile. */
-  public static final long MAX_QUICK_ROWS = 32;
-
   /**
-   * The rows that it may read on the apply thread. An XAUTOCLAIM without COUNT needs 1,001. Longer
-   * work is logged, so that it waits for its turn, and is done only once.
+   * The rows that a write may read on the apply thread. An XAUTOCLAIM without COUNT needs 1,001.
+   * Longer work is logged, so that it waits for its turn, and is done only once. On the raft loop,
+   * {@link InlineReads} sets the limits.
    */
-  public static final long MAX_ROWS = 2000;
+  private static final long MAX_ROWS = 2000;
 
   /**
    * The result of a write that changes nothing.
@@ -43,6 +41,7 @@ public final class DryRuns {
   private final BatchReplies replies;
   private final KeyspaceCounters counters;
   private final ColdPages coldPages;
+  private final InlineReads inline;
   private final LongSupplier clockMillis;
   private final Arguments arguments = new Arguments();
 
@@ -52,10 +51,7 @@ public final class DryRuns {
   /** The log time of the runs in progress. */
   private long nowMillis;
 
-  /** The rows that each of them may read. */
-  private long maxRows;
-
-  /** Whether one of them has needed more rows. */
+  /** Whether one of them has exceeded its limits. */
   private boolean isCutShort;
 
   DryRuns(
@@ -63,11 +59,13 @@ public final class DryRuns {
       BatchReplies replies,
       KeyspaceCounters counters,
       ColdPages coldPages,
+      InlineReads inline,
       LongSupplier clockMillis) {
     this.state = state;
     this.replies = replies;
     this.counters = counters;
     this.coldPages = coldPages;
+    this.inline = inline;
     this.clockMillis = clockMillis;
   }
 
@@ -75,10 +73,9 @@ public final class DryRuns {
    * Runs an action that calls {@link #judge} for the lone writes of a batch. It is skipped until
    * the state has an entry of the batch's term, because the writes of earlier leaders come first.
    *
-   * @return false if a write was not judged to its end, because it reads too many rows
+   * @return false if a write was not judged to its end, because it has exceeded its limits
    */
-  public boolean look(CommandBatch batch, long maxRowsOfEach, Runnable action) {
-    maxRows = maxRowsOfEach;
+  public boolean look(CommandBatch batch, Runnable action) {
     isCutShort = false;
     if (state.store().applied().term() == batch.term()) {
       nowMillis = clockMillis.getAsLong();
@@ -94,6 +91,10 @@ public final class DryRuns {
    */
   public @Nullable NoOp judge(CommandBatch batch, int operation) {
     if (!state.isInitialized()) {
+      return null;
+    }
+    if (inline.isTaskSpent()) {
+      isCutShort = true;
       return null;
     }
     if (capture == null) {
@@ -112,7 +113,9 @@ public final class DryRuns {
     long stampMillis = state.stampMillis();
     ReadBudget budget = state.keyspace().budget();
     long maxRowsOfReads = budget.maxRows();
-    budget.limitRows(maxRows);
+    budget.limitRows(MAX_ROWS);
+    boolean isInline = inline.tryBeginDryRun();
+    boolean hasFinished = true;
     try {
       return NoOpWrites.tryRun(
           batch.spec(operation),
@@ -124,9 +127,13 @@ public final class DryRuns {
               .as(state.rightsOf(batch, operation)),
           reply);
     } catch (LongReadException e) {
+      hasFinished = false;
       isCutShort = true;
       return false;
     } finally {
+      if (isInline) {
+        inline.lift(hasFinished);
+      }
       budget.limitRows(maxRowsOfReads);
     }
   }

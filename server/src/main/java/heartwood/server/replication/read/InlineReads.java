@@ -12,9 +12,9 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the reads that the raft loop runs inline, in place of the idle apply thread. A read that
- * exceeds its budget ends with a {@link LongReadException}, and starts again on the apply thread.
- * Confined to the apply thread, except where noted.
+ * Limits the reads and the {@link DryRuns} that the raft loop runs inline, in place of the idle
+ * apply thread. A read that exceeds its budget ends with a {@link LongReadException}, and starts
+ * again on the apply thread. Confined to the apply thread, except where noted.
  *
  * <p>Commands count their rows and their computing in the {@link ReadBudget}. The store reports the
  * bytes of each row before it checks or returns that row, and each tombstone that a scan passes. No
@@ -68,6 +68,7 @@ final class InlineReads {
   // Of the running read.
   private boolean mayMove;
   private long loadedBytes;
+  private long maxRowsBefore;
 
   InlineReads(CurrentState state, LongSupplier monotonicNanos) {
     this.state = state;
@@ -119,10 +120,12 @@ final class InlineReads {
 
   /** Whether a read must move to the apply thread without an attempt. */
   boolean mustMove(PendingRead read) {
-    return mayMove(read)
-        && (taskRows >= MAX_TASK_ROWS
-            || !isMetered(read.batch.commands, read.operation)
-            || isLate());
+    return mayMove(read) && (isTaskSpent() || !isMetered(read.batch.commands, read.operation));
+  }
+
+  /** Whether the caller is the raft loop, and its task has no rows or time left. */
+  boolean isTaskSpent() {
+    return isInTask && (taskRows >= MAX_TASK_ROWS || isLate());
   }
 
   private boolean isLate() {
@@ -134,11 +137,25 @@ final class InlineReads {
     if (!isInTask || !isMetered(read.batch.commands, read.operation)) {
       return false;
     }
-    mayMove = mayMove(read);
-    loadedBytes = 0;
-    state.keyspace().budget().limitRows(maxRows());
-    state.store().reportWorkTo(onLoad);
+    begin(mayMove(read));
     return true;
+  }
+
+  /** The same for a dry run. Returns whether {@link #lift} must follow. */
+  boolean tryBeginDryRun() {
+    if (isInTask) {
+      begin(true);
+    }
+    return isInTask;
+  }
+
+  private void begin(boolean canMove) {
+    ReadBudget budget = state.keyspace().budget();
+    mayMove = canMove;
+    loadedBytes = 0;
+    maxRowsBefore = budget.maxRows();
+    budget.limitRows(maxRows());
+    state.store().reportWorkTo(onLoad);
   }
 
   /** A read that cannot move to the apply thread needs a snapshot and a reader, which cost more. */
@@ -155,20 +172,25 @@ final class InlineReads {
 
   /** Lifts the limits of a read, and charges it to the task. */
   void end(PendingRead read, boolean hasFinished) {
-    ReadBudget budget = state.keyspace().budget();
-    state.store().reportWorkTo(null);
-    budget.limitRows(CurrentState.MAX_SHORT_ROWS);
+    lift(hasFinished);
     CommandSpec spec = read.batch.commands.spec(read.operation);
     if (hasFinished) {
-      taskRows += Math.max(budget.visitedRows(), loadedBytes / ReadBudget.BYTES_A_ROW);
       if (!backoffs.isEmpty()) {
         backoffs.remove(spec);
       }
     } else if (!isLate()) { // A delay says nothing about the size of the next read.
-      taskRows += MAX_ROWS;
       Backoff backoff = backoffs.computeIfAbsent(spec, same -> new Backoff());
       backoff.batchesLeft = backoff.batches;
       backoff.batches = Math.min(MAX_SKIPPED_BATCHES, 2 * backoff.batches + 1);
     }
+  }
+
+  /** The same for a dry run. */
+  void lift(boolean hasFinished) {
+    ReadBudget budget = state.keyspace().budget();
+    state.store().reportWorkTo(null);
+    budget.limitRows(maxRowsBefore);
+    long rows = Math.max(budget.visitedRows(), loadedBytes / ReadBudget.BYTES_A_ROW);
+    taskRows += hasFinished ? rows : MAX_ROWS;
   }
 }

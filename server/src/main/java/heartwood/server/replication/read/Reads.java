@@ -91,7 +91,7 @@ public final class Reads {
     inline = new InlineReads(state, clock.monotonicNanos());
     answers = new ReadAnswers(state, runner, replies, counters, longReads, inline);
     scheduler = new ReadScheduler(state, answers, longReads, inline, replies.unobserved(), clock);
-    dryRuns = new DryRuns(state, replies, counters, coldPages, clockMillis);
+    dryRuns = new DryRuns(state, replies, counters, coldPages, inline, clockMillis);
     parallelReads =
         new ParallelReads(readers, state, runner, replies.unobserved(), coldPages, scheduler);
   }

@@ -155,6 +155,22 @@ class InlineReadsTest {
   }
 
   @Test
+  void dryRunWaitsForOneLookupOnASlowDiskToo() {
+    client.ask("SADD a 1");
+    client.ask("SADD b 2");
+    loop.checkpoint();
+    long nanos = rig.monotonicNanos;
+    rig.rowReadCount = 0;
+    rig.onClockRead =
+        () -> rig.monotonicNanos = nanos + rig.rowReadCount * 2 * InlineReads.MAX_TASK_NANOS;
+
+    assertThat(loop.sendInline("SMOVE a b missing")).isEmpty();
+
+    assertThat(rig.rowReadCount).isEqualTo(1);
+    assertThat(loop.release()).containsExactly(":0");
+  }
+
+  @Test
   void messageIsPublishedInlineButNotBeforeAMovedRead() {
     assertThat(loop.sendInline("PUBLISH channel " + LARGE)).containsExactly(":0");
 
