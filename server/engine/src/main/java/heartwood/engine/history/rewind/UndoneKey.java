@@ -166,8 +166,10 @@ final class UndoneKey {
     if (!rules.readsCommands() || selector.commands().isEmpty() || !isIn(scope, revision)) {
       return false;
     } else if (scope.hasParts()) {
-      return recorded.mixesCommandsOnPart(revision)
-          && !recorded.commandsOnPart(revision).stream().allMatch(selector::takesCommand);
+      // History from before cluster version 12 does not say which command wrote a part.
+      return recorded.hidesCommands(revision)
+          || (recorded.mixesCommandsOnPart(revision)
+              && !recorded.commandsOnPart(revision).stream().allMatch(selector::takesCommand));
     }
     return recorded.hidesCommands(revision)
         || !recorded.commands(revision).stream().allMatch(selector::takesCommand);

@@ -187,6 +187,49 @@ class PartUndoTest {
     assertThat(shop.read(READ)).isEqualTo(values);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      HINCRBY p stock -1; HSET p sold 7   | COMMAND hset FIELD stock
+      HINCRBY p stock -1; HSET p sold 7   | COMMAND hset FIELD st*
+      HSET p stock 99; HINCRBY p sold 7   | COMMAND hincrby FIELD stock
+      HSET p stock 99; EXPIRE p 500       | COMMAND expire FIELD stock
+      """)
+  void fieldIsAConflictIfOldHistoryHidesWhichCommandWroteIt(String transaction, String options) {
+    shop = new UndoCase(11).given(PRODUCT).bad(transaction);
+    shop.server.upgrade();
+
+    assertThat(shop.undo(options)).isEqualTo(Map.of("p", "commands"));
+    assertThat(shop.read("HGET p stock")).isEqualTo("99");
+
+    assertThat(shop.undo("FIELD stock")).isEmpty();
+    assertThat(shop.read("HGET p stock")).isEqualTo("100");
+  }
+
+  @Test
+  void pathIsAConflictIfOldHistoryHidesWhichCommandWroteIt() {
+    shop =
+        new UndoCase(11)
+            .given("JSON.SET p $ {\"stock\":100,\"sold\":0}")
+            .bad("JSON.SET p $.stock 99; EXPIRE p 500");
+    shop.server.upgrade();
+
+    assertThat(shop.undo("COMMAND expire PATH $.stock")).isEqualTo(Map.of("p", "commands"));
+    assertThat(shop.read("JSON.GET p .stock")).isEqualTo("99");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FIELD price", "FIELD pri*"})
+  void oldTransactionOnOtherFieldsIsNoConflict(String option) {
+    shop = new UndoCase(11).given(PRODUCT).bad("HSET p price 1000", SALE);
+    shop.server.upgrade();
+
+    assertThat(shop.undo("COMMAND hset " + option)).isEmpty();
+    assertThat(shop.read(READ)).isEqualTo("[10, 99, 7]");
+  }
+
   @Test
   void subtractWorksBesideAnotherFieldAndCanBeTakenBack() {
     shop.given(PRODUCT).bad("HINCRBY p stock -50").good(SALE);
