@@ -160,6 +160,7 @@ final class LoneWrites {
     boolean hasRun =
         pending.isEmpty()
             && isQuick(batch, lone)
+            && ReadPath.mayReadOnLoop(node)
             && node.tryRunOnState(run::execute);
     if (hasRun && (run.isComplete || needsEntry)) {
       pending.addLast(run);

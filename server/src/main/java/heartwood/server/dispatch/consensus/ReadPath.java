@@ -110,9 +110,7 @@ public final class ReadPath {
 
           @Override
           public boolean isQuick() {
-            // On a stalled disk, a page fault would stop the raft loop.
-            return node.logWriteTicks() <= MAX_QUICK_WRITE_TICKS
-                && completion.tryAdmitInline(batch);
+            return mayReadOnLoop(node) && completion.tryAdmitInline(batch);
           }
 
           @Override
@@ -120,6 +118,11 @@ public final class ReadPath {
             return batch.count();
           }
         });
+  }
+
+  /** Whether the raft loop may read rows. On a stalled disk, a page fault would stop it. */
+  static boolean mayReadOnLoop(RaftNode node) {
+    return node.logWriteTicks() <= MAX_QUICK_WRITE_TICKS;
   }
 
   /**

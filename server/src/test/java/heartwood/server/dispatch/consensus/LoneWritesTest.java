@@ -224,6 +224,22 @@ class LoneWritesTest {
   }
 
   @Test
+  void noDryRunRunsOnTheRaftLoopWhileTheDiskIsStalled() {
+    rig.isDiskStuck = true;
+    other.run("SET k v");
+    rig.tick(2);
+    rig.mayStandIn = true;
+    rig.isApplyStuck = true;
+
+    assertThat(client.run("RPOP q").heard).isEmpty();
+    rig.isApplyStuck = false;
+    rig.settle();
+
+    assertThat(client.heard).containsExactly(NIL);
+    assertThat(unloggedCount()).isEqualTo(1);
+  }
+
+  @Test
   void loadOfAKnownScriptFollowsAnEarlierFlush() {
     String sha1 = client.ask("SCRIPT LOAD return(1)");
     assertThat(client.ask("SCRIPT LOAD return(1)")).isEqualTo(sha1);
