@@ -34,20 +34,23 @@ public final class SalvageSpace {
   static void require(SalvageSource source, Path directory, Recovery.Options options) {
     StateRemains state = source.state();
     long spareBytes = DiskAccount.spareBytes(directory);
-    long otherBytes =
-        source.replayedBytes() * 5 / 4
-            + Math.max(0, MIN_SPARE_BYTES - DiskAccount.marginBytes(directory));
+    long marginBytes = DiskAccount.marginBytes(directory);
+    long otherBytes = source.replayedBytes() * 5 / 4 + Math.max(0, MIN_SPARE_BYTES - marginBytes);
     if (state != null && (!state.keepsHistory() || spareBytes < otherBytes + bytesOf(state))) {
       state.markGarbage(new DeadRows(state::forEachCurrent)::includes);
     }
     long neededBytes = otherBytes + (state == null ? 0 : bytesOf(state));
-    String shortage = DiskAccount.refusal(directory, neededBytes);
+    // A salvage without history is the last way to free space, so it may use most of the margin,
+    // which is meant for the log of a running node.
+    long lentBytes = state == null ? 0 : Math.max(0, marginBytes - MIN_SPARE_BYTES);
+    boolean dropsHistory = state != null && !state.keepsHistory();
+    String shortage = DiskAccount.refusal(directory, neededBytes - (dropsHistory ? lentBytes : 0));
     if (shortage == null) {
       return;
     }
     long historyBytes = state == null ? 0 : withBranches(state.historyBytes());
     shortage += " History takes " + (historyBytes >> 20) + " MB of that. ";
-    long missingBytes = neededBytes - historyBytes - spareBytes;
+    long missingBytes = neededBytes - historyBytes - spareBytes - lentBytes;
     if (missingBytes > 0) {
       throw new UnusableDirectoryException(
           "%s%s Without history, %d MB more would do."

@@ -122,9 +122,10 @@ class SalvageTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {68, 30}) // The disk's margin is 64 MB.
   @Tag("long")
-  void repairThatLacksSpaceForHistoryPrintsACommandThatWorks() throws Exception {
+  void repairThatLacksSpaceForHistoryPrintsACommandThatWorks(int freeMegabytes) throws Exception {
     try (SmallDisks disks = FullDiskTest.mounted(directory)) {
       stopAfter(
           IntStream.rangeClosed(1, 81)
@@ -133,7 +134,7 @@ class SalvageTest {
       LoneNode.compactLog(directory);
       flip(STATE, "rotting", 1);
       Files.writeString(directory.resolve("RUNNING"), "1 failed"); // In place of a scrub.
-      disks.fillBut(directory, 68 << 20);
+      disks.fillBut(directory, freeMegabytes << 20);
 
       assertThatThrownBy(() -> new LoneNode(directory))
           .hasMessageMatching(".* History takes [789] MB of that.*")
