@@ -5,8 +5,6 @@ import java.util.Arrays;
 
 /** A byte string of any content, equal to another when their bytes are equal. Immutable. */
 public final class Bytes {
-  public static final Bytes EMPTY = new Bytes(new byte[0]);
-
   private final byte[] content;
 
   private Bytes(byte[] content) {

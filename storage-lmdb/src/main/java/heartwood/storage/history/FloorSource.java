@@ -8,19 +8,6 @@ import heartwood.storage.TablesView;
  * memory: the merge reads them in key order, along with the versions. Stateless.
  */
 public interface FloorSource {
-  /** Removes no version. */
-  FloorSource NONE =
-      view ->
-          new Walk() {
-            @Override
-            public boolean covers(byte[] key, long died) {
-              return false;
-            }
-
-            @Override
-            public void close() {}
-          };
-
   /** Begins to read the floors that a transaction sees. */
   Walk open(TablesView view);
 

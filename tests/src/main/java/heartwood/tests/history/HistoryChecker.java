@@ -39,7 +39,6 @@ public final class HistoryChecker {
     QueueHistory.takenTwice(operations)
         .forEach(violation -> broken.add(new HistoryVerdict.Broken("queues", violation)));
     List<HistoryVerdict.Open> open = new ArrayList<>();
-    long configurations = 0;
     for (Map.Entry<String, List<Operation>> entry : byKey.entrySet()) {
       String key = entry.getKey();
       if (entry.getValue().get(0).kind() == OperationKind.PAST) {
@@ -55,9 +54,7 @@ public final class HistoryChecker {
       }
       Verdict verdict =
           new LinearizabilitySearch(new KeyHistory(entry.getValue()), maxConfigurations).run();
-      if (verdict instanceof Verdict.Linearizable found) {
-        configurations += found.configurations();
-      } else if (verdict instanceof Verdict.Violation violation) {
+      if (verdict instanceof Verdict.Violation violation) {
         broken.add(new HistoryVerdict.Broken(key, violation));
       } else if (verdict instanceof Verdict.Undecided undecided) {
         open.add(new HistoryVerdict.Open(key, undecided.reason()));
@@ -68,6 +65,6 @@ public final class HistoryChecker {
           .violation()
           .ifPresent(violation -> broken.add(new HistoryVerdict.Broken("counters", violation)));
     }
-    return new HistoryVerdict(operations.size(), byKey.size(), configurations, broken, open);
+    return new HistoryVerdict(operations.size(), byKey.size(), broken, open);
   }
 }

@@ -7,16 +7,11 @@ import java.util.List;
  *
  * @param operationCount how many operations were checked
  * @param objectCount how many objects they belong to
- * @param configurations how many configurations the searches visited
  * @param broken the objects whose operations have no valid order
  * @param open the objects whose search was given up
  */
 public record HistoryVerdict(
-    int operationCount,
-    int objectCount,
-    long configurations,
-    List<Broken> broken,
-    List<Open> open) {
+    int operationCount, int objectCount, List<Broken> broken, List<Open> open) {
   private static final int MAX_SHOWN = 60;
 
   /** An object whose operations have no valid order. */

@@ -83,7 +83,7 @@ final class LinearizabilitySearch {
     while (!open.isEmpty()) {
       Configuration reached = walk(open.pop());
       if (reached.event == history.eventCount()) {
-        return new Verdict.Linearizable(configurations);
+        return new Verdict.Linearizable();
       }
       furthest = Math.max(furthest, reached.event);
       if (isNew(reached)) {

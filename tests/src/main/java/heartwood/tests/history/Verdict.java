@@ -6,7 +6,7 @@ import java.util.List;
 sealed interface Verdict {
 
   /** There is a valid order. */
-  record Linearizable(long configurations) implements Verdict {}
+  record Linearizable() implements Verdict {}
 
   /**
    * There is no valid order.

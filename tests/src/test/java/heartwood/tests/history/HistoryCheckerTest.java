@@ -220,7 +220,7 @@ class HistoryCheckerTest {
   void anUndecidedHistoryIsNotCalledWrong() {
     HistoryVerdict judgement =
         new HistoryVerdict(
-            1, 1, 1, List.of(), List.of(new HistoryVerdict.Open("k", "too many orders")));
+            1, 1, List.of(), List.of(new HistoryVerdict.Open("k", "too many orders")));
 
     assertThat(judgement.isLinearizable()).isFalse();
     assertThat(judgement.text()).startsWith("UNDECIDED");

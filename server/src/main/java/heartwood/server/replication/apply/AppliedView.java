@@ -7,7 +7,6 @@ import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.engine.version.ClusterVersion;
-import heartwood.engine.version.Feature;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -72,10 +71,6 @@ public final class AppliedView {
 
   public LargeEntries largeEntries() {
     return largeEntries;
-  }
-
-  public boolean has(Feature feature) {
-    return feature.isIn(clusterVersion);
   }
 
   /** The memory that one command may hold: see {@link RevisionMeter}. */

@@ -1,7 +1,5 @@
 package heartwood.engine.search.text;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -21,14 +19,7 @@ public final class Tokenizer {
         && (unsignedByte < '0' || unsignedByte > '9');
   }
 
-  /** The terms of a text in their order, without the stop words. */
-  public static List<String> tokens(byte[] text, Set<String> stopWords) {
-    List<String> terms = new ArrayList<>();
-    forEach(text, stopWords, terms::add);
-    return terms;
-  }
-
-  /** Like {@link #tokens}, for a caller that limits their number. */
+  /** Visits the terms of a text in their order, without the stop words. */
   public static void forEach(byte[] text, Set<String> stopWords, Consumer<String> action) {
     StringBuilder word = new StringBuilder();
     for (int i = 0; i <= text.length; i++) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnJre;
@@ -16,8 +18,10 @@ class TextTest {
   void splitsAtPunctuationUnlessItIsEscaped() {
     byte[] text = "The QUICK,fox\nin a_b c\\-d 3.14 ÄÖ\\".getBytes(UTF_8);
 
-    assertThat(Tokenizer.tokens(text, StopWords.DEFAULT))
-        .containsExactly("quick", "fox", "a_b", "c-d", "3", "14", term("äö"));
+    List<String> terms = new ArrayList<>();
+    Tokenizer.forEach(text, StopWords.DEFAULT, terms::add);
+
+    assertThat(terms).containsExactly("quick", "fox", "a_b", "c-d", "3", "14", term("äö"));
   }
 
   @Test
