@@ -210,9 +210,7 @@ final class AclCommands {
    */
   private void check(Arguments args, Connection connection, ReplySink reply) {
     ClientState state = connection.state();
-    if (!state.isAuthenticated()) {
-      throw new CommandException("NOAUTH Authentication required.");
-    }
+    Errors.require(state.isAuthenticated(), "NOAUTH Authentication required.");
     Arguments request = args.part(2, args.count() - 2);
     if (table.lookup(request) == null) {
       throw new CommandException("ERR Command '" + args.text(2) + "' not found");

@@ -169,12 +169,9 @@ final class CommandCommands {
     if (command == null) {
       throw new CommandException("ERR Invalid command specified");
     }
-    if (!command.hasKeys()) {
-      throw new CommandException("ERR The command has no key arguments");
-    }
-    if (!command.accepts(request.count())) {
-      throw new CommandException("ERR Invalid number of arguments specified for command");
-    }
+    Errors.require(command.hasKeys(), "ERR The command has no key arguments");
+    Errors.require(
+        command.accepts(request.count()), "ERR Invalid number of arguments specified for command");
     KeyPositions keys = new KeyPositions();
     boolean isValid = command.findKeys(request, keys);
     if (!isValid && !command.has(CommandFlag.NO_MANDATORY_KEYS)) {

@@ -1,7 +1,7 @@
 package heartwood.server.command;
 
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
 import java.util.function.BooleanSupplier;
 
 /** RAFT CONFIRMTIME: lets log time follow a jump of the clocks at once. Stateless. */
@@ -15,9 +15,8 @@ public final class ConfirmTimeCommand {
     table.connection(
         "raft|confirmtime",
         (args, connection, reply) -> {
-          if (!tryConfirm.getAsBoolean()) {
-            throw new CommandException("ERR no clock jump is waiting for confirmation");
-          }
+          Errors.require(
+              tryConfirm.getAsBoolean(), "ERR no clock jump is waiting for confirmation");
           reply.simpleString("OK");
         });
   }

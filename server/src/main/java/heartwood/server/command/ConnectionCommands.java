@@ -157,9 +157,8 @@ final class ConnectionCommands {
     }
     if (login == null) {
       Standing standing = logins.spread().standing();
-      if (standing == Standing.BEHIND || standing == Standing.UNINITIALIZED) {
-        throw new CommandException(Logins.LOADING);
-      }
+      Errors.require(
+          standing != Standing.BEHIND && standing != Standing.UNINITIALIZED, Logins.LOADING);
       Denial denial = new Denial(Denial.Reason.AUTH, args.text(0), 0);
       logins.users().report(denial, attempt.user(), Rights.Place.TOPLEVEL, connection);
       throw new CommandException(WRONG_PASSWORD);

@@ -44,9 +44,7 @@ final class ControlCommands {
     for (int i = 1; i < args.count(); i++) {
       options.add(args.text(i).toLowerCase(Locale.ROOT));
     }
-    if (options.equals(Set.of("abort"))) {
-      throw new CommandException("ERR No shutdown in progress.");
-    }
+    Errors.require(!options.equals(Set.of("abort")), "ERR No shutdown in progress.");
     if (!Set.of("nosave", "save", "now", "force").containsAll(options)
         || options.containsAll(Set.of("nosave", "save"))) {
       throw Errors.syntax();
@@ -94,9 +92,7 @@ final class ControlCommands {
       return new MembershipRequest.Failover(null, false);
     }
     ClusterMember target = otherMemberAt(topology, host, port);
-    if (!followers.contains(target)) {
-      throw new CommandException("ERR FAILOVER target replica is not online.");
-    }
+    Errors.require(followers.contains(target), "ERR FAILOVER target replica is not online.");
     return new MembershipRequest.Failover(target.number(), false);
   }
 
@@ -122,9 +118,7 @@ final class ControlCommands {
       throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
     }
     long millis = Numbers.requireTimeout(args, 2);
-    if (millis > Long.MAX_VALUE - node.clock().millis()) {
-      throw new CommandException("ERR timeout is out of range");
-    }
+    Errors.require(millis <= Long.MAX_VALUE - node.clock().millis(), "ERR timeout is out of range");
     pause.begin(isAll ? ClientPause.Mode.ALL : ClientPause.Mode.WRITE, millis);
     reply.ok();
   }

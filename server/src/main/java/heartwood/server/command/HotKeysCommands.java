@@ -62,9 +62,7 @@ final class HotKeysCommands {
   }
 
   private static Options options(Arguments args, Connection connection) {
-    if (args.count() < 4 || !args.is(2, "metrics")) {
-      throw new CommandException("ERR METRICS parameter is required");
-    }
+    Errors.require(args.count() >= 4 && args.is(2, "metrics"), "ERR METRICS parameter is required");
     int end =
         4 + (int) Numbers.requireBetween(args, 3, 1, 2, "ERR METRICS count must be > 0 and <= 2");
     if (end > args.count()) {

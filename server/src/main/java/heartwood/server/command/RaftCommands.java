@@ -68,9 +68,7 @@ final class RaftCommands {
 
   /** RAFT TRANSFER [node]. */
   private MembershipRequest transfer(Arguments args) {
-    if (args.count() > 3) {
-      throw Errors.syntax();
-    }
+    Errors.require(args.count() <= 3, Errors.SYNTAX);
     Integer node = args.count() == 3 ? (Integer) node(args, 2) : null;
     return new MembershipRequest.Transfer(node);
   }

@@ -78,9 +78,7 @@ final class SaveCommands {
 
   /** REPLCONF [option value ...]: only the options of {@code redis-cli --rdb} have an effect. */
   private void configure(Arguments args, Connection connection, ReplySink reply) {
-    if (args.count() % 2 == 0) {
-      throw Errors.syntax();
-    }
+    Errors.require(args.count() % 2 != 0, Errors.SYNTAX);
     for (int i = 1; i < args.count(); i += 2) {
       if (args.is(i, "rdb-only") && args.is(i + 1, "1")) {
         snapshotReaders.putIfAbsent(connection, true);

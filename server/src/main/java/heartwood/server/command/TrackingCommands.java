@@ -64,9 +64,7 @@ public final class TrackingCommands {
     Tracking client = connection.state().tracking();
     if (args.is(2, "on")) {
       TrackingOptions options = request.options(client.options());
-      if (!trackingTable.hasRoom(client, options)) {
-        throw new CommandException(FULL);
-      }
+      Errors.require(trackingTable.hasRoom(client, options), FULL);
       trackingTable.start(client, options);
     } else if (args.is(2, "off")) {
       trackingTable.stop(client);
@@ -108,14 +106,10 @@ public final class TrackingCommands {
     }
 
     private void redirectTo(long id) {
-      if (redirect != 0) {
-        throw new CommandException("ERR A client can only redirect to a single other client");
-      }
+      Errors.require(redirect == 0, "ERR A client can only redirect to a single other client");
       boolean[] exists = new boolean[1];
       clients.forEach(client -> exists[0] |= client.id() == id);
-      if (!exists[0]) {
-        throw new CommandException("ERR The client ID you want redirect to does not exist");
-      }
+      Errors.require(exists[0], "ERR The client ID you want redirect to does not exist");
       redirect = id;
     }
 

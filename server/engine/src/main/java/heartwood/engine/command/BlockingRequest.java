@@ -140,12 +140,8 @@ public record BlockingRequest(
     } catch (NumberFormatException e) {
       throw new CommandException("ERR timeout is not a float or out of range");
     }
-    if (millis.signum() < 0) {
-      throw new CommandException("ERR timeout is negative");
-    }
-    if (millis.compareTo(MAX_MILLIS) > 0) {
-      throw new CommandException("ERR timeout is out of range");
-    }
+    Errors.require(millis.signum() >= 0, "ERR timeout is negative");
+    Errors.require(millis.compareTo(MAX_MILLIS) <= 0, "ERR timeout is out of range");
     if (millis.compareTo(BigDecimal.ONE) < 0) {
       return millis.signum(); // Rounding 1e-99999999 would compute a number with that many digits.
     }

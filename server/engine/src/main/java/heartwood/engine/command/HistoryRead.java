@@ -50,9 +50,7 @@ public record HistoryRead(
       } catch (NumberFormatException e) {
         throw new CommandException("ERR timeout is not an integer or out of range");
       }
-      if (waitMillis < 0) {
-        throw new CommandException("ERR timeout is negative");
-      }
+      Errors.require(waitMillis >= 0, "ERR timeout is negative");
     }
     return new HistoryRead(
         moment, waitMillis == 0 ? Long.MAX_VALUE : waitMillis, true, spec, request);
@@ -165,9 +163,8 @@ public record HistoryRead(
   }
 
   private static String text(Request request, int argument) {
-    if (request.length(argument) > MAX_MOMENT_BYTES) {
-      throw new CommandException("ERR invalid time: it is too long");
-    }
+    Errors.require(
+        request.length(argument) <= MAX_MOMENT_BYTES, "ERR invalid time: it is too long");
     return new String(Arguments.bytesOf(request, argument), StandardCharsets.UTF_8);
   }
 }

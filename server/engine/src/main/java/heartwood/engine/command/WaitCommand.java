@@ -42,13 +42,10 @@ public enum WaitCommand {
     @Override
     public Acknowledgements wanted(Arguments args) {
       long ownDisks = Numbers.requireLong(args, 1);
-      if (ownDisks < 0 || ownDisks > 1) {
-        throw new CommandException("ERR value is out of range, value must between 0 and 1");
-      }
+      Errors.require(
+          ownDisks >= 0 && ownDisks <= 1, "ERR value is out of range, value must between 0 and 1");
       long followers = Numbers.requireLong(args, 2);
-      if (followers < 0) {
-        throw new CommandException("ERR value is out of range, must be positive");
-      }
+      Errors.require(followers >= 0, "ERR value is out of range, must be positive");
       return new Acknowledgements(ownDisks, followers);
     }
 

@@ -7,6 +7,7 @@ import heartwood.engine.command.CommandAction.Write;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.InternalCommand;
 import heartwood.engine.command.Login;
 import heartwood.engine.keyspace.Keyspace;
@@ -160,9 +161,8 @@ public final class UserWrites {
             && !args.text(2).equals(IF_REVISION + edit.head.revision());
     int count = 0;
     for (int i = 2; i < args.count() && !isOutdated; i++) {
-      if (args.text(i).equals(Login.DEFAULT_NAME)) {
-        throw new CommandException("ERR The 'default' user cannot be removed");
-      }
+      Errors.require(
+          !args.text(i).equals(Login.DEFAULT_NAME), "ERR The 'default' user cannot be removed");
       count += edit.after.remove(args.text(i)) == null ? 0 : 1;
     }
     edit.write(reply);
@@ -232,9 +232,7 @@ public final class UserWrites {
       if (name.equals(Login.DEFAULT_NAME)) {
         return User.DEFAULT;
       }
-      if (nextNumber == Integer.MAX_VALUE) {
-        throw new CommandException("ERR all user numbers are used up");
-      }
+      Errors.require(nextNumber != Integer.MAX_VALUE, "ERR all user numbers are used up");
       return User.empty(nextNumber++, name);
     }
 

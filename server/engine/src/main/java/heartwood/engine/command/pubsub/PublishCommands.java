@@ -84,9 +84,7 @@ final class PublishCommands {
         new PubSub(
             outside,
             (args, keyspace, reply) -> {
-              if (!keyspace.isWriting()) {
-                throw new CommandException(READ_ONLY);
-              }
+              Errors.require(keyspace.isWriting(), READ_ONLY);
               Message message = new Message(kind == Kind.SPUBLISH, args.bytes(1), args.bytes(2));
               keyspace.events().publish(message.isSharded(), message.channel(), message.payload());
               reply.integer(subscribersOf(keyspace).receivers(message));

@@ -173,9 +173,7 @@ final class FunctionCommands {
                           ByteBuffer.wrap(code),
                           keyspace.budget(),
                           Script::compileLibrary));
-              if (functions.isEmpty()) {
-                throw new CommandException("ERR No functions registered");
-              }
+              Errors.require(!functions.isEmpty(), "ERR No functions registered");
               functions.forEach(function -> keyspace.meter().collect(function.heapBytes()));
               libraries.add(new Library(name, code, functions));
             }

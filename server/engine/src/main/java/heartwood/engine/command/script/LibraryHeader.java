@@ -3,6 +3,7 @@ package heartwood.engine.command.script;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Errors;
 import heartwood.engine.keyspace.script.FunctionLibraries;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -34,13 +35,9 @@ final class LibraryHeader {
    * @throws CommandException with Redis' error if the line is missing or wrong
    */
   static String nameIn(byte[] code) {
-    if (!Script.hasShebang(code)) {
-      throw new CommandException("ERR Missing library metadata");
-    }
+    Errors.require(Script.hasShebang(code), "ERR Missing library metadata");
     int end = Script.endOfFirstLine(code);
-    if (end == code.length) {
-      throw new CommandException("ERR Invalid library metadata");
-    }
+    Errors.require(end != code.length, "ERR Invalid library metadata");
     String[] words = new String(code, 0, end, UTF_8).strip().split("\\s+", -1);
     String name = null;
     for (String word : List.of(words).subList(1, words.length)) {

@@ -3,6 +3,7 @@ package heartwood.engine.command.script;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.ScriptState;
@@ -95,12 +96,9 @@ public final class ScriptCommands {
 
   static int requireKeyCount(Arguments args) {
     long count = Numbers.requireLong(args, 2);
-    if (count > args.count() - 3) {
-      throw new CommandException("ERR Number of keys can't be greater than number of args");
-    }
-    if (count < 0) {
-      throw new CommandException("ERR Number of keys can't be negative");
-    }
+    Errors.require(
+        count <= args.count() - 3, "ERR Number of keys can't be greater than number of args");
+    Errors.require(count >= 0, "ERR Number of keys can't be negative");
     return (int) count;
   }
 

@@ -2,6 +2,7 @@ package heartwood.engine.command.settings;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.Numbers;
 import heartwood.engine.command.RollbackOnError;
@@ -88,9 +89,7 @@ public final class SettingText {
 
   static long onceRetention(String text) {
     long millis = duration(text);
-    if (millis < 1000) {
-      throw new CommandException("ERR once-retention must be at least 1s");
-    }
+    Errors.require(millis >= 1000, "ERR once-retention must be at least 1s");
     return millis;
   }
 

@@ -4,6 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandAction;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.InternalCommand;
 import heartwood.engine.command.SlicedDrop;
 import heartwood.engine.keyspace.KeyLayout;
@@ -48,9 +49,8 @@ final class DropCommand {
 
   private static void begin(Arguments step, Keyspace keyspace, ReplySink reply) {
     Index index = IndexAccess.writable(step, 1, keyspace, UNKNOWN);
-    if (!Jobs.hasRoom(keyspace)) {
-      throw new CommandException("BUSY too many jobs are running, the command was not executed");
-    }
+    Errors.require(
+        Jobs.hasRoom(keyspace), "BUSY too many jobs are running, the command was not executed");
     Job job = Job.begin(keyspace, Long.MAX_VALUE, SlicedDrop.limitsOf(step)); // It pins nothing.
     advance(job, index, START, keyspace, reply);
   }

@@ -4,6 +4,7 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandException.Kind;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.search.index.Backfill;
 import heartwood.engine.search.index.Catalog;
@@ -40,9 +41,7 @@ final class IndexCommands {
     if (keyspace.participants().importMode().trustsSource()) {
       dropNamesake(args, keyspace);
     }
-    if (Catalog.of(keyspace).isTaken(ByteStrings.of(args, 1))) {
-      throw new CommandException("Index already exists");
-    }
+    Errors.require(!Catalog.of(keyspace).isTaken(ByteStrings.of(args, 1)), "Index already exists");
     IndexDefinition definition = checked(DefinitionParser.create(args), 0, keyspace);
     IndexAccess.require(args, keyspace, definition, true);
     new Backfill(keyspace).begin(new CatalogWriter(keyspace).create(definition));
@@ -78,9 +77,7 @@ final class IndexCommands {
 
   /** FT.ALIASADD alias index. */
   private static void addAlias(Arguments args, Keyspace keyspace, ReplySink reply) {
-    if (isAlias(args, 1, keyspace)) {
-      throw new CommandException("Alias already exists");
-    }
+    Errors.require(!isAlias(args, 1, keyspace), "Alias already exists");
     updateAlias(args, keyspace, reply);
   }
 

@@ -1,7 +1,6 @@
 package heartwood.engine.types.hash;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
 
@@ -26,20 +25,14 @@ final class FieldArguments {
    * the first field.
    */
   static int requireFields(Arguments args, int keyword, String countError) {
-    if (!args.is(keyword, "fields")) {
-      throw new CommandException(NO_FIELDS);
-    }
+    Errors.require(args.is(keyword, "fields"), NO_FIELDS);
     long count = requireCount(args, keyword + 1, Long.MAX_VALUE, countError);
-    if (count != args.count() - keyword - 2) {
-      throw new CommandException(FIELD_COUNT_DIFFERS);
-    }
+    Errors.require(count == args.count() - keyword - 2, FIELD_COUNT_DIFFERS);
     return keyword + 2;
   }
 
   private static long requireCount(Arguments args, int argument, long max, String error) {
-    if (argument >= args.count()) {
-      throw new CommandException(error);
-    }
+    Errors.require(argument < args.count(), error);
     return Numbers.requireBetween(args, argument, 1, max, error);
   }
 
@@ -62,9 +55,7 @@ final class FieldArguments {
   static long requireExpiry(
       Arguments args, int argument, boolean inSeconds, long fromMillis, String command) {
     long time = Numbers.requireLong(args, argument);
-    if (time < 0) {
-      throw new CommandException(NEGATIVE_TIME);
-    }
+    Errors.require(time >= 0, NEGATIVE_TIME);
     long millisPerUnit = inSeconds ? 1000 : 1;
     if (time > HashValue.MAX_EXPIRY / millisPerUnit
         || time * millisPerUnit > HashValue.MAX_EXPIRY - fromMillis) {

@@ -1,7 +1,6 @@
 package heartwood.engine.types.hash;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
@@ -110,9 +109,7 @@ final class HashCommands {
   private static void hincrbyfloat(Arguments args, Keyspace keyspace, ReplySink reply) {
 
     LongDouble increment = LongDouble.parse(args.bytes(3), keyspace, Errors.NOT_A_FLOAT);
-    if (!increment.isFinite()) {
-      throw new CommandException(Errors.NAN_OR_INFINITY);
-    }
+    Errors.require(increment.isFinite(), Errors.NAN_OR_INFINITY);
     HashValue hash = HashValue.open(keyspace, args.bytes(1));
     byte[] field = args.bytes(2);
     ByteBuffer value = hash.get(field);

@@ -1,7 +1,6 @@
 package heartwood.engine.types.list;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
@@ -190,13 +189,9 @@ final class ListCommands {
   /** LSET key index element. */
   private static void lset(Arguments args, Keyspace keyspace, ReplySink reply) {
     ListValue list = ListValue.open(keyspace, args.bytes(1));
-    if (!list.exists()) {
-      throw new CommandException(Errors.NO_SUCH_KEY);
-    }
+    Errors.require(list.exists(), Errors.NO_SUCH_KEY);
     long index = fromLeft(Numbers.requireLong(args, 2), list);
-    if (index < 0 || index >= list.size()) {
-      throw new CommandException("ERR index out of range");
-    }
+    Errors.require(index >= 0 && index < list.size(), "ERR index out of range");
     list.set(index, args.slice(3));
     keyspace.events().ofKey(NotificationClass.LIST, "lset", list.entry());
     reply.ok();
@@ -250,9 +245,7 @@ final class ListCommands {
   /** Parses a count that may be negative. Its absolute value must fit in a long. */
   static long requireCount(Arguments args, int argument) {
     long count = Numbers.requireLong(args, argument);
-    if (count == Long.MIN_VALUE) {
-      throw new CommandException(Errors.NOT_A_COUNT);
-    }
+    Errors.require(count != Long.MIN_VALUE, Errors.NOT_A_COUNT);
     return count;
   }
 

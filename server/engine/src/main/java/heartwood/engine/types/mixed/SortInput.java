@@ -1,6 +1,6 @@
 package heartwood.engine.types.mixed;
 
-import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.data.common.FoundBytes;
 import heartwood.engine.keyspace.EarlyRefusal;
 import heartwood.engine.keyspace.KeyEntry;
@@ -166,9 +166,7 @@ final class SortInput {
     while (from < to && (text[from] == ' ' || (text[from] >= '\t' && text[from] <= '\r'))) {
       from++;
     }
-    if (from == to) {
-      throw new CommandException(NOT_NUMBERS);
-    }
+    Errors.require(from != to, NOT_NUMBERS);
     return Scores.require(Arrays.copyOfRange(text, from, to), 0, NOT_NUMBERS);
   }
 }

@@ -1,7 +1,6 @@
 package heartwood.engine.types.set;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
@@ -100,9 +99,7 @@ public final class SetAlgebraCommands {
   /** SINTERCARD numkeys key [key ...] [LIMIT limit]: replies with the size of the intersection. */
   private static void sintercard(Arguments args, Keyspace keyspace, ReplySink reply) {
     long keys = Numbers.requireAtLeast(args, 1, 1, TOO_FEW_KEYS);
-    if (keys > args.count() - 2) {
-      throw new CommandException(TOO_MANY_KEYS);
-    }
+    Errors.require(keys <= args.count() - 2, TOO_MANY_KEYS);
     int end = 2 + (int) keys;
     long limit = requireLimit(args, end);
     List<SetValue> sets = sets(args, 2, end, keyspace);

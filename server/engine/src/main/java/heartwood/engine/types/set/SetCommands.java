@@ -94,9 +94,7 @@ final class SetCommands {
    * with that many different members.
    */
   private static void spop(Arguments args, Keyspace keyspace, ReplySink reply) {
-    if (args.count() > 3) {
-      throw Errors.syntax();
-    }
+    Errors.require(args.count() <= 3, Errors.SYNTAX);
     boolean hasCount = args.count() == 3;
     long count = hasCount ? Numbers.requirePopCount(args, 2) : 1;
     SetValue set = SetValue.open(keyspace, args.bytes(1));
@@ -159,9 +157,7 @@ final class SetCommands {
    * different members; with a negative count, with that many members that may repeat.
    */
   private static void srandmember(Arguments args, Keyspace keyspace, ReplySink reply) {
-    if (args.count() > 3) {
-      throw Errors.syntax();
-    }
+    Errors.require(args.count() <= 3, Errors.SYNTAX);
     if (args.count() == 2) {
       RandomDraw.replyOne(SetValue.open(keyspace, args.bytes(1)), reply, reply::bulk);
       return;

@@ -2,6 +2,7 @@ package heartwood.engine.types.stream;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.feed.FeedRequest;
 import heartwood.engine.history.ChangeId;
 
@@ -21,9 +22,8 @@ public final class FeedArguments {
     }
     StreamRequest request = StreamRequest.parse(args, true);
     int id = request.id(0);
-    if (args.is(id, "+") || args.is(id, ">")) {
-      throw new CommandException("ERR the change feed is read after an id, 0 or $");
-    }
+    Errors.require(
+        !args.is(id, "+") && !args.is(id, ">"), "ERR the change feed is read after an id, 0 or $");
     ChangeId after = args.is(id, "$") ? null : changeId(StreamIds.require(args, id));
     return new FeedRequest(after, null, request.count());
   }

@@ -62,9 +62,8 @@ final class StreamCommands {
     if (parts < 2 || parts % 2 == 1) {
       throw Errors.wrongArgumentCount("xadd");
     }
-    if (StreamId.ZERO.equals(given)) {
-      throw new CommandException("ERR The ID specified in XADD must be greater than 0-0");
-    }
+    Errors.require(
+        !StreamId.ZERO.equals(given), "ERR The ID specified in XADD must be greater than 0-0");
     StreamValue stream = StreamValue.open(keyspace, args.bytes(1));
     if (!stream.exists() && !trim.mayCreate()) {
       reply.nullBulk();
@@ -203,9 +202,7 @@ final class StreamCommands {
       }
     }
     StreamValue stream = StreamValue.open(keyspace, args.bytes(1));
-    if (!stream.exists()) {
-      throw new CommandException(Errors.NO_SUCH_KEY);
-    }
+    Errors.require(stream.exists(), Errors.NO_SUCH_KEY);
     StreamId deletedSoFar = stream.highestDeletedId();
     if (deletedSoFar.isAfter(last)) {
       if (!keyspace
@@ -238,12 +235,8 @@ final class StreamCommands {
   /** XCFGSET key [IDMP-DURATION seconds] [IDMP-MAXSIZE count]: sets the limits of XADD IDMP. */
   private static void xcfgset(Arguments args, Keyspace keyspace, ReplySink reply) {
     StreamValue stream = StreamValue.open(keyspace, args.bytes(1));
-    if (!stream.exists()) {
-      throw new CommandException(Errors.NO_SUCH_KEY);
-    }
-    if (args.count() == 2) {
-      throw new CommandException("ERR At least one parameter must be specified");
-    }
+    Errors.require(stream.exists(), Errors.NO_SUCH_KEY);
+    Errors.require(args.count() != 2, "ERR At least one parameter must be specified");
     long seconds = 0;
     long maxIds = 0;
     for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {

@@ -214,9 +214,7 @@ final class StreamGroupCommands {
       int start = 3;
       if (args.is(3, "idle")) {
         minIdleMillis = Numbers.requireLong(args, 4);
-        if (args.count() < 8) {
-          throw Errors.syntax();
-        }
+        Errors.require(args.count() >= 8, Errors.SYNTAX);
         start = 5;
       }
       long count = Numbers.requireLong(args, start + 2);

@@ -3,7 +3,6 @@ package heartwood.engine.types.stream;
 import static heartwood.engine.command.ReplyParts.field;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
@@ -27,9 +26,7 @@ final class StreamInfoCommands {
 
   private static StreamValue requireStream(Arguments args, Keyspace keyspace) {
     StreamValue stream = StreamValue.open(keyspace, args.bytes(2));
-    if (!stream.exists()) {
-      throw new CommandException(Errors.NO_SUCH_KEY);
-    }
+    Errors.require(stream.exists(), Errors.NO_SUCH_KEY);
     return stream;
   }
 

@@ -84,9 +84,7 @@ final class XnackCommand {
           throw new CommandException("ERR Unrecognized XNACK option '" + words.takeText() + "'");
         }
       }
-      if (idCount == 0) {
-        throw new CommandException("ERR syntax error, expected IDS keyword");
-      }
+      Errors.require(idCount != 0, "ERR syntax error, expected IDS keyword");
       return new Options(
           StreamCommands.requireIds(args, firstId, firstId + idCount), deliveryCount, isForced);
     }

@@ -32,9 +32,7 @@ record BitField(boolean isSigned, int width, long offset) {
     }
     boolean isSigned = type[0] == 'i';
     long width = Numbers.requireLong(withoutFirst(type), INVALID_TYPE);
-    if (width < 1 || width > (isSigned ? 64 : 63)) {
-      throw new CommandException(INVALID_TYPE);
-    }
+    Errors.require(width >= 1 && width <= (isSigned ? 64 : 63), INVALID_TYPE);
     byte[] offset = args.bytes(argument + 1);
     boolean isIndex = offset.length > 0 && offset[0] == '#';
     // The number is checked before it is multiplied, so that the product cannot overflow.

@@ -1,7 +1,6 @@
 package heartwood.engine.types.string;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
@@ -31,9 +30,7 @@ final class CounterCommands {
   /** DECRBY key decrement: replies with the difference. */
   private static void decrby(Arguments args, Keyspace keyspace, ReplySink reply) {
     long decrement = Numbers.requireLong(args, 2);
-    if (decrement == Long.MIN_VALUE) {
-      throw new CommandException(Errors.DECREMENT_WOULD_OVERFLOW);
-    }
+    Errors.require(decrement != Long.MIN_VALUE, Errors.DECREMENT_WOULD_OVERFLOW);
     add(args, keyspace, reply, -decrement);
   }
 

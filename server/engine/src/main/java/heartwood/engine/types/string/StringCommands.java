@@ -233,9 +233,7 @@ final class StringCommands {
    */
   private static void msetex(Arguments args, Keyspace keyspace, ReplySink reply) {
     long keyCount = Numbers.requireBetween(args, 1, 1, Integer.MAX_VALUE, INVALID_KEY_COUNT);
-    if (2 + 2 * keyCount > args.count()) {
-      throw new CommandException("ERR wrong number of key-value pairs");
-    }
+    Errors.require(2 + 2 * keyCount <= args.count(), "ERR wrong number of key-value pairs");
     int end = 2 + 2 * (int) keyCount;
     StringOptions options = StringOptions.ofMsetex(args, end);
     long expiry = options.expiry(keyspace.context().stampMillis());

@@ -1,7 +1,6 @@
 package heartwood.engine.types.string;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
@@ -68,9 +67,7 @@ final class StringRangeCommands {
   /** SETRANGE key offset value: overwrites from offset on and replies with the new length. */
   private static void setrange(Arguments args, Keyspace keyspace, ReplySink reply) {
     long offset = Numbers.requireLong(args, 2);
-    if (offset < 0) {
-      throw new CommandException(Errors.OFFSET_OUT_OF_RANGE);
-    }
+    Errors.require(offset >= 0, Errors.OFFSET_OUT_OF_RANGE);
     StringValue string = StringValue.open(keyspace, args.bytes(1));
     if (args.length(3) > 0) {
       requireLength(offset + args.length(3));
@@ -81,8 +78,6 @@ final class StringRangeCommands {
   }
 
   private static void requireLength(long length) {
-    if (length < 0 || length > StringValue.MAX_BYTES) {
-      throw new CommandException(Errors.STRING_TOO_LONG);
-    }
+    Errors.require(length >= 0 && length <= StringValue.MAX_BYTES, Errors.STRING_TOO_LONG);
   }
 }

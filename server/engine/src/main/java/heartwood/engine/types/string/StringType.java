@@ -1,6 +1,5 @@
 package heartwood.engine.types.string;
 
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.data.DataType;
@@ -124,9 +123,7 @@ public enum StringType implements DataType, BytesType {
       public void stringPart(byte[] part) {
         check.onElement();
         length += part.length;
-        if (length > StringValue.MAX_BYTES) {
-          throw new CommandException(Errors.STRING_TOO_LONG);
-        }
+        Errors.require(length <= StringValue.MAX_BYTES, Errors.STRING_TOO_LONG);
       }
     };
   }

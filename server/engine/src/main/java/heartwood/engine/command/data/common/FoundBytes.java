@@ -2,6 +2,7 @@ package heartwood.engine.command.data.common;
 
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.DiscardException;
+import heartwood.engine.command.Errors;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.engine.version.Feature;
@@ -40,9 +41,7 @@ public final class FoundBytes {
       keyspace.meter().onNeeded(bytes);
       return;
     }
-    if (!isWrite) {
-      throw new CommandException("ERR the reply is too large for this node's memory");
-    }
+    Errors.require(isWrite, "ERR the reply is too large for this node's memory");
     String error = "ERR the command needs more than 128 MB for what it takes at once";
     boolean hasWritten = keyspace.writer().rows().writeCount() != writesBefore;
     throw hasWritten && keyspace.has(Feature.DISCARDED_LARGE_RESULTS)

@@ -13,9 +13,7 @@ public record MultiPop(int firstKey, int keyCount, boolean isHigh, long count) {
   public static MultiPop parse(Arguments args, int numkeys, String low, String high) {
     long keyCount =
         Numbers.requireAtLeast(args, numkeys, 1, "ERR numkeys should be greater than 0");
-    if (keyCount > args.count() - numkeys - 2) {
-      throw Errors.syntax();
-    }
+    Errors.require(keyCount <= args.count() - numkeys - 2, Errors.SYNTAX);
     int end = numkeys + 1 + (int) keyCount;
     boolean isHigh = args.is(end, high);
     boolean hasCount = args.count() == end + 3 && args.is(end + 1, "count");

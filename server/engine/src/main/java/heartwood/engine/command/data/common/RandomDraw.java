@@ -1,7 +1,6 @@
 package heartwood.engine.command.data.common;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
 import heartwood.engine.keyspace.collection.MemberValue;
@@ -22,16 +21,12 @@ public record RandomDraw(long count, boolean mayRepeat, boolean hasOption) {
 
   public static RandomDraw parse(Arguments args, String option) {
     long count = Numbers.requireLong(args, COUNT);
-    if (count == Long.MIN_VALUE) {
-      throw new CommandException(Errors.NOT_A_COUNT);
-    }
+    Errors.require(count != Long.MIN_VALUE, Errors.NOT_A_COUNT);
     boolean hasOption = args.count() == COUNT + 2 && args.is(COUNT + 1, option);
     if (args.count() > COUNT + 1 && !hasOption) {
       throw Errors.syntax();
     }
-    if (count < -MAX_REPEATED) {
-      throw new CommandException(Errors.OUT_OF_RANGE);
-    }
+    Errors.require(count >= -MAX_REPEATED, Errors.OUT_OF_RANGE);
     return new RandomDraw(Math.abs(count), count < 0, hasOption);
   }
 

@@ -28,9 +28,7 @@ public final class ScanOptions {
    */
   public static long requireCursor(Arguments args, int argument) {
     int length = args.length(argument);
-    if (length == 0 || length > 21) {
-      throw new CommandException(Errors.INVALID_CURSOR);
-    }
+    Errors.require(length != 0 && length <= 21, Errors.INVALID_CURSOR);
     String text = args.text(argument);
     try {
       return text.startsWith("-")

@@ -52,12 +52,8 @@ public final class DatabaseCommands {
   private static void swapdb(Arguments args, Keyspace keyspace, ReplySink reply) {
     long first = Numbers.requireLong(args, 1, "ERR invalid first DB index");
     long second = Numbers.requireLong(args, 2, "ERR invalid second DB index");
-    if (first != (int) first) {
-      throw new CommandException("ERR invalid first DB index");
-    }
-    if (second != (int) second) {
-      throw new CommandException("ERR invalid second DB index");
-    }
+    Errors.require(first == (int) first, "ERR invalid first DB index");
+    Errors.require(second == (int) second, "ERR invalid second DB index");
     int firstDatabase = KeyCommands.requireDatabase(keyspace, (int) first);
     int secondDatabase = KeyCommands.requireDatabase(keyspace, (int) second);
     if (firstDatabase != secondDatabase) {

@@ -1,8 +1,8 @@
 package heartwood.engine.command.data.generic;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
 import heartwood.engine.command.ReplyParts;
 import heartwood.engine.command.data.common.FoundKeys;
@@ -78,18 +78,15 @@ public final class ScanCommands {
   private static void getkeysinslot(Arguments args, Keyspace keyspace, ReplySink reply) {
     long slot = Numbers.requireLong(args, 2);
     long limit = Numbers.requireLong(args, 3);
-    if (slot < 0 || slot >= Slots.COUNT || limit < 0) {
-      throw new CommandException("ERR Invalid slot or number of keys");
-    }
+    Errors.require(
+        slot >= 0 && slot < Slots.COUNT && limit >= 0, "ERR Invalid slot or number of keys");
     FoundKeys found = new FoundKeys(keyspace);
     keyspace.scan().slot((int) slot, limit, (key, type) -> found.add(key));
     found.reply(reply);
   }
 
   private static int requireSlot(long slot) {
-    if (slot < 0 || slot >= Slots.COUNT) {
-      throw new CommandException("ERR Invalid slot");
-    }
+    Errors.require(slot >= 0 && slot < Slots.COUNT, "ERR Invalid slot");
     return (int) slot;
   }
 }

@@ -2,6 +2,7 @@ package heartwood.engine.command.data.history;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.keyspace.Keyspace;
@@ -20,9 +21,7 @@ final class Moments {
    * @throws CommandException if the command runs in a view of the past
    */
   Moments(Keyspace keyspace) {
-    if (!keyspace.history().hasPast()) {
-      throw new CommandException("ERR this command cannot run in the past");
-    }
+    Errors.require(keyspace.history().hasPast(), "ERR this command cannot run in the past");
     this.keyspace = keyspace;
     this.timeline = new Timeline(keyspace);
   }

@@ -39,9 +39,7 @@ final class RewindAs {
     if (isRenewed && args.text(RewindAsForm.TIME).startsWith("~")) {
       moments = List.of(whenWritten(keyspace, key, moments.get(0)));
     }
-    if (!moments.get(0).find(key).exists()) {
-      throw new CommandException("ERR no such key at that moment");
-    }
+    Errors.require(moments.get(0).find(key).exists(), "ERR no such key at that moment");
     requireAbsent(keyspace, newKey);
     Mode mode =
         new Mode(
@@ -72,8 +70,6 @@ final class RewindAs {
    * key between two slices.
    */
   static void requireAbsent(Keyspace keyspace, byte[] newKey) {
-    if (keyspace.find(newKey).exists()) {
-      throw new CommandException(Errors.BUSY_KEY);
-    }
+    Errors.require(!keyspace.find(newKey).exists(), Errors.BUSY_KEY);
   }
 }

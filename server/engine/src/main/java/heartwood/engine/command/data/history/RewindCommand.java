@@ -174,15 +174,11 @@ public final class RewindCommand {
         words.take(); // DRYRUN
       }
     }
-    if (!options.keys().isEmpty()) {
-      throw new CommandException("ERR KEY needs MATCH or DB");
-    }
+    Errors.require(options.keys().isEmpty(), "ERR KEY needs MATCH or DB");
     boolean hasUntil = isSliced && args.is(end - 1, "until");
     int time = hasUntil ? end - 2 : end;
     int keyCount = time - 2;
-    if (keyCount < 1 || !args.is(time - 1, "to")) {
-      throw Errors.syntax();
-    }
+    Errors.require(keyCount >= 1 && args.is(time - 1, "to"), Errors.SYNTAX);
     List<Keyspace> moments = moments(args, time, keyCount, keyspace);
     List<byte[]> keys = new ArrayList<>();
     long rows = 0;
@@ -212,9 +208,8 @@ public final class RewindCommand {
   }
 
   private static void requireOrder(long toRevision, long untilRevision) {
-    if (toRevision > untilRevision) {
-      throw new CommandException("ERR the time after TO is later than the time after UNTIL");
-    }
+    Errors.require(
+        toRevision <= untilRevision, "ERR the time after TO is later than the time after UNTIL");
   }
 
   /** The number of rows to copy for a key. */
@@ -303,9 +298,7 @@ public final class RewindCommand {
    */
   private static Plan planDatabase(
       Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
-    if (args.count() < 4) {
-      throw Errors.syntax();
-    }
+    Errors.require(args.count() >= 4, Errors.SYNTAX);
     PageRequest request = new PageRequest(args, 3, keyspace, table, isSliced);
     request.hasAllKeys = true;
     RewindOptions options = request.options;
@@ -486,9 +479,8 @@ public final class RewindCommand {
     private Plan planListedKeys(
         Keyspace then, @Nullable UndoScope scope, long until, long confirmedRevision) {
       List<byte[]> listed = options.undo.keys();
-      if (options.page.cursor < 0 || options.page.cursor >= listed.size()) {
-        throw new CommandException(Errors.INVALID_CURSOR);
-      }
+      Errors.require(
+          options.page.cursor >= 0 && options.page.cursor < listed.size(), Errors.INVALID_CURSOR);
       int next = (int) options.page.cursor;
       for (long end = Math.min(listed.size(), next + options.page.count);
           next < end && hasRoom();

@@ -221,8 +221,6 @@ public final class TimelineCommands {
   }
 
   static void requireCursor(KeyDiff diff, long cursor) {
-    if (!diff.accepts(cursor)) {
-      throw new CommandException(Errors.INVALID_CURSOR);
-    }
+    Errors.require(diff.accepts(cursor), Errors.INVALID_CURSOR);
   }
 }

@@ -85,9 +85,7 @@ public final class ImportCommands {
 
   /** IMPORT END [expected]: keeps what was imported, except a key that is not whole. */
   private static void end(Arguments args, Keyspace keyspace, ReplySink reply) {
-    if (args.count() > 3) {
-      throw Errors.syntax();
-    }
+    Errors.require(args.count() <= 3, Errors.SYNTAX);
     ImportMode mode = keyspace.participants().importMode();
     requireRunning(mode);
     if (args.count() == 3) {

@@ -1,6 +1,7 @@
 package heartwood.engine.types.string.hyperloglog;
 
 import heartwood.engine.command.CommandException;
+import heartwood.engine.command.Errors;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -90,9 +91,7 @@ final class HyperLogLog {
    * @param bytes the stored bytes; the new object takes ownership of them
    */
   static HyperLogLog of(byte[] bytes) {
-    if (!hasValidHeader(bytes)) {
-      throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
-    }
+    Errors.require(hasValidHeader(bytes), "WRONGTYPE Key is not a valid HyperLogLog string value.");
     return new HyperLogLog(bytes);
   }
 
