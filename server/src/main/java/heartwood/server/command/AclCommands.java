@@ -1,5 +1,7 @@
 package heartwood.server.command;
 
+import static heartwood.engine.command.ReplyParts.field;
+
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.Caller;
 import heartwood.engine.command.ClientState;
@@ -172,12 +174,9 @@ final class AclCommands {
   }
 
   private static void describe(Selector selector, ReplySink reply) {
-    reply.bulk("commands");
-    reply.bulk(Rules.bytes(String.join(" ", selector.commandRules())));
-    reply.bulk("keys");
-    reply.bulk(Rules.bytes(String.join(" ", selector.keyRules())));
-    reply.bulk("channels");
-    reply.bulk(Rules.bytes(String.join(" ", selector.channelRules())));
+    field(reply, "commands", Rules.bytes(String.join(" ", selector.commandRules())));
+    field(reply, "keys", Rules.bytes(String.join(" ", selector.keyRules())));
+    field(reply, "channels", Rules.bytes(String.join(" ", selector.channelRules())));
   }
 
   /** ACL DRYRUN username command [arg ...]: replies OK, or with the reason for a refusal. */

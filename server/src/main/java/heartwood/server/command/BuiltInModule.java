@@ -1,5 +1,7 @@
 package heartwood.server.command;
 
+import static heartwood.engine.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import java.util.List;
 
@@ -25,12 +27,9 @@ record BuiltInModule(String name, String group, int version) {
     reply.array(ALL.size());
     for (BuiltInModule module : ALL) {
       reply.map(4);
-      reply.bulk("name");
-      reply.bulk(module.name);
-      reply.bulk("ver");
-      reply.integer(module.version);
-      reply.bulk("path");
-      reply.bulk("");
+      field(reply, "name", module.name);
+      field(reply, "ver", module.version);
+      field(reply, "path", "");
       reply.bulk("args");
       reply.array(0);
     }

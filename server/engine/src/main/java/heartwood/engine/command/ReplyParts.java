@@ -2,6 +2,7 @@ package heartwood.engine.command;
 
 import heartwood.resp.ReplySink;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Parts that many replies have. Stateless. */
@@ -24,6 +25,14 @@ public final class ReplyParts {
     }
   }
 
+  public static void textOrNull(ReplySink reply, @Nullable String text) {
+    if (text == null) {
+      reply.nullBulk();
+    } else {
+      reply.bulk(text);
+    }
+  }
+
   /** An entry of a map. */
   public static void field(ReplySink reply, String name, long value) {
     reply.bulk(name);
@@ -38,5 +47,16 @@ public final class ReplyParts {
   public static void field(ReplySink reply, String name, byte[] value) {
     reply.bulk(name);
     reply.bulk(value);
+  }
+
+  public static void field(ReplySink reply, String name, List<byte[]> values) {
+    reply.bulk(name);
+    reply.array(values.size());
+    values.forEach(reply::bulk);
+  }
+
+  public static void fieldOrNull(ReplySink reply, String name, byte @Nullable [] value) {
+    reply.bulk(name);
+    bulkOrNull(reply, value);
   }
 }

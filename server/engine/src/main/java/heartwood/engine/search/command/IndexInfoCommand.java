@@ -1,5 +1,7 @@
 package heartwood.engine.search.command;
 
+import static heartwood.engine.command.ReplyParts.field;
+
 import heartwood.engine.command.Arguments;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.search.find.Search;
@@ -119,10 +121,8 @@ final class IndexInfoCommand {
     reply.bulk("Index Errors");
     reply.map(3);
     pair("indexing failures", census.failureCount(), reply);
-    reply.bulk("last indexing error");
-    reply.bulk(shown.reason());
-    reply.bulk("last indexing error key");
-    reply.bulk(shown.key());
+    field(reply, "last indexing error", shown.reason());
+    field(reply, "last indexing error key", shown.key());
   }
 
   private static void replyFailures(List<Search.Failure> failures, ReplySink reply) {

@@ -1,5 +1,7 @@
 package heartwood.engine.search.schema;
 
+import static heartwood.engine.command.ReplyParts.field;
+
 import heartwood.engine.search.schema.Field.Flag;
 import heartwood.engine.search.text.StopWords;
 import heartwood.resp.ReplySink;
@@ -117,8 +119,7 @@ public record DefinitionInfo(IndexDefinition definition, boolean isLogged) {
   private void replyVector(VectorOptions vector, ReplySink reply) {
     pair("algorithm", vector.algorithm().name(), reply);
     pair("data_type", vector.elementType().name(), reply);
-    reply.bulk("dim");
-    reply.integer(vector.dimensions());
+    field(reply, "dim", vector.dimensions());
     pair("distance_metric", vector.metric().name(), reply);
     List<String> tuning = tuningOf(vector);
     for (int i = 0; i < tuning.size(); i += 2) {

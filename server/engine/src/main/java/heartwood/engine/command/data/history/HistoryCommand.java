@@ -1,5 +1,7 @@
 package heartwood.engine.command.data.history;
 
+import static heartwood.engine.command.ReplyParts.bulkOrNull;
+import static heartwood.engine.command.ReplyParts.textOrNull;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.engine.command.Arguments;
@@ -290,26 +292,14 @@ public final class HistoryCommand {
     }
     if (options.hasSenders) {
       Sender sender = isEarlier ? Sender.UNKNOWN : new RevisionAuthors(keyspace).senderOf(revision);
-      replyText(keyspace.rights().shown(sender).address(), reply);
-      replyText(SenderText.connectionOf(sender), reply);
-    }
-  }
-
-  static void replyText(@Nullable String text, ReplySink reply) {
-    if (text == null) {
-      reply.nullBulk();
-    } else {
-      reply.bulk(text);
+      textOrNull(reply, keyspace.rights().shown(sender).address());
+      textOrNull(reply, SenderText.connectionOf(sender));
     }
   }
 
   private static void replyAuthor(@Nullable Author author, ReplySink reply) {
-    if (author == null) {
-      reply.nullBulk();
-    } else {
-      reply.bulk(author.user().getBytes(UTF_8));
-    }
-    replyText(author == null ? null : author.client(), reply);
+    bulkOrNull(reply, author == null ? null : author.user().getBytes(UTF_8));
+    textOrNull(reply, author == null ? null : author.client());
   }
 
   private static void replyValue(

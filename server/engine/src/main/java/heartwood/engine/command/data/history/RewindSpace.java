@@ -1,5 +1,6 @@
 package heartwood.engine.command.data.history;
 
+import heartwood.engine.command.ReplyParts;
 import heartwood.engine.history.DiskLimit;
 import heartwood.engine.history.Pins;
 import heartwood.engine.history.SpaceUse;
@@ -79,11 +80,7 @@ final class RewindSpace {
     String warning = bytes == 0 ? null : warning(bytes);
     reply.array(2);
     reply.integer(bytes);
-    if (warning == null) {
-      reply.nullBulk();
-    } else {
-      reply.bulk(warning);
-    }
+    ReplyParts.textOrNull(reply, warning);
   }
 
   private static long bytesOf(byte[] key, Keyspace view) {

@@ -1,6 +1,8 @@
 package heartwood.engine.command.data.history;
 
 import static heartwood.engine.command.ReplyParts.field;
+import static heartwood.engine.command.ReplyParts.fieldOrNull;
+import static heartwood.engine.command.ReplyParts.textOrNull;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.engine.command.Arguments;
@@ -10,7 +12,6 @@ import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.RedisText;
-import heartwood.engine.command.ReplyParts;
 import heartwood.engine.command.RevisionCauses;
 import heartwood.engine.history.diff.Change;
 import heartwood.engine.history.diff.DiffCursor;
@@ -82,16 +83,16 @@ public final class ShowCommand {
     reply.map(options.hasSender ? 8 : 6);
     field(reply, "revision", revision);
     field(reply, "time", keyspace.history().stampOf(revision));
-    optional(reply, "user", author == null ? null : author.user().getBytes(UTF_8));
-    optional(
+    fieldOrNull(reply, "user", author == null ? null : author.user().getBytes(UTF_8));
+    fieldOrNull(
         reply,
         "client",
         author == null || author.client() == null ? null : RedisText.ascii(author.client()));
     if (options.hasSender) {
       reply.bulk("address");
-      HistoryCommand.replyText(keyspace.rights().shown(diff.sender()).address(), reply);
+      textOrNull(reply, keyspace.rights().shown(diff.sender()).address());
       reply.bulk("connection");
-      HistoryCommand.replyText(SenderText.connectionOf(diff.sender()), reply);
+      textOrNull(reply, SenderText.connectionOf(diff.sender()));
     }
     field(reply, "cursor", next == null ? DiffCursor.NONE : next.encode(revision));
     reply.bulk("keys");
@@ -114,11 +115,12 @@ public final class ShowCommand {
   private static void replyItem(RevisionDiff.Item item, CommandTable table, ReplySink reply) {
     reply.map(7);
     field(reply, "db", item.database());
-    optional(reply, "key", item.key());
+    fieldOrNull(reply, "key", item.key());
     field(reply, "event", item.event());
-    optional(reply, "type", item.type() == null ? null : RedisText.ascii(item.type().redisName()));
+    fieldOrNull(
+        reply, "type", item.type() == null ? null : RedisText.ascii(item.type().redisName()));
     field(reply, "command", RevisionCauses.name(item.operation(), table));
-    optional(
+    fieldOrNull(
         reply, "unknown", item.unknown() == null ? null : RedisText.ascii(item.unknown().word()));
     reply.bulk("changes");
     reply(item.changes(), reply);
@@ -130,12 +132,7 @@ public final class ShowCommand {
     for (Change change : changes) {
       Map<String, byte[]> fields = change.fields();
       reply.map(fields.size());
-      fields.forEach((name, value) -> optional(reply, name, value));
+      fields.forEach((name, value) -> fieldOrNull(reply, name, value));
     }
-  }
-
-  private static void optional(ReplySink reply, String name, byte @Nullable [] value) {
-    reply.bulk(name);
-    ReplyParts.bulkOrNull(reply, value);
   }
 }

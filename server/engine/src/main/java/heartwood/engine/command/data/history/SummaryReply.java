@@ -1,7 +1,7 @@
 package heartwood.engine.command.data.history;
 
-import static heartwood.engine.command.ReplyParts.bulkOrNull;
 import static heartwood.engine.command.ReplyParts.field;
+import static heartwood.engine.command.ReplyParts.fieldOrNull;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.engine.command.CommandSpec;
@@ -46,7 +46,7 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
       NumberRules.Rule rule = row.rule();
       field(reply, "estimated", row.isEstimate() ? 1 : 0);
       field(reply, "key", row.exampleKey());
-      bytesOrNull("name", row.example().part().name());
+      fieldOrNull(reply, "name", row.example().part().name());
       values(row.example());
       rule(row, rule);
       writers(row, rule);
@@ -59,13 +59,13 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
   private void part(PartChange change, byte @Nullable [] name) {
     field(reply, "type", change.type());
     field(reply, "part", change.part().kind().word());
-    bytesOrNull("field", name);
+    fieldOrNull(reply, "field", name);
     field(reply, "change", change.kind().word());
   }
 
   private void values(PartChange change) {
-    bytesOrNull("old", change.before());
-    bytesOrNull("new", change.after());
+    fieldOrNull(reply, "old", change.before());
+    fieldOrNull(reply, "new", change.after());
   }
 
   private void rule(SummaryRow row, NumberRules.@Nullable Rule rule) {
@@ -124,9 +124,9 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
     field(reply, "to", undo.toRevision());
     field(reply, "until", scope.untilRevision());
     field(reply, "match", undo.match());
-    list("exclude", undo.excluded());
-    list("fields", undo.fields());
-    list("paths", undo.paths());
+    field(reply, "exclude", undo.excluded());
+    field(reply, "fields", undo.fields());
+    field(reply, "paths", undo.paths());
     texts(
         "commands",
         undo.isOfExpiries() ? EXPIRY_COMMANDS : undo.needsCommands() ? commands : List.of());
@@ -151,22 +151,10 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
   }
 
   static void textOrNull(ReplySink reply, String name, @Nullable String text) {
-    reply.bulk(name);
-    bulkOrNull(reply, text == null ? null : text.getBytes(UTF_8));
-  }
-
-  private void bytesOrNull(String name, byte @Nullable [] value) {
-    reply.bulk(name);
-    bulkOrNull(reply, value);
+    fieldOrNull(reply, name, text == null ? null : text.getBytes(UTF_8));
   }
 
   private void texts(String name, List<String> texts) {
-    list(name, texts.stream().map(each -> each.getBytes(UTF_8)).toList());
-  }
-
-  private void list(String name, List<byte[]> values) {
-    reply.bulk(name);
-    reply.array(values.size());
-    values.forEach(reply::bulk);
+    field(reply, name, texts.stream().map(each -> each.getBytes(UTF_8)).toList());
   }
 }

@@ -78,8 +78,7 @@ public final class TimelineCommands {
       reply.array(caches.size());
       for (Exclusions.Span each : caches) {
         reply.map(3);
-        reply.bulk("pattern");
-        reply.bulk(each.pattern());
+        field(reply, "pattern", each.pattern());
         field(reply, "database", each.database());
         field(reply, "last-revision-before", each.beforeRevision());
       }

@@ -1,5 +1,8 @@
 package heartwood.engine.command.data.history;
 
+import static heartwood.engine.command.ReplyParts.bulkOrNull;
+import static heartwood.engine.command.ReplyParts.textOrNull;
+
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
@@ -154,8 +157,8 @@ final class UndoCommands {
     counts.forEach(
         (author, count) -> {
           reply.array(3);
-          replyText(author == null ? null : author.user(), reply);
-          replyText(author == null ? null : author.client(), reply);
+          textOrNull(reply, author == null ? null : author.user());
+          textOrNull(reply, author == null ? null : author.client());
           reply.integer(count);
         });
   }
@@ -197,19 +200,11 @@ final class UndoCommands {
               Author author = writer.author();
               boolean isKnown = writer.connection() != Sender.NO_CONNECTION;
               reply.array(4);
-              replyText(author == null ? null : author.user(), reply);
-              replyText(author == null ? null : author.client(), reply);
-              replyText(isKnown ? SenderText.connection(writer.connection()) : null, reply);
+              textOrNull(reply, author == null ? null : author.user());
+              textOrNull(reply, author == null ? null : author.client());
+              textOrNull(reply, isKnown ? SenderText.connection(writer.connection()) : null);
               reply.integer(count);
             });
-  }
-
-  private static void replyText(@Nullable String text, ReplySink reply) {
-    if (text == null) {
-      reply.nullBulk();
-    } else {
-      reply.bulk(text);
-    }
   }
 
   /**
@@ -349,7 +344,7 @@ final class UndoCommands {
     beginOnlyPage(reply);
     reply.array(1);
     reply.array(6);
-    replyText(problem == null ? null : problem.word(), reply);
+    textOrNull(reply, problem == null ? null : problem.word());
     reply.integer(finding.isRepairable() ? 1 : 0);
     reply.array(fields.size());
     fields.forEach(reply::bulk);
@@ -421,16 +416,12 @@ final class UndoCommands {
     boolean hasCause = form == ConflictPage.Form.WITH_CAUSES;
     reply.array(hasCause ? 7 : form.hasSums() ? 6 : 5);
     reply.bulk(conflict.kind());
-    if (conflict.name() == null) {
-      reply.nullBulk();
-    } else {
-      reply.bulk(conflict.name());
-    }
+    bulkOrNull(reply, conflict.name());
     replyValue(conflict.before(), reply);
     replyValue(conflict.after(), reply);
     replyValue(conflict.now(), reply);
     if (form.hasSums()) {
-      replyText(conflict.sum() == null ? null : conflict.sum().toPlainString(), reply);
+      textOrNull(reply, conflict.sum() == null ? null : conflict.sum().toPlainString());
     }
     if (hasCause) {
       reply.bulk(conflict.cause().word());

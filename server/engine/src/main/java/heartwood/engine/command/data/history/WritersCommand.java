@@ -184,7 +184,7 @@ final class WritersCommand {
     texts("connections", row.connections().stream().map(SenderText::connection));
     field(reply, "connection-count", row.connectionCount());
     commands(row.commands());
-    list("patterns", row.patterns());
+    field(reply, "patterns", row.patterns());
     RowSelector selector = row.selector();
     // A run may have begun earlier if the time before it is no longer than its usual pauses.
     long pauseMillis = (lastMillis - firstMillis) / Math.min(20, row.writeCount());
@@ -206,7 +206,7 @@ final class WritersCommand {
     field(reply, "to", outsideGaps(row.firstRevision() - 1));
     field(reply, "until", row.lastRevision());
     field(reply, "match", selector.match().bytes());
-    list("exclude", selector.excluded().stream().map(GlobPattern::bytes).toList());
+    field(reply, "exclude", selector.excluded().stream().map(GlobPattern::bytes).toList());
     reply.bulk("by");
     bulkOrNull(reply, author == null ? null : author.user().getBytes(UTF_8));
     reply.bulk("client");
@@ -215,7 +215,7 @@ final class WritersCommand {
     texts("connections", selector.connections().stream().map(ConnectionRange::text));
     commands(selector.commands());
     if (hasOptions) {
-      list("fields", selector.fields());
+      field(reply, "fields", selector.fields());
       field(reply, "deleted", selector.isOnlyDeleted() ? 1 : 0);
       field(reply, "requeue", row.hasDeletedList() ? 1 : 0);
       field(reply, "subtract", row.hasIncrement() ? 1 : 0);
@@ -260,12 +260,6 @@ final class WritersCommand {
   }
 
   private void texts(String name, Stream<String> texts) {
-    list(name, texts.distinct().map(each -> each.getBytes(UTF_8)).toList());
-  }
-
-  private void list(String name, List<byte[]> values) {
-    reply.bulk(name);
-    reply.array(values.size());
-    values.forEach(reply::bulk);
+    field(reply, name, texts.distinct().map(each -> each.getBytes(UTF_8)).toList());
   }
 }
