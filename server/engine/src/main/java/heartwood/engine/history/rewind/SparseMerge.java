@@ -3,7 +3,6 @@ package heartwood.engine.history.rewind;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.keyspace.KeyEntry;
-import heartwood.engine.keyspace.author.WriteKind;
 import heartwood.engine.keyspace.collection.MemberType;
 import heartwood.engine.keyspace.collection.Unit;
 import heartwood.engine.keyspace.limit.Slice;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * size. Only reading their history takes slices. The job's last revision judges the members, and
  * writes those that change. Confined to the thread of its keyspace, valid within one revision.
  */
-final class SparseMerge implements Merge {
+final class SparseMerge extends PartMerge {
   private final UndoneKey past;
   private final MemberType type;
   private final boolean isDryRun;
@@ -33,10 +32,6 @@ final class SparseMerge implements Merge {
   private @Nullable UnitTrace later;
 
   private @Nullable MemberEdits edits;
-  private boolean hasDamage;
-  private boolean hasSubtracted;
-  private long conflicts;
-  private Cause cause = Cause.NONE;
 
   SparseMerge(UndoneKey past, MemberType type, boolean isDryRun, Set<byte[]> ids) {
     this(past, type, isDryRun, UnitTrace.ofSome(past, past.keyspace.history().lastRevision(), ids));
@@ -149,11 +144,6 @@ final class SparseMerge implements Merge {
   }
 
   @Override
-  public boolean hasDamage() {
-    return hasDamage;
-  }
-
-  @Override
   public boolean deletesKey() {
     KeyEntry now = past.keyspace.find(past.key);
     return now.exists()
@@ -163,21 +153,6 @@ final class SparseMerge implements Merge {
   @Override
   public boolean isInPlace() {
     return true;
-  }
-
-  @Override
-  public long conflicts() {
-    return conflicts;
-  }
-
-  @Override
-  public Cause cause() {
-    return cause;
-  }
-
-  @Override
-  public WriteKind writeKind() {
-    return hasSubtracted ? WriteKind.AMENDS_UNITS : WriteKind.SETS_UNITS;
   }
 
   @Override

@@ -8,7 +8,6 @@ import heartwood.engine.history.TreeType.Tree;
 import heartwood.engine.history.rewind.TreeTrace.Member;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.RevisionMeter;
-import heartwood.engine.keyspace.author.WriteKind;
 import heartwood.engine.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * restored if its branch is gone. A branch that an undone write created is kept as long as it has
  * other members, and is then a conflict.
  */
-final class TreeMerge implements Merge {
+final class TreeMerge extends PartMerge {
   private final UndoneKey past;
   private final TreeType type;
   private final TreeTrace trace;
@@ -35,10 +34,6 @@ final class TreeMerge implements Merge {
   private @Nullable Tree merged;
   private boolean isJudged;
   private boolean hasRestored;
-  private long conflicts;
-  private Cause cause = Cause.NONE;
-  private boolean hasSubtracted;
-  private boolean hasDamage;
 
   TreeMerge(UndoneKey past, TreeType type) {
     this(past, type, new TreeTrace(past, type));
@@ -218,8 +213,7 @@ final class TreeMerge implements Merge {
   }
 
   private void onConflict(WriteRun run) {
-    conflicts++;
-    cause = cause.and(run.cause(past));
+    countConflict(run.cause(past));
     listener.accept(path, run);
   }
 
@@ -231,26 +225,6 @@ final class TreeMerge implements Merge {
   @Override
   public boolean hasRestored() {
     return hasRestored;
-  }
-
-  @Override
-  public boolean hasDamage() {
-    return hasDamage;
-  }
-
-  @Override
-  public Cause cause() {
-    return cause;
-  }
-
-  @Override
-  public WriteKind writeKind() {
-    return hasSubtracted ? WriteKind.AMENDS_UNITS : WriteKind.SETS_UNITS;
-  }
-
-  @Override
-  public long conflicts() {
-    return conflicts;
   }
 
   @Override

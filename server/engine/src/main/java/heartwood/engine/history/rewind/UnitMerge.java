@@ -6,7 +6,6 @@ import heartwood.engine.keyspace.ElementJournals;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
-import heartwood.engine.keyspace.author.WriteKind;
 import heartwood.engine.keyspace.collection.Unit;
 import heartwood.engine.keyspace.collection.UnitType;
 import heartwood.engine.keyspace.job.Job;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A dry run only counts, and ends after the first step.
  */
-final class UnitMerge implements Merge {
+final class UnitMerge extends PartMerge {
   /** The units are traced in windows, with one unit for every so many bytes of a slice. */
   private static final int SLICE_BYTES_A_UNIT = 256;
 
@@ -80,10 +79,6 @@ final class UnitMerge implements Merge {
   private boolean isBuilt;
   private boolean isWatching;
   private boolean hasRestored;
-  private long conflicts;
-  private Cause cause = Cause.NONE;
-  private boolean hasSubtracted;
-  private boolean hasDamage;
 
   /** Whether the result has at least one unit so far. A dry run has no draft that would show it. */
   private boolean hasUnits;
@@ -201,28 +196,8 @@ final class UnitMerge implements Merge {
   }
 
   @Override
-  public boolean hasDamage() {
-    return hasDamage;
-  }
-
-  @Override
   public boolean deletesKey() {
     return hasRestored && !(place.isDryRun() ? hasUnits : draft.exists());
-  }
-
-  @Override
-  public Cause cause() {
-    return cause;
-  }
-
-  @Override
-  public WriteKind writeKind() {
-    return hasSubtracted ? WriteKind.AMENDS_UNITS : WriteKind.SETS_UNITS;
-  }
-
-  @Override
-  public long conflicts() {
-    return conflicts;
   }
 
   /**
@@ -300,7 +275,7 @@ final class UnitMerge implements Merge {
       hasRestored |= repair.isChange();
       hasSubtracted |= repair.isSubtracted();
       if (repair.conflict() != Cause.NONE) {
-        onConflict(repair.conflict());
+        countConflict(repair.conflict());
       }
     }
     if (repair != null && source != null) {
@@ -388,11 +363,6 @@ final class UnitMerge implements Merge {
     return youngerBorn <= unit.revision();
   }
 
-  private void onConflict(Cause ofUnit) {
-    conflicts++;
-    cause = cause.and(ofUnit);
-  }
-
   /**
    * Copies a unit to the draft that a client has written during the merge. If the merge had
    * restored it, it is a conflict now, unless SUBTRACT can apply the client's increments to the
@@ -417,7 +387,7 @@ final class UnitMerge implements Merge {
                       Units.integerIn(type, is)))
               : null;
       if (sum == null) {
-        onConflict(Cause.AMENDED);
+        countConflict(Cause.AMENDED);
       } else {
         hasSubtracted = true;
         is = sum;
