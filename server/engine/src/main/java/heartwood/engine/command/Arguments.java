@@ -137,6 +137,13 @@ public final class Arguments implements Request {
     return bytes;
   }
 
+  /** A view of the encoded arguments at an offset. */
+  public static Arguments at(byte[] source, int offset) {
+    Arguments view = new Arguments();
+    view.decode(source, offset);
+    return view;
+  }
+
   /** Reads encoded arguments at an offset and returns the offset after them. */
   public int decode(byte[] source, int offset) {
     bytes = source;

@@ -111,8 +111,7 @@ public final class BlockedRetry {
   public static CarriedCommands carried(CommandTable table) {
     return (request, visitor) -> {
       ByteBuffer head = request.slice(1).slice().position(HEAD_BYTES - 2 * Short.BYTES);
-      Arguments args = new Arguments();
-      args.decode(request.array(), request.offset(1) + HEAD_BYTES);
+      Arguments args = Arguments.at(request.array(), request.offset(1) + HEAD_BYTES);
       visitor.command(table.requireId(head.getChar()), args, head.getChar());
     };
   }
@@ -137,8 +136,7 @@ public final class BlockedRetry {
     boolean isFirst = head.get() == 1;
     CommandSpec spec = table.requireId(Short.toUnsignedInt(head.getShort()));
     int database = Short.toUnsignedInt(head.getShort());
-    Arguments args = new Arguments();
-    args.decode(request.array(), request.offset(1) + HEAD_BYTES);
+    Arguments args = Arguments.at(request.array(), request.offset(1) + HEAD_BYTES);
     int keyIndex = request.count() > 2 ? request.slice(2).getInt() : ANY_KEY;
     Readiness found =
         served.get(client)

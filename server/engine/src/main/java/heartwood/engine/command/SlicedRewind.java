@@ -153,9 +153,7 @@ public final class SlicedRewind {
   }
 
   public static Arguments rewindOf(Arguments begin) {
-    Arguments rewind = new Arguments();
-    rewind.decode(begin.array(), begin.offset(1) + LIMITS_BYTES);
-    return rewind;
+    return Arguments.at(begin.array(), begin.offset(1) + LIMITS_BYTES);
   }
 
   /** The request for the next slice of a job. */

@@ -411,7 +411,7 @@ public final class KeyDiff {
     return row == null ? null : MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
   }
 
-  static int namespaceOf(Keyspace keyspace) {
+  public static int namespaceOf(Keyspace keyspace) {
     return keyspace.databases().counts().namespace;
   }
 

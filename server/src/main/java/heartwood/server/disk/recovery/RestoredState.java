@@ -262,10 +262,8 @@ public final class RestoredState {
 
   /** The keys of a store, for reading at a time. At the time 0, nothing has expired. */
   static Keyspace keyspaceAt(VersionedStore store, long millis) {
-    Keyspace keyspace =
-        KeyspaceLifecycle.read(
-            DataTypes.ALL, store, new CommandContext(millis, 0, store.applied().revision()));
-    return keyspace;
+    return KeyspaceLifecycle.read(
+        DataTypes.ALL, store, new CommandContext(millis, 0, store.applied().revision()));
   }
 
   /** Writes a checkpoint, and a log that begins after it, so nodes that join get a snapshot. */

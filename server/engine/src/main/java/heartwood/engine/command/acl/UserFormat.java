@@ -35,8 +35,7 @@ final class UserFormat {
     if (format != FORMAT) {
       throw new IllegalStateException("format of a user: " + format);
     }
-    Arguments rules = new Arguments();
-    rules.decode(row, HEAD_BYTES);
+    Arguments rules = Arguments.at(row, HEAD_BYTES);
     return new User(head.getInt(), name, head.getLong(), rules(rules, 0));
   }
 

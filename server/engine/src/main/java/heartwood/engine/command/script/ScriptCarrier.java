@@ -62,9 +62,7 @@ public final class ScriptCarrier {
   }
 
   public static Arguments argumentsOf(Arguments carrier) {
-    Arguments write = new Arguments();
-    write.decode(carrier.array(), carrier.offset(WRITE) + HEAD_BYTES);
-    return write;
+    return Arguments.at(carrier.array(), carrier.offset(WRITE) + HEAD_BYTES);
   }
 
   private static void run(

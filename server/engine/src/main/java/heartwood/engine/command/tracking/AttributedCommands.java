@@ -86,9 +86,7 @@ public record AttributedCommands(CommandSpec adding, CommandSpec freeing, Comman
   }
 
   private static Arguments argumentsOf(Arguments signed) {
-    Arguments arguments = new Arguments();
-    arguments.decode(signed.array(), signed.offset(1) + HEAD_BYTES);
-    return arguments;
+    return Arguments.at(signed.array(), signed.offset(1) + HEAD_BYTES);
   }
 
   private static void run(

@@ -29,9 +29,7 @@ public final class QueuedCommand {
   }
 
   public Arguments arguments() {
-    Arguments arguments = new Arguments();
-    arguments.decode(queue.buffer().array(), offset + CommandQueue.ARGUMENTS);
-    return arguments;
+    return Arguments.at(queue.buffer().array(), offset + CommandQueue.ARGUMENTS);
   }
 
   /** The size of its arguments in a transaction. */

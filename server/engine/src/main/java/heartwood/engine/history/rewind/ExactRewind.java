@@ -1,5 +1,6 @@
 package heartwood.engine.history.rewind;
 
+import heartwood.engine.history.KeyDiff;
 import heartwood.engine.keyspace.Exclusions;
 import heartwood.engine.keyspace.Floor;
 import heartwood.engine.keyspace.HistoryRules;
@@ -172,7 +173,7 @@ public final class ExactRewind {
    * the namespace, the prefix of a database's rows.
    */
   private boolean isWrittenSince(Cursor row) {
-    return row.born() > revision || namespaceOf(keyspace) != namespaceOf(then);
+    return row.born() > revision || KeyDiff.namespaceOf(keyspace) != KeyDiff.namespaceOf(then);
   }
 
   private boolean isKnown(Cursor oldRow) {
@@ -236,14 +237,10 @@ public final class ExactRewind {
   }
 
   private static byte[] rawKeyIn(Keyspace moment, ByteBuffer rawKey) {
-    return KeyLayout.metadataKeyIn(namespaceOf(moment), KeyLayout.bytes(rawKey));
+    return KeyLayout.metadataKeyIn(KeyDiff.namespaceOf(moment), KeyLayout.bytes(rawKey));
   }
 
   private static byte[] directoryOf(Keyspace moment) {
-    return KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespaceOf(moment));
-  }
-
-  private static int namespaceOf(Keyspace moment) {
-    return moment.databases().counts().namespace;
+    return KeyLayout.namespacePosition(KeyLayout.DIRECTORY, KeyDiff.namespaceOf(moment));
   }
 }

@@ -4,6 +4,7 @@ import static heartwood.engine.search.schema.NotIndexableException.require;
 
 import heartwood.engine.command.data.DocumentType;
 import heartwood.engine.command.data.common.GeoPoint;
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.search.schema.Field.Flag;
 import heartwood.engine.search.schema.VectorOptions.ElementType;
 import heartwood.engine.search.text.CaseFolding;
@@ -68,8 +69,7 @@ final class FieldReader implements DocumentType.Visitor {
   public void string(ByteBuffer value) {
     accept("a string", definition.keyType() == IndexedType.HASH || !takesNumbers());
     limits.onBytes(value.remaining());
-    byte[] bytes = new byte[value.remaining()];
-    value.get(value.position(), bytes);
+    byte[] bytes = KeyLayout.bytes(value);
     switch (field.type()) {
       case TAG -> addTags(ByteStrings.of(bytes));
       case TEXT -> addText(bytes);

@@ -1,6 +1,7 @@
 package heartwood.engine.types.hash;
 
 import heartwood.engine.command.data.DocumentType;
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
@@ -29,8 +30,6 @@ record HashContent(Keyspace keyspace, HashValue hash) implements DocumentType.Co
 
   private byte[] copyOf(ByteBuffer value) {
     keyspace.meter().requireFree(value.remaining());
-    byte[] copy = new byte[value.remaining()];
-    value.get(value.position(), copy);
-    return copy;
+    return KeyLayout.bytes(value);
   }
 }

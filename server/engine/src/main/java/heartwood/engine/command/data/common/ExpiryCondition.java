@@ -1,7 +1,6 @@
 package heartwood.engine.command.data.common;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.spec.AsciiWords;
 import heartwood.engine.keyspace.KeyEntry;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +16,7 @@ public enum ExpiryCondition {
 
   /** Null if the argument names no condition. */
   public static @Nullable ExpiryCondition at(Arguments args, int argument) {
-    for (ExpiryCondition each : values()) {
-      if (AsciiWords.equal(args, argument, each.name())) {
-        return each;
-      }
-    }
-    return null;
+    return args.constant(argument, values());
   }
 
   public boolean allows(long present, long wanted) {

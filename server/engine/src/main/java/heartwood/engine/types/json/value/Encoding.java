@@ -1,5 +1,7 @@
 package heartwood.engine.types.json.value;
 
+import heartwood.storage.history.Varint;
+
 /**
  * The bytes of a JSON value. Stateless.
  *
@@ -38,7 +40,7 @@ final class Encoding {
   static int skipValue(byte[] bytes, int at) {
     return switch (bytes[at]) {
       case NULL, FALSE, TRUE -> at + 1;
-      case INTEGER -> skipVarint(bytes, at + 1);
+      case INTEGER -> Varint.skip(bytes, at + 1);
       case UNSIGNED, DOUBLE -> at + 1 + Long.BYTES;
       default -> skipCounted(bytes, at + 1);
     };
@@ -59,15 +61,7 @@ final class Encoding {
   /** The position after a length and the bytes that it counts. */
   static int skipCounted(byte[] bytes, int at) {
     int first = bytes[at];
-    return first >= 0 ? at + 1 + first : skipVarint(bytes, at) + (int) varint(bytes, at);
-  }
-
-  static int skipVarint(byte[] bytes, int at) {
-    int last = at;
-    while (bytes[last] < 0) {
-      last++;
-    }
-    return last + 1;
+    return first >= 0 ? at + 1 + first : Varint.skip(bytes, at) + (int) varint(bytes, at);
   }
 
   static long varint(byte[] bytes, int at) {

@@ -124,7 +124,7 @@ public final class JsonValue {
     if (tag < Encoding.STRING) {
       return 0;
     }
-    int afterLength = Encoding.skipVarint(bytes, at + 1);
+    int afterLength = Varint.skip(bytes, at + 1);
     return bytes[at] == Encoding.STRING
         ? end - afterLength
         : (int) Encoding.varint(bytes, afterLength);
@@ -236,7 +236,7 @@ public final class JsonValue {
       default -> {
         sink.beginObject();
         for (JsonValue member : children()) {
-          int nameAt = Encoding.skipVarint(member.bytes, member.entryAt);
+          int nameAt = Varint.skip(member.bytes, member.entryAt);
           sink.name(member.bytes, nameAt, member.at - nameAt);
           member.emit(sink);
         }
@@ -315,7 +315,7 @@ public final class JsonValue {
 
   /** Counts no steps, for a caller that has just looked the name up. */
   byte[] copyOfName() {
-    return Arrays.copyOfRange(bytes, Encoding.skipVarint(bytes, entryAt), at);
+    return Arrays.copyOfRange(bytes, Varint.skip(bytes, entryAt), at);
   }
 
   boolean hasName(byte[] name) {
@@ -329,7 +329,7 @@ public final class JsonValue {
   }
 
   private boolean isName(int nameAt, byte[] name) {
-    int from = Encoding.skipVarint(bytes, nameAt);
+    int from = Varint.skip(bytes, nameAt);
     return Arrays.equals(bytes, from, Encoding.skipCounted(bytes, nameAt), name, 0, name.length);
   }
 
@@ -357,8 +357,8 @@ public final class JsonValue {
 
   /** The position after the head of a string or container. */
   int firstEntry() {
-    int afterLength = Encoding.skipVarint(bytes, at + 1);
-    return bytes[at] == Encoding.STRING ? afterLength : Encoding.skipVarint(bytes, afterLength);
+    int afterLength = Varint.skip(bytes, at + 1);
+    return bytes[at] == Encoding.STRING ? afterLength : Varint.skip(bytes, afterLength);
   }
 
   private Run seek(int position) {
