@@ -125,6 +125,11 @@ public final class Words {
     return fields;
   }
 
+  /** A number among the fields of INFO; 0 if the field is missing. */
+  public static long infoNumber(Map<String, String> info, String field) {
+    return Long.parseLong(info.getOrDefault(field, "0"));
+  }
+
   /** Whether a typed command may contain a password. */
   public static boolean hasPassword(String line) {
     return WITH_PASSWORD.matcher(line).matches();

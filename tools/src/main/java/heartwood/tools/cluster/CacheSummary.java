@@ -1,5 +1,7 @@
 package heartwood.tools.cluster;
 
+import static heartwood.tools.client.Words.infoNumber;
+
 import heartwood.server.report.NodeReport.Cache;
 import heartwood.tools.console.Progress;
 import java.util.Comparator;
@@ -33,25 +35,21 @@ record CacheSummary(List<Map<String, String>> infos) {
     }
     Map<String, String> counted =
         known.stream()
-            .filter(info -> number(info, "cache_counted") == 1)
+            .filter(info -> infoNumber(info, "cache_counted") == 1)
             .findFirst()
             .orElse(known.get(0));
     return new Cache(
-        number(counted, "cache_used_bytes"),
-        number(counted, "cache_max_bytes"),
-        number(counted, "cache_used_keys"),
-        number(counted, "cache_counted") == 1,
+        infoNumber(counted, "cache_used_bytes"),
+        infoNumber(counted, "cache_max_bytes"),
+        infoNumber(counted, "cache_used_keys"),
+        infoNumber(counted, "cache_counted") == 1,
         numbers("cache_hits").sum(),
         numbers("cache_misses").sum(),
         numbers("cache_evicted_keys").max().orElse(0));
   }
 
   private LongStream numbers(String field) {
-    return infos.stream().mapToLong(info -> number(info, field));
-  }
-
-  private static long number(Map<String, String> info, String field) {
-    return Long.parseLong(info.getOrDefault(field, "0"));
+    return infos.stream().mapToLong(info -> infoNumber(info, field));
   }
 
   /** No line without a cache. */
@@ -83,13 +81,13 @@ record CacheSummary(List<Map<String, String>> infos) {
   private String lackOfSpace() {
     return infos.stream()
         .filter(info -> !info.getOrDefault("cache_limited_by", OWN_LIMIT).equals(OWN_LIMIT))
-        .min(Comparator.comparingLong(info -> number(info, "cache_limit_bytes")))
+        .min(Comparator.comparingLong(info -> infoNumber(info, "cache_limit_bytes")))
         .map(
             info ->
                 " %s limits it to %s."
                     .formatted(
                         "disk".equals(info.get("cache_limited_by")) ? "A disk" : "max-data-bytes",
-                        Progress.bytesText(number(info, "cache_limit_bytes"))))
+                        Progress.bytesText(infoNumber(info, "cache_limit_bytes"))))
         .orElse("");
   }
 

@@ -54,7 +54,7 @@ final class HistoryLines {
     for (Map<String, String> info : histories) {
       String limit = info.get("history_limited_by");
       if (limit != null) {
-        long seconds = Long.parseLong(info.getOrDefault("history_horizon_time_ms", "0")) / 1000;
+        long seconds = Words.infoNumber(info, "history_horizon_time_ms") / 1000;
         String line =
             "History reaches back to "
                 + Instant.ofEpochSecond(seconds)

@@ -11,6 +11,11 @@ public final class Plural {
     return String.format(Locale.ROOT, "%,d %s", count, noun(count, noun));
   }
 
+  /** As in "1,200". */
+  public static String number(long count) {
+    return String.format(Locale.ROOT, "%,d", count);
+  }
+
   /** Only the noun, for a line whose number has no commas because scripts may read it. */
   public static String noun(long count, String noun) {
     return count == 1 ? noun : noun + "s";

@@ -1,5 +1,7 @@
 package heartwood.tools.copy;
 
+import static heartwood.tools.client.Words.infoNumber;
+
 import heartwood.engine.keyspace.settings.HistorySettings;
 import heartwood.resp.Reply;
 import heartwood.tools.client.Words;
@@ -26,9 +28,9 @@ final class TargetSpace {
   static void require(Target target, long valueBytes) {
     long neededBytes = (long) (valueBytes * PAGE_EXPANSION);
     Map<String, String> info = target.info("history");
-    long quotaBytes = number(info, "max_data_bytes");
-    long dataBytes = number(info, "data_bytes");
-    long keptBytes = dataBytes - (isHistoryKept(target) ? 0 : number(info, "history_bytes"));
+    long quotaBytes = infoNumber(info, "max_data_bytes");
+    long dataBytes = infoNumber(info, "data_bytes");
+    long keptBytes = dataBytes - (isHistoryKept(target) ? 0 : infoNumber(info, "history_bytes"));
     if (quotaBytes > 0 && keptBytes + neededBytes > quotaBytes) {
       long advisedMegabytes = (dataBytes + 2 * neededBytes) / MB + 1;
       throw shortage(
@@ -38,9 +40,10 @@ final class TargetSpace {
           "Raise it first: CONFIG SET max-data-bytes " + advisedMegabytes + "mb");
     }
     // That capacity is what data may take from history. It is 0 until the node has measured it.
-    long capacityBytes = number(info, "history_capacity_bytes");
+    long capacityBytes = infoNumber(info, "history_capacity_bytes");
     boolean isFull = "disk".equals(info.get("space_limited_by"));
-    long freeBytes = capacityBytes > 0 || isFull ? capacityBytes : number(info, "disk_free_bytes");
+    long freeBytes =
+        capacityBytes > 0 || isFull ? capacityBytes : infoNumber(info, "disk_free_bytes");
     if (neededBytes > freeBytes && (freeBytes > 0 || isFull)) {
       throw shortage(
           neededBytes,
@@ -57,10 +60,6 @@ final class TargetSpace {
         || Words.number(Words.field(info, "pins")) > 0
         || Words.number(Words.field(info, "history-retention-ms")) != usual.retentionMillis()
         || Words.number(Words.field(info, "history-max-bytes")) != usual.maxBytes();
-  }
-
-  private static long number(Map<String, String> info, String name) {
-    return Long.parseLong(info.getOrDefault(name, "0"));
   }
 
   private static Failure shortage(long neededBytes, String limit, long freeBytes, String remedy) {

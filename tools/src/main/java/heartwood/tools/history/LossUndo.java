@@ -6,6 +6,7 @@ import heartwood.server.report.MassDeletion;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Plural;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -83,12 +84,12 @@ public final class LossUndo {
     return (connectionCount == 1
             ? "One connection"
             : (connectionCount > EXACT_CONNECTIONS ? "About " : "")
-                + WriterTable.count(connectionCount)
+                + Plural.number(connectionCount)
                 + " connections")
         + (addresses.isEmpty() ? "" : " from " + WriterTable.addresses(row))
         + " deleted "
         + (row.number("estimated") == 0 ? "" : "about ")
-        + WriterTable.count(row.number("keys"))
+        + Plural.number(row.number("keys"))
         + " keys";
   }
 

@@ -134,8 +134,7 @@ record Purge(
 
   private static long spaceBytes(RetryingClient cluster) {
     Map<String, String> info = cluster.info("history");
-    return Long.parseLong(info.getOrDefault("disk_free_bytes", "0"))
-        + Long.parseLong(info.getOrDefault("state_free_bytes", "0"));
+    return Words.infoNumber(info, "disk_free_bytes") + Words.infoNumber(info, "state_free_bytes");
   }
 
   /** The databases that were not chosen, and in which the pattern matches a key. */

@@ -112,8 +112,9 @@ record SummaryRow(SummaryEntry entry) {
         globs.values().stream().flatMap(List::stream).anyMatch(SummaryRow::needsEscapes);
     List<String> words = new ArrayList<>(List.of("--db", Long.toString(entry.number("db"))));
     words.addAll(isEscaped ? List.of("--escaped") : List.of());
-    globs.forEach((option, all) -> all.forEach(each -> add(words, option, WriterRow.shown(each))));
-    undoList("paths").forEach(each -> add(words, "--path", new String(each, UTF_8)));
+    globs.forEach(
+        (option, all) -> all.forEach(each -> WriterRow.add(words, option, WriterRow.shown(each))));
+    undoList("paths").forEach(each -> WriterRow.add(words, "--path", new String(each, UTF_8)));
     Map<String, List<String>> options = new LinkedHashMap<>(selectors);
     if (!undoList("commands").isEmpty()) {
       options.putIfAbsent(
@@ -125,13 +126,13 @@ record SummaryRow(SummaryEntry entry) {
     options.forEach(
         (option, values) -> {
           words.addAll(values.isEmpty() ? List.of(option) : List.of());
-          values.forEach(each -> add(words, option, each));
+          values.forEach(each -> WriterRow.add(words, option, each));
         });
     if (!(Words.field(undo, "on-conflict") instanceof Reply.Null)) {
-      add(words, "--on-conflict", Words.text(Words.field(undo, "on-conflict")));
+      WriterRow.add(words, "--on-conflict", Words.text(Words.field(undo, "on-conflict")));
     }
-    add(words, "--to", "@" + Words.number(interval.get(0)));
-    add(words, "--until", "@" + Words.number(interval.get(1)));
+    WriterRow.add(words, "--to", "@" + Words.number(interval.get(0)));
+    WriterRow.add(words, "--until", "@" + Words.number(interval.get(1)));
     return words;
   }
 
@@ -160,11 +161,6 @@ record SummaryRow(SummaryEntry entry) {
 
   private static boolean needsEscapes(byte[] glob) {
     return !WriterRow.shown(glob).equals(new String(glob, UTF_8));
-  }
-
-  /** A value that begins with a dash could be taken for an option. */
-  private static void add(List<String> words, String option, String value) {
-    words.addAll(value.startsWith("-") ? List.of(option + "=" + value) : List.of(option, value));
   }
 
   /**

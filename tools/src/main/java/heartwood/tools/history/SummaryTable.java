@@ -5,12 +5,12 @@ import static java.util.stream.Collectors.joining;
 import heartwood.engine.command.Timeline;
 import heartwood.resp.Reply;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Plural;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -77,24 +77,27 @@ record SummaryTable(Reply reply) {
     }
     if (all.size() > rows.size()) {
       text.append(
-          "and " + count(all.size() - rows.size()) + " smaller rows. --match shows them.\n");
+          "and "
+              + Plural.number(all.size() - rows.size())
+              + " smaller rows. --match shows them.\n");
     }
     return text.toString();
   }
 
   private static String keys(SummaryRow row) {
-    return (row.entry().number("estimated") == 0 ? "" : "~") + count(row.entry().number("keys"));
+    return (row.entry().number("estimated") == 0 ? "" : "~")
+        + Plural.number(row.entry().number("keys"));
   }
 
   private static String change(SummaryRow row) {
     SummaryEntry entry = row.entry();
     String change = entry.text("change");
     boolean hasMoreValues = entry.number("values") > entry.number("keys");
-    String values = hasMoreValues ? " (" + count(entry.number("values")) + " values)" : "";
+    String values = hasMoreValues ? " (" + Plural.number(entry.number("values")) + " values)" : "";
     if (row.rule().isEmpty()) {
       return (change.equals("recreated") ? "deleted, grew again" : change) + values;
     }
-    String others = (row.isRuleEstimated() ? "~" : "") + count(row.unexplained());
+    String others = (row.isRuleEstimated() ? "~" : "") + Plural.number(row.unexplained());
     return row.rule() + values + (row.unexplained() == 0 ? "" : ", except " + others);
   }
 
@@ -172,9 +175,5 @@ record SummaryTable(Reply reply) {
 
   private static String cut(String name) {
     return name.length() <= NAME_CHARS ? name : name.substring(0, NAME_CHARS - 3) + "...";
-  }
-
-  private static String count(long number) {
-    return String.format(Locale.ROOT, "%,d", number);
   }
 }

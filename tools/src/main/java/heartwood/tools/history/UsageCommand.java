@@ -84,7 +84,7 @@ public final class UsageCommand implements Callable<Integer> {
   private static void printFiles(RetryingClient cluster, PrintWriter out) {
     Map<String, String> info = new HashMap<>(cluster.info("history"));
     info.putAll(cluster.info("memory"));
-    UnaryOperator<String> size = field -> bytesText(Long.parseLong(info.getOrDefault(field, "0")));
+    UnaryOperator<String> size = field -> bytesText(Words.infoNumber(info, field));
     out.printf(
             "The disk of %s%n  state  %s, with %s of free pages%n"
                 + "         %s of recent writes are only in memory and in the log, until a checkpoint%n"

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.resp.ByteText;
 import heartwood.resp.Reply;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Plural;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -101,7 +102,7 @@ record WriterRow(Reply reply) {
     if (undoNumber("others") > 0) {
       lines.add(
           "WARNING: this undo also selects writes that look like the usual traffic, because no option tells them apart: "
-              + WriterTable.count(undoNumber("others"))
+              + Plural.number(undoNumber("others"))
               + ".");
     } else if (undoNumber("lookalikes") != 0) {
       lines.add(
@@ -111,7 +112,7 @@ record WriterRow(Reply reply) {
   }
 
   /** A value that begins with a dash could be taken for an option. */
-  private static void add(List<String> words, String option, String value) {
+  static void add(List<String> words, String option, String value) {
     words.addAll(value.startsWith("-") ? List.of(option + "=" + value) : List.of(option, value));
   }
 

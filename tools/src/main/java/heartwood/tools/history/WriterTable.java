@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import static java.util.stream.Collectors.joining;
 
 import heartwood.engine.command.Timeline;
+import heartwood.tools.console.Plural;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;
@@ -82,11 +83,7 @@ final class WriterTable {
   }
 
   private static String keys(WriterRow row) {
-    return (row.number("estimated") == 0 ? "" : "~") + count(row.number("keys"));
-  }
-
-  static String count(long number) {
-    return String.format(Locale.ROOT, "%,d", number);
+    return (row.number("estimated") == 0 ? "" : "~") + Plural.number(row.number("keys"));
   }
 
   private static String command(String name) {
@@ -118,7 +115,7 @@ final class WriterTable {
     String where = addresses.isEmpty() ? "" : " at " + addresses(row);
     if (connectionCount > 0) {
       parts.add(
-          (connectionCount == 1 ? "1 connection" : count(connectionCount) + " connections")
+          (connectionCount == 1 ? "1 connection" : Plural.number(connectionCount) + " connections")
               + where);
     }
     return parts.isEmpty() ? "not recorded" : String.join(", ", parts);

@@ -7,6 +7,7 @@ import heartwood.rdb.KeyText;
 import heartwood.rdb.ValueVisitor;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Plural;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -243,8 +244,7 @@ final class Comparison implements FileVisitor {
     }
     report("Copied %s again, because the source's commands gave another result:%s", copiedAgain);
     Libraries.requireLoaded(libraries, cluster, settings);
-    settings.report(
-        "Compared %s: values and expiries are equal.", RdbLoad.count(equalCount, "key", "keys"));
+    settings.report("Compared %s: values and expiries are equal.", Plural.of(equalCount, "key"));
     report("Did not compare %s that expired or will soon:%s", expiring);
     report("Could not compare %s that changed at the source meanwhile:%s", changed);
     report("The source has %s that Heartwood cannot hold:%s", unsupported);
@@ -252,7 +252,7 @@ final class Comparison implements FileVisitor {
 
   private void report(String format, NamedCount keyNames) {
     if (keyNames.count() > 0) {
-      settings.report(format, RdbLoad.count(keyNames.count(), "key", "keys"), keyNames.lines());
+      settings.report(format, Plural.of(keyNames.count(), "key"), keyNames.lines());
     }
   }
 }

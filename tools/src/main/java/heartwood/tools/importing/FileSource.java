@@ -5,6 +5,7 @@ import heartwood.server.ServerNode;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Plural;
 import heartwood.tools.console.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,8 +146,7 @@ final class FileSource implements Source {
     }
     if (hasCommands) {
       long keyCount = RemoteValues.keyCount(writer.cluster());
-      settings.report(
-          "After these commands, Heartwood has %s.", RdbLoad.count(keyCount, "key", "keys"));
+      settings.report("After these commands, Heartwood has %s.", Plural.of(keyCount, "key"));
       settings.report("The result of commands cannot be compared with a file.");
     } else if (settings.compares()) {
       compare(writer.cluster());

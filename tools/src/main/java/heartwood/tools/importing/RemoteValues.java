@@ -11,6 +11,7 @@ import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,7 @@ public final class RemoteValues {
     if (hasUnknownRecords()) {
       settings.report(
           "Warning: Heartwood does not understand the DUMP of %s. --scan copies what ordinary commands show, and other imports stop:%s",
-          RdbLoad.count(unknownRecords.count(), "key", "keys"), unknownRecords.lines());
+          Plural.of(unknownRecords.count(), "key"), unknownRecords.lines());
     }
   }
 

@@ -18,6 +18,7 @@ import heartwood.resp.Reply;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Plural;
 import heartwood.tools.console.Progress;
 import heartwood.tools.importing.Obstacles.Kind;
 import java.nio.ByteBuffer;
@@ -76,7 +77,7 @@ final class SourceCheck implements FileVisitor {
     this(
         settings,
         cluster,
-        Long.parseLong(cluster.info("raft").getOrDefault("raft_command_budget", "0")),
+        Words.infoNumber(cluster.info("raft"), "raft_command_budget"),
         new Obstacles());
   }
 
@@ -450,7 +451,7 @@ final class SourceCheck implements FileVisitor {
   }
 
   private String counts() {
-    return RdbLoad.count(keyCount, "key", "keys")
+    return Plural.of(keyCount, "key")
         + (commandCount == 0 ? "" : " and " + RdbLoad.count(commandCount, "command", "commands"));
   }
 

@@ -171,7 +171,7 @@ final class DemoCluster implements AutoCloseable {
 
   private static long clockOffsetMillis(RedisClient client) throws IOException {
     Map<String, String> raft = Words.infoFields(client.call("INFO", "raft"));
-    return Math.abs(Long.parseLong(raft.getOrDefault("raft_clock_offset_ms", "0")));
+    return Math.abs(Words.infoNumber(raft, "raft_clock_offset_ms"));
   }
 
   /** The number of the leader, or 0. */
