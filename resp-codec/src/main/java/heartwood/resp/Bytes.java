@@ -11,7 +11,6 @@ public final class Bytes {
     this.content = content;
   }
 
-  /** The text's UTF-8 bytes. */
   public static Bytes utf8(String text) {
     return new Bytes(text.getBytes(StandardCharsets.UTF_8));
   }

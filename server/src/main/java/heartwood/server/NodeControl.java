@@ -63,7 +63,6 @@ public record NodeControl(ServerNode node) {
     return node.core().engine.state().cache().status().settings();
   }
 
-  /** The node's current term. */
   public long term() {
     return node.core().node.status().term();
   }
@@ -130,7 +129,6 @@ public record NodeControl(ServerNode node) {
     }
   }
 
-  /** The warnings in the node's status. */
   public StandingWarnings warnings() {
     return node.core().data.warnings();
   }

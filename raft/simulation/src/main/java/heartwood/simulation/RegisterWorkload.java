@@ -35,7 +35,6 @@ public final class RegisterWorkload implements Workload {
     return history;
   }
 
-  /** The server of a node. */
   RegisterServer server(SimNode node) {
     return servers.get(node.id().number() - 1);
   }

@@ -21,7 +21,6 @@ public final class RequestEncoder {
     }
   }
 
-  /** Appends one request. */
   public static void encode(ByteBuf out, List<byte[]> arguments) {
     start(out, arguments.size());
     for (byte[] argument : arguments) {

@@ -13,7 +13,6 @@ public interface FileVisitor {
   /** The source code of a function library. */
   default void function(byte[] code) {}
 
-  /** The definition of a search index. */
   default void index(SavedIndex index) {}
 
   /**

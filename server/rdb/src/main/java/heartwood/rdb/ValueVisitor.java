@@ -30,7 +30,6 @@ public interface ValueVisitor {
   /** A member of a sorted set. The score is not NaN. */
   default void member(byte[] member, double score) {}
 
-  /** A field of a hash. */
   default void field(byte[] field, byte[] value, long expiry) {}
 
   /**

@@ -122,7 +122,6 @@ final class AclCommands {
     }
   }
 
-  /** ACL USERS. */
   private void users(Arguments args, Connection connection, ReplySink reply) {
     Collection<User> users = logins.users().table().all();
     reply.array(users.size());
@@ -142,7 +141,6 @@ final class AclCommands {
     rules.forEach(rule -> reply.bulk(Rules.bytes(rule)));
   }
 
-  /** ACL SAVE. */
   private void save(Arguments args, Connection connection, ReplySink reply) {
     boolean isOfRedis = logins.spread().hasRedisUsers();
     file.save(connection, () -> lines(user -> isOfRedis ? RedisRules.written(user) : user));

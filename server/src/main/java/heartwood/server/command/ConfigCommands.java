@@ -267,14 +267,12 @@ final class ConfigCommands {
     }
   }
 
-  /** CONFIG RESETSTAT. */
   private void resetStat(Arguments args, Connection connection, ReplySink reply) {
     statistics.reset();
     logins.users().resetDenialCounts();
     reply.ok();
   }
 
-  /** CONFIG REWRITE. */
   private void rewrite(Arguments args, Connection connection, ReplySink reply) {
     if (config.file() == null) {
       reply.error("ERR The server is running without a config file");

@@ -123,7 +123,6 @@ final class ControlCommands {
     reply.ok();
   }
 
-  /** CLIENT UNPAUSE. */
   private void unpause(Arguments args, Connection connection, ReplySink reply) {
     pause.end();
     reply.ok();

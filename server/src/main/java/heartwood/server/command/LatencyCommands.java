@@ -89,7 +89,6 @@ final class LatencyCommands {
     reply.verbatim("txt", LatencyReports.graph(series, clock.millis() / 1000));
   }
 
-  /** LATENCY DOCTOR. */
   private void doctor(Arguments args, Connection connection, ReplySink reply) {
     reply.verbatim(
         "txt", LatencyReports.doctor(events.all(), events.isOn(), clock.millis() / 1000));

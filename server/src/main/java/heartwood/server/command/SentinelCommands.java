@@ -61,7 +61,6 @@ final class SentinelCommands {
     reply.bulk(masterName);
   }
 
-  /** The Sentinel section of INFO. */
   void info(Connection connection, InfoLines lines) {
     Topology topology = node.cluster().topology(connection);
     ClusterMember master = findMaster(topology);

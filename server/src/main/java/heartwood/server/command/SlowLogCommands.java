@@ -67,7 +67,6 @@ final class SlowLogCommands {
         : (entry.name() + " user=" + entry.user()).stripLeading();
   }
 
-  /** SLOWLOG RESET. */
   private void reset(Arguments args, Connection connection, ReplySink reply) {
     slowLog.clear();
     reply.ok();

@@ -31,7 +31,6 @@ public final class ConfigHelp {
         + (" Default: " + shownDefault(directive) + ".");
   }
 
-  /** All directives as a Markdown table. */
   public static String markdown() {
     StringBuilder text = new StringBuilder("| Directive | Value | Default | Change | Meaning |\n");
     text.append("|---|---|---|---|---|\n");

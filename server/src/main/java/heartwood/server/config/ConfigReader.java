@@ -90,7 +90,6 @@ public final class ConfigReader {
 
   private ConfigReader() {}
 
-  /** Reads a file. */
   public static ServerConfig read(Path file) throws ConfigException {
     return read(List.of(file.toString()));
   }

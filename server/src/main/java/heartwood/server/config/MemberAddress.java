@@ -38,7 +38,6 @@ public record MemberAddress(
         port(matcher.group(6)));
   }
 
-  /** The address of a member. */
   public static MemberAddress of(Member member) {
     return new MemberAddress(
         member.id().number(),

@@ -249,7 +249,6 @@ abstract class ValueType<T> {
     };
   }
 
-  /** A value of several words. */
   static ValueType<List<String>> words(String placeholder) {
     return new ValueType<>(placeholder) {
       @Override

@@ -26,6 +26,5 @@ public interface ClusterView {
   /** Whether an import has begun and not ended. */
   boolean isImporting();
 
-  /** The state of Raft on this node. */
   RaftStatus raft();
 }

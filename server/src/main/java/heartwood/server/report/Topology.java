@@ -45,7 +45,6 @@ public record Topology(
     return new Topology(self, leader, isLed, isServing, term, told);
   }
 
-  /** Whether this node leads. */
   public boolean leads() {
     return isLeader(own());
   }

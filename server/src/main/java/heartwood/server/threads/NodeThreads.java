@@ -104,7 +104,6 @@ public record NodeThreads(
     return untilStopped(loop, loop::isShuttingDown);
   }
 
-  /** Whether the calling thread is the raft loop. */
   public boolean isOnRaftLoop() {
     return raft.next().inEventLoop();
   }
@@ -137,7 +136,6 @@ public record NodeThreads(
     }
   }
 
-  /** Stops the readers. */
   public void closeReaders() {
     readers.shutdown();
     batchReaders.shutdown();

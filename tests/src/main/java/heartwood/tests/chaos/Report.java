@@ -21,7 +21,6 @@ record Report(
     List<String> complaints,
     HistoryVerdict judgement) {
 
-  /** A fault in one line. */
   static String line(FaultEvent event) {
     String election =
         event.electionNanos() == null

@@ -65,7 +65,6 @@ public final class SmallDisks implements AutoCloseable {
     }
   }
 
-  /** Fills the disk completely. */
   public void fill(Path directory) {
     byte[] block = new byte[1 << 20];
     try (OutputStream out = Files.newOutputStream(directory.resolve(BALLAST))) {

@@ -39,7 +39,6 @@ final class Workload {
     this.hasBigValues = hasBigValues;
   }
 
-  /** The next command of a client. */
   Request next(int client, Random random) {
     int drawn = random.nextInt(145);
     if (drawn < 100) {

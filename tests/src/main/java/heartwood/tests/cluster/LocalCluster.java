@@ -645,7 +645,6 @@ public final class LocalCluster implements AutoCloseable {
     return RawConnection.open(address(node).proxyPort(), BOUND);
   }
 
-  /** The fields of a section of INFO. */
   public Map<String, String> info(int node, String section) {
     return Replied.fields(call(node, "INFO", section));
   }

@@ -47,7 +47,6 @@ public final class HistoryFile implements AutoCloseable {
     this.out = out;
   }
 
-  /** Begins a new file. */
   public static HistoryFile create(Path file) throws IOException {
     PrivateFiles.createIfMissing(file);
     HistoryFile created = new HistoryFile(Files.newBufferedWriter(file));

@@ -46,7 +46,6 @@ public enum OperationKind {
     return model;
   }
 
-  /** Whether the operation acts on a queue. */
   public boolean isOfQueue() {
     return model == Model.QUEUE;
   }

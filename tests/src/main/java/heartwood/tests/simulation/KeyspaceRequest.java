@@ -157,7 +157,6 @@ record KeyspaceRequest(
     return reply.equals(NIL) ? null : reply.substring(reply.indexOf(' ') + 1);
   }
 
-  /** The revision in the reply. */
   static String revision(String reply) {
     return reply.split(" ", -1)[1].substring(1);
   }

@@ -156,7 +156,6 @@ final class SeedRuns {
     return traceHashes;
   }
 
-  /** How many seeds were run. */
   synchronized long done() {
     return done;
   }

@@ -65,7 +65,6 @@ final class TablesFile {
     out.write(bytes);
   }
 
-  /** Makes tables from a file. */
   static MemoryTables decode(byte[] file) {
     MemoryTables tables = new MemoryTables();
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(file))) {

@@ -91,7 +91,6 @@ final class FileTree {
     return this;
   }
 
-  /** The tree below a directory. */
   FileTree below(String directory) {
     FileTree tree = new FileTree();
     entries.forEach(

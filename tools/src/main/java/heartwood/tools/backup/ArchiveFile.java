@@ -85,7 +85,6 @@ record ArchiveFile(
     }
   }
 
-  /** The origin in the name of a folder. */
   static String originOf(String folder) {
     return folder.replaceFirst("(" + FORK + "\\d+)?/$", "");
   }

@@ -10,7 +10,6 @@ import java.util.Map;
  * means the location itself, as a file. Thread-safe.
  */
 interface Storage extends AutoCloseable {
-  /** Whether a file of this name exists. */
   boolean exists(String name) throws IOException;
 
   /** The sizes of all files below the location, by name. Empty if it does not exist. */

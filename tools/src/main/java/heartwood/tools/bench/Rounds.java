@@ -5,7 +5,6 @@ import java.util.function.ToDoubleFunction;
 
 /** Summarizes all rounds of one server. Immutable. */
 record Rounds(List<Measurement> all) {
-  /** The median of a figure over all rounds. */
   double median(ToDoubleFunction<Measurement> figure) {
     double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
     int middle = sorted.length / 2;

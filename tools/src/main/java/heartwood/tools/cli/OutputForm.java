@@ -17,7 +17,6 @@ enum OutputForm {
   RAW,
   JSON;
 
-  /** Formats the reply to a command. */
   byte[] format(List<byte[]> words, Reply reply) {
     String report = this == LABELLED ? ReportText.of(words, reply) : null;
     return report == null ? format(reply) : report.getBytes(StandardCharsets.UTF_8);

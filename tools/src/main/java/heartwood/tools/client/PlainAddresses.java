@@ -25,7 +25,6 @@ public record PlainAddresses(List<String> urls, List<String> sentinels, String m
   private record Node(
       String host, boolean isTls, int plainPort, int sentinelPort, String masterName) {}
 
-  /** From the configurations of members. */
   public static PlainAddresses of(List<ServerConfig> configs) {
     List<Node> nodes = new ArrayList<>();
     for (ServerConfig config : configs) {

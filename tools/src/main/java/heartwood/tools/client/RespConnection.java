@@ -66,7 +66,6 @@ public final class RespConnection implements AutoCloseable {
     }
   }
 
-  /** Sends one request. */
   public void send(List<byte[]> words) throws IOException {
     sendAll(List.of(words));
   }

@@ -270,7 +270,6 @@ public final class RetryingClient implements AutoCloseable {
     }
   }
 
-  /** The fields of a section of INFO. */
   public Map<String, String> info(String section) {
     Reply reply = call("INFO", section);
     if (Words.error(reply) != null) {

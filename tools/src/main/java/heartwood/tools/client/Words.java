@@ -113,7 +113,6 @@ public final class Words {
     return Reply.Null.BULK;
   }
 
-  /** The fields in a reply to INFO. */
   public static Map<String, String> infoFields(Reply reply) {
     Map<String, String> fields = new LinkedHashMap<>();
     for (String line : textOrEmpty(reply).lines().toList()) {

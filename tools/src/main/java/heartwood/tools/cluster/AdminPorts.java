@@ -42,7 +42,6 @@ public final class AdminPorts {
     return new StatusSource(addresses, token(nodes, token), login.tls()).orLogin(login);
   }
 
-  /** The survey of a local cluster. */
   static Survey survey(ClusterFiles files, Duration timeout) {
     String token = StatusSource.environmentToken();
     StatusSource source =

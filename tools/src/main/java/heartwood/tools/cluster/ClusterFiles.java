@@ -98,14 +98,12 @@ public final class ClusterFiles {
     }
   }
 
-  /** Whether a directory contains a cluster. */
   public static boolean exists(Path directory) {
     return IntStream.rangeClosed(1, MAX_NUMBER)
         .mapToObj(number -> new NodeFiles(number, directory.resolve("node-" + number)))
         .anyMatch(node -> Files.exists(node.config()));
   }
 
-  /** Opens the cluster in a directory. */
   public static ClusterFiles open(Path directory) {
     if (!exists(directory)) {
       throw Files.exists(directory.resolve("admin-password"))
@@ -163,7 +161,6 @@ public final class ClusterFiles {
     members(nodeCount, basePort).forEach(member -> FreePorts.require(member, advice));
   }
 
-  /** Whether all ports of a new cluster are free. */
   static boolean hasFreePorts(int nodeCount, int basePort) {
     return members(nodeCount, basePort).stream().allMatch(FreePorts::areFree);
   }
@@ -268,7 +265,6 @@ public final class ClusterFiles {
     return nodes.stream().map(this::address).toList();
   }
 
-  /** The address of a node. */
   MemberAddress address(NodeFiles node) {
     return config(node).get(Directives.CLUSTER_MEMBERS).stream()
         .filter(member -> member.id() == node.number())
@@ -319,12 +315,10 @@ public final class ClusterFiles {
     return PlainAddresses.of(nodes.stream().map(this::config).toList());
   }
 
-  /** The client options for all nodes. */
   public List<ClientOptions> clients() {
     return nodes.stream().map(this::client).toList();
   }
 
-  /** The client options for a node. */
   ClientOptions client(NodeFiles node) {
     ServerConfig config = config(node);
     return new LocalLogin(config, connect).at(config.get(Directives.PORT));
@@ -357,7 +351,6 @@ public final class ClusterFiles {
         : own.adminPort();
   }
 
-  /** The configuration of a node. */
   public ServerConfig config(NodeFiles node) {
     try {
       return ConfigReader.read(node.config());

@@ -23,7 +23,6 @@ final class Membership {
     this.files = files;
   }
 
-  /** The error of the last attempt. */
   String lastError() {
     return lastError;
   }

@@ -149,7 +149,6 @@ public final class NodeProcess {
     }
   }
 
-  /** The last lines of the node's log. */
   static String lastLines(NodeFiles node, int lineCount) {
     try {
       List<String> lines = Files.readAllLines(node.log());

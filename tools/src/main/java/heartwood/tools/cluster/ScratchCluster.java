@@ -97,7 +97,6 @@ public final class ScratchCluster {
     }
   }
 
-  /** The processes of the running nodes. */
   public List<ProcessHandle> processes() {
     return ClusterFiles.exists(directory)
         ? ClusterFiles.open(directory).nodes().stream()

@@ -136,7 +136,6 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** Shows the nodes of a local cluster. */
   static int show(ClusterFiles files, StatusOptions options) {
     Survey survey = AdminPorts.survey(files, options.timeout());
     ClusterStatus status = survey.status(files.clients(), files.numbers());

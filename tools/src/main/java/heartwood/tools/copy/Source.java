@@ -126,7 +126,6 @@ final class Source implements AutoCloseable {
     shards.requireSameSlots("repeat this command");
   }
 
-  /** The other databases that have keys. */
   List<Integer> otherDatabases() {
     return RemoteValues.keyCounts(server(0)).entrySet().stream()
         .filter(each -> each.getKey() != database && each.getValue() > 0)

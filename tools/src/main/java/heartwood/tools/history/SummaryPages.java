@@ -30,7 +30,6 @@ record SummaryPages(
         options);
   }
 
-  /** Reads the rows. */
   SummaryTable table() {
     try (Progress progress = Progress.beginKeys("comparing", Progress.UNKNOWN)) {
       long[] visited = {0};

@@ -35,7 +35,6 @@ final class Writers {
   private final Selection selection;
   private final Map<Writer, Long> keyCounts = new HashMap<>();
 
-  /** Reads the authors. */
   Writers(Rewind rewind) {
     selection = rewind.selection();
     if (!selection.hasAuthor() && (selection.hasParts() || selection.hasKeyFile())) {

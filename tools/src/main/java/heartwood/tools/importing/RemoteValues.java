@@ -127,7 +127,6 @@ public final class RemoteValues {
     }
   }
 
-  /** Reads all keys of all databases. */
   void readAll(FileVisitor visitor, LongConsumer onKeys) {
     scanAll(server, (database, keys) -> read(database, keys, visitor), onKeys);
   }

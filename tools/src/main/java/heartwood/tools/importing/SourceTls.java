@@ -36,7 +36,6 @@ public final class SourceTls {
     return !(certificateFile + keyFile + serverName).isEmpty();
   }
 
-  /** Reads the TLS files. */
   ClientTls read() {
     if (certificateFile.isEmpty() && !keyFile.isEmpty()) {
       throw Failure.usage("--source-key needs --source-cert");

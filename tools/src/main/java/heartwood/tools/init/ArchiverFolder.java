@@ -36,7 +36,6 @@ public final class ArchiverFolder {
 
   private ArchiverFolder() {}
 
-  /** The text of the systemd unit. */
   public static String unit() throws IOException {
     try (InputStream in = Objects.requireNonNull(ArchiverFolder.class.getResourceAsStream(UNIT))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);

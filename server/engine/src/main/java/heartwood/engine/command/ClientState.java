@@ -130,7 +130,6 @@ public final class ClientState {
     return taken;
   }
 
-  /** What the client has subscribed to. */
   public Subscriptions subscriptions() {
     return subscriptions;
   }
@@ -153,7 +152,6 @@ public final class ClientState {
     return queuedCount;
   }
 
-  /** How many keys the client watches. */
   public int watchedCount() {
     return watchedCount;
   }

@@ -145,7 +145,6 @@ public final class CommandTable {
     register(name, new Write(command, reader));
   }
 
-  /** Registers a command that reads the keyspace. */
   public void read(String name, KeyspaceCommand command) {
     register(name, new Read(command));
   }

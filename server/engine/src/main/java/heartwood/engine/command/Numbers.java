@@ -63,7 +63,6 @@ public final class Numbers {
     return -negated;
   }
 
-  /** The decimal digits of a number. */
   public static byte[] digits(long value) {
     return Long.toString(value).getBytes(StandardCharsets.ISO_8859_1);
   }

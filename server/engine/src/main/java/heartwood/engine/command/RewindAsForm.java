@@ -22,7 +22,6 @@ public final class RewindAsForm {
 
   private RewindAsForm() {}
 
-  /** Whether a request of REWIND has this form. */
   public static boolean matches(Request rewind) {
     return (rewind.count() == endOf(rewind) || isDryRun(rewind))
         && AsciiWords.equal(rewind, TIME - 1, "to")

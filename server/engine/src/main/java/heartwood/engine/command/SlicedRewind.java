@@ -138,7 +138,6 @@ public final class SlicedRewind {
     return step.count() > 2 ? SpaceUse.decode(step.slice(2)) : SpaceUse.UNKNOWN;
   }
 
-  /** The request that begins a REWIND. */
   public static Arguments begin(Request rewind, JobLimits limits) {
     ByteBuffer bytes =
         ByteBuffer.allocate(LIMITS_BYTES + Math.toIntExact(Arguments.encodedBytes(rewind)));

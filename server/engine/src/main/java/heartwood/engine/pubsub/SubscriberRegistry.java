@@ -262,7 +262,6 @@ public final class SubscriberRegistry implements Subscribers {
     return of(kind).keySet();
   }
 
-  /** How many names of a kind have subscribers. */
   public int nameCount(ChannelKind kind) {
     return of(kind).size();
   }

@@ -46,7 +46,6 @@ public final class SubscriberTable implements Subscribers {
     return request.answer(this);
   }
 
-  /** Whether the table has all names of a kind. */
   public boolean isComplete(ChannelKind kind) {
     for (int unlistedKinds : unlistedByNode.values()) {
       if ((unlistedKinds & kind.bit) != 0) {

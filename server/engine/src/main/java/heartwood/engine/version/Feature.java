@@ -339,7 +339,6 @@ public enum Feature {
     return since;
   }
 
-  /** Whether a cluster version has this feature. */
   public boolean isIn(int clusterVersion) {
     return clusterVersion >= since;
   }

@@ -18,7 +18,6 @@ final class JsonLibrary {
    */
   private final Function<Arguments, JsonSettings> settings;
 
-  /** Whether the library has {@link JsonArrayMark}. */
   private final boolean hasArrayMark;
 
   private JsonLibrary(Function<Arguments, JsonSettings> settings, boolean hasArrayMark) {

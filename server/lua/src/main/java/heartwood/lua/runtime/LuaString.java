@@ -31,7 +31,6 @@ public final class LuaString implements Comparable<LuaString> {
     this.isLong = bytes.length >= LONG;
   }
 
-  /** The text's UTF-8 bytes. */
   public static LuaString of(String text) {
     return new LuaString(text.getBytes(StandardCharsets.UTF_8), SHARED);
   }

@@ -75,7 +75,6 @@ public final class NodeMeter {
     return syncs;
   }
 
-  /** The durations of applying entries. */
   DurationMeter applies() {
     return applies;
   }

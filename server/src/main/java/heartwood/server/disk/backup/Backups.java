@@ -56,7 +56,6 @@ public interface Backups {
    */
   CompletableFuture<byte[]> readLog(String origin, long fromIndex, long toIndex, int maxBytes);
 
-  /** Records that a backup is complete. */
   void onBackedUp();
 
   /**

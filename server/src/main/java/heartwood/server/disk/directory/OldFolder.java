@@ -58,7 +58,6 @@ public record OldFolder(Path path, long lastWriteMillis, long clusterId) {
         : List.of();
   }
 
-  /** Whether a folder has a node's data. */
   public static boolean hasData(Path folder) {
     return Files.exists(LOG.in(folder), NOFOLLOW_LINKS)
         || Files.exists(STATE.in(folder), NOFOLLOW_LINKS);

@@ -84,7 +84,6 @@ public final class FeedName {
     return true;
   }
 
-  /** Whether the name of a feed has the prefix for diffs. */
   static boolean hasDiffs(byte[] name) {
     String prefix = prefixOf(name);
     return prefix.equals(DIFF_PREFIX) || prefix.equals(DIFF_CONNECTION_PREFIX);

@@ -76,7 +76,6 @@ final class RedisLibrary {
 
   private RedisLibrary() {}
 
-  /** The environment of scripts. */
   static Sandbox forScripts(Keyspace keyspace) {
     if (!keyspace.has(Feature.REDIS_SCRIPT_LIBRARIES)) {
       return OLD_SANDBOX;

@@ -100,7 +100,6 @@ public enum SharedSetting {
     return setting;
   }
 
-  /** Whether it is one of the {@link HistorySettings}. */
   public boolean isOfHistory() {
     return command == null && limit == null && !isOfCache();
   }

@@ -48,7 +48,6 @@ public record AttributedCommands(CommandSpec adding, CommandSpec freeing, Comman
     table.register(InternalCommand.SIGNED_READING, new Read(run), signed);
   }
 
-  /** The internal commands of a table. */
   public static AttributedCommands of(CommandTable table) {
     return new AttributedCommands(
         table.get(InternalCommand.SIGNED_ADDING),

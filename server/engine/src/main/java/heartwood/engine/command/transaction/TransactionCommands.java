@@ -43,7 +43,6 @@ public record TransactionCommands(
     table.register(InternalCommand.WATCH_VERSIONS, new Read(TransactionCommands::versions));
   }
 
-  /** The internal commands of a table. */
   public static TransactionCommands of(CommandTable table) {
     return new TransactionCommands(
         table.get(InternalCommand.EXEC_ADDING),

@@ -264,7 +264,6 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     return targets.length == 1 && target(0).source != null;
   }
 
-  /** The oldest revision that the job reads. */
   public long oldestRevision() {
     return job.pinnedRevision();
   }

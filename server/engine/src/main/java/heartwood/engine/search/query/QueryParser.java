@@ -53,12 +53,10 @@ public final class QueryParser {
     return new Grammar(new QueryScanner(query, context), context, fields).query();
   }
 
-  /** The option FILTER. */
   public Query numericFilter(String field, String min, String max) {
     return NumberClauses.range(context.field(field, FieldType.NUMERIC), min, max);
   }
 
-  /** The option GEOFILTER. */
   public Query geoFilter(
       String field, String longitude, String latitude, String radius, String unit) {
     return NumberClauses.circle(

@@ -23,7 +23,6 @@ public final class Scores {
     /** The number of terms in all indexed TEXT fields, with repeats. */
     long termCount();
 
-    /** The number of documents that match. */
     long matchCount(Query.Text word);
   }
 

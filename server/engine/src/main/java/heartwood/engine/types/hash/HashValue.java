@@ -75,7 +75,6 @@ public final class HashValue extends MemberValue<HashValue.Visitor> {
     return new HashValue(keyspace, entry);
   }
 
-  /** The number of fields. */
   @Override
   public long size() {
     return entry.size() - expiries.countDue();

@@ -11,17 +11,14 @@ public enum ListEnd {
     return this == LEFT ? RIGHT : LEFT;
   }
 
-  /** Adds an item to this end. */
   <T> void add(List<T> items, T item) {
     items.add(this == LEFT ? 0 : items.size(), item);
   }
 
-  /** The item at this end. */
   <T> T of(List<T> items) {
     return items.get(this == LEFT ? 0 : items.size() - 1);
   }
 
-  /** Removes the item at this end. */
   <T> T remove(List<T> items) {
     return items.remove(this == LEFT ? 0 : items.size() - 1);
   }

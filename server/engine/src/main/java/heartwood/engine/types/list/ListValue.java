@@ -92,7 +92,6 @@ public final class ListValue implements Value {
     return entry;
   }
 
-  /** The number of elements. */
   public long size() {
     return entry.size();
   }

@@ -153,7 +153,6 @@ final class ListWalk {
     return elements().get((int) (index - from));
   }
 
-  /** The elements that the walk is on. */
   ElementRun elements() {
     if (elements == null) {
       elements = tree.readChunk(last().part());

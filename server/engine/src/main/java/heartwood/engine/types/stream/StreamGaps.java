@@ -90,7 +90,6 @@ final class StreamGaps {
     }
   }
 
-  /** How many sections have a count. */
   int sectionCount() {
     return counts.length;
   }

@@ -73,12 +73,10 @@ public final class StreamValue implements Value {
     return entry.exists();
   }
 
-  /** The key that holds the stream. */
   public KeyEntry entry() {
     return entry;
   }
 
-  /** The number of entries. */
   public long size() {
     return entry.size();
   }
@@ -145,7 +143,6 @@ public final class StreamValue implements Value {
     return head.first();
   }
 
-  /** How many entries were ever added. */
   public long entriesAdded() {
     return head.entriesAdded;
   }

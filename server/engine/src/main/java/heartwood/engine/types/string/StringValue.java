@@ -112,7 +112,6 @@ public final class StringValue implements Value {
     return entry.exists();
   }
 
-  /** The key that holds the string. */
   public KeyEntry entry() {
     return entry;
   }

@@ -43,7 +43,6 @@ public final class ScanOptions {
     return parse(args, 2, true, null);
   }
 
-  /** The options of SSCAN. */
   public static ScanOptions ofMembers(Arguments args) {
     return parse(args, 3, false, null);
   }

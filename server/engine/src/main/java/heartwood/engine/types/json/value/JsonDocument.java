@@ -135,7 +135,6 @@ public final class JsonDocument implements Value {
     return hasObject && entry.objectId() == other.entry.objectId();
   }
 
-  /** The bytes of the rows that it has read. */
   public long readBytes() {
     return entry.payloadLength() + pages.readBytes();
   }

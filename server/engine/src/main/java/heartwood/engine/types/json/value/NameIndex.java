@@ -23,7 +23,6 @@ record NameIndex(Pages pages, long root, int size) {
   private static final byte BUCKET = 3;
   private static final int SLOT_BYTES = 8;
 
-  /** Creates the index of an object. */
   void create(Iterable<JsonValue> members) {
     Bytes[] buckets = new Bytes[bucketCount(size)];
     pages.meter.requireFree(2L * SLOT_BYTES * size);

@@ -78,7 +78,6 @@ final class HyperLogLog {
     this.bytes = bytes;
   }
 
-  /** Creates an empty HyperLogLog. */
   static HyperLogLog empty() {
     byte[] header = Arrays.copyOf(MAGIC, HEADER_BYTES);
     header[ENCODING_AT] = SPARSE;
