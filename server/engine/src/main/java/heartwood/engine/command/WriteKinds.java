@@ -24,9 +24,21 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which {@link WriteKind} a request has. A command that is not listed counts as reading its
- * whole key, which is always safe. So is a value that is taken for an option. History stores the
- * answers, so changing one needs a new cluster version. Stateless.
+ * Says which {@link WriteKind} a request has, so that an undo knows what the write depended on.
+ * History stores the answers, so changing one needs a new cluster version. Stateless.
+ *
+ * <p>A <i>unit</i> is what an undo judges separately within a key: a field, a member, a stream
+ * entry or a consumer group. The manual and {@link NamedParts} call it a part.
+ *
+ * <p>A <i>move</i> takes data out of its first key, the source, and puts it into another, the
+ * target. History marks both sides, so that an undo can check them together. Taking back only one
+ * side would lose or duplicate the data. {@code MOVES_ELEMENT} moves one item of a list or one
+ * member of a set, and {@code MOVES_KEY} the whole value. {@code MOVES_KEY_IF_FREE} also depends on
+ * the target being absent.
+ *
+ * <p>A command that is not listed counts as reading its whole key, which is always safe. The rules
+ * look for options without parsing the command, so they can mistake a value for an option. That is
+ * safe too.
  */
 public final class WriteKinds {
   private static final Map<String, WriteKind> FIXED = new HashMap<>();
@@ -42,7 +54,7 @@ public final class WriteKinds {
   private static final List<String> SORT_PATTERNS = List.of("by", "get");
   private static final List<String> XADD_OPTIONS = List.of("maxlen", "minid", "nomkstream");
 
-  /** Options that precede a list of elements are among this many arguments. */
+  /** Options that precede the fields or members of a command are among this many arguments. */
   private static final int OPTIONS_END = 8;
 
   static {
