@@ -40,6 +40,7 @@ final class Applier {
   private final Consumer<LogException.Corrupt> onDamage;
   private final Consumer<Throwable> onFailure;
   private final LateEntries late;
+  private final BooleanSupplier isDiskQuick;
 
   /** The blocked ranges of entries, by first index. */
   private final TreeMap<Long, Range> blocked = new TreeMap<>();
@@ -81,6 +82,8 @@ final class Applier {
 
   /**
    * @param mayBeLate whether committed entries may wait for the next tick
+   * @param isDiskQuick false while the disk is slow or stalled. The raft loop then runs no task on
+   *     the state, because a page fault would stop its heartbeats
    */
   Applier(
       StateMachine stateMachine,
@@ -88,12 +91,14 @@ final class Applier {
       NodeExecutors executors,
       Consumer<LogException.Corrupt> onDamage,
       Consumer<Throwable> onFailure,
-      BooleanSupplier mayBeLate) {
+      BooleanSupplier mayBeLate,
+      BooleanSupplier isDiskQuick) {
     this.stateMachine = stateMachine;
     this.source = source;
     this.executors = executors;
     this.onDamage = onDamage;
     this.onFailure = onFailure;
+    this.isDiskQuick = isDiskQuick;
     this.late = new LateEntries(mayBeLate, (from, to) -> applyNow(from, to, Map.of()));
   }
 
@@ -221,7 +226,8 @@ final class Applier {
 
   /** See {@link RaftNode#tryRunOnState}. */
   boolean tryStandIn(Runnable task) {
-    return executors.apply() instanceof StandInExecutor thread
+    return isDiskQuick.getAsBoolean()
+        && executors.apply() instanceof StandInExecutor thread
         && thread.tryStandIn(() -> stateMachine.runInline(task));
   }
 

@@ -159,7 +159,8 @@ public final class RaftNode {
             executors,
             repair::onDamage,
             this::fail,
-            this::mayApplyLate);
+            this::mayApplyLate,
+            this::isDiskQuick);
     if (start.isStateLost()) {
       applier.onStateLost();
     }
@@ -269,6 +270,11 @@ public final class RaftNode {
   /** A snapshot may replace the log, so no entry may still be needed then. */
   private boolean mayApplyLate() {
     return core.role() == Role.FOLLOWER && !isReceivingSnapshot() && !listener.awaitsEntries();
+  }
+
+  /** A quick write to the log may span one tick. */
+  private boolean isDiskQuick() {
+    return logWriteTicks() <= 1;
   }
 
   private void tickSnapshotRequester() {
@@ -403,7 +409,7 @@ public final class RaftNode {
 
   /**
    * Runs a quick task that reads the state, in place of the apply thread. Returns false without
-   * running it unless that thread is idle.
+   * running it if that thread is busy, or the disk is slow.
    */
   public boolean tryRunOnState(Runnable task) {
     ThreadCheck.requireOn(loop);

@@ -25,6 +25,7 @@ class ApplierTest {
   private final List<Long> met = new ArrayList<>();
   private final List<String> reads = new ArrayList<>();
   private final NodeRig state = new NodeRig(3);
+  private boolean isDiskQuick = true;
   private final Applier applier =
       new Applier(
           state,
@@ -34,7 +35,8 @@ class ApplierTest {
           failure -> {
             throw new AssertionError(failure);
           },
-          () -> false);
+          () -> false,
+          () -> isDiskQuick);
 
   private final class ApplyThread implements StandInExecutor {
     @Override
@@ -189,6 +191,23 @@ class ApplierTest {
     assertThat(reads).containsExactly("quick 1 ready");
     runAll(apply);
     assertThat(reads).containsExactly("quick 1 ready", "quick 2 ready");
+  }
+
+  @Test
+  void loopAppliesNoEntryInlineWhileTheDiskIsStalled() {
+    applier.apply(1, 1, Map.of(1L, quickProposal()));
+    isDiskQuick = false;
+    applier.apply(2, 2, Map.of(2L, quickProposal()));
+
+    assertThat(state.applied).containsExactly("1/1");
+    runAll(apply);
+    assertThat(state.applied).containsExactly("1/1", "2/1");
+  }
+
+  private static Proposal quickProposal() {
+    TestProposal proposal = new TestProposal();
+    proposal.isQuick = true;
+    return proposal;
   }
 
   private ReadRequest read(String name) {

@@ -206,6 +206,12 @@ final class NodeRig extends RigNode {
   /** Records its outcomes. */
   static final class TestProposal implements Proposal {
     final List<String> outcomes = new ArrayList<>();
+    boolean isQuick;
+
+    @Override
+    public boolean isQuick() {
+      return isQuick;
+    }
 
     @Override
     public byte[] payload() {

@@ -157,11 +157,7 @@ final class LoneWrites {
       return false;
     }
     DryRun run = new DryRun(batch, lone);
-    boolean hasRun =
-        pending.isEmpty()
-            && isQuick(batch, lone)
-            && ReadPath.mayReadOnLoop(node)
-            && node.tryRunOnState(run::execute);
+    boolean hasRun = pending.isEmpty() && isQuick(batch, lone) && node.tryRunOnState(run::execute);
     if (hasRun && (run.isComplete || needsEntry)) {
       pending.addLast(run);
       routeFinished();

@@ -32,9 +32,6 @@ public final class ReadPath {
   /** The reads that have failed, and those that came after them. Each tick retries them. */
   private final ArrayDeque<PendingRead> parked = new ArrayDeque<>();
 
-  /** A quick write to the log may span one tick. After more, the disk is slow or stalled. */
-  private static final int MAX_QUICK_WRITE_TICKS = 1;
-
   private static final long LATE_LOG_TIME_NANOS = 3_000_000;
 
   /** Work that waits for a read index. It is offered to Raft again after each failure. */
@@ -110,7 +107,7 @@ public final class ReadPath {
 
           @Override
           public boolean isQuick() {
-            return mayReadOnLoop(node) && completion.tryAdmitInline(batch);
+            return completion.tryAdmitInline(batch);
           }
 
           @Override
@@ -118,11 +115,6 @@ public final class ReadPath {
             return batch.count();
           }
         });
-  }
-
-  /** Whether the raft loop may read rows. On a stalled disk, a page fault would stop it. */
-  static boolean mayReadOnLoop(RaftNode node) {
-    return node.logWriteTicks() <= MAX_QUICK_WRITE_TICKS;
   }
 
   /**
