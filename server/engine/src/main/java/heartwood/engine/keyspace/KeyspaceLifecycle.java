@@ -210,16 +210,12 @@ public final class KeyspaceLifecycle {
   public void commit() {
     command.meter.stop();
     WriteTxn txn = command.writes();
-    for (int i = 0; i < all.size(); i++) {
-      all.get(i).beforeCommit(txn);
-    }
+    participants.beforeCommit(txn);
     txn.commit();
     txn.close();
     command.state().keep();
     command.end();
-    for (int i = 0; i < all.size(); i++) {
-      all.get(i).afterCommit();
-    }
+    participants.afterCommit();
   }
 
   /** Undoes all writes since {@link #begin}, in the store and in memory. */

@@ -5,6 +5,7 @@ import heartwood.engine.keyspace.event.DestructiveWrites;
 import heartwood.engine.keyspace.event.KeyspaceChanges;
 import heartwood.engine.keyspace.limit.EntrySteps;
 import heartwood.engine.keyspace.revision.RevisionParticipant;
+import heartwood.storage.WriteTxn;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,6 +20,10 @@ public final class Participants {
    */
   final List<RevisionParticipant> all = new ArrayList<>();
 
+  /** How many of the first participants a commit calls by name. */
+  private final int namedCount;
+
+  private final KeyWriter writer;
   final KeyspaceEvents events;
   private final KeyspaceChanges changes;
   private final ScriptState scripts;
@@ -31,7 +36,7 @@ public final class Participants {
   CallListener calls = CallListener.NONE;
 
   Participants(RunningCommand command, KeyWriter writer, KeyspaceHistory history) {
-    join(writer); // First, because it saves the last key, which the others must see.
+    this.writer = join(writer); // First, because it saves the last key, which the others must see.
     events = join(new KeyspaceEvents(command));
     changes = join(new KeyspaceChanges());
     scripts = join(new ScriptState(command));
@@ -40,12 +45,49 @@ public final class Participants {
     destructiveWrites = join(new DestructiveWrites());
     steps = join(new EntrySteps());
     scriptClock = join(new ScriptClock(command));
+    namedCount = all.size();
+    // A new feature joins here.
     join(history);
   }
 
   private <T extends RevisionParticipant> T join(T participant) {
     all.add(participant);
     return participant;
+  }
+
+  /*
+   * Every write passes the next two methods. The JIT compiler inlines a call only if it meets one
+   * or two classes, and a single loop over all participants cost a short script 3 % of its time.
+   */
+
+  void beforeCommit(WriteTxn txn) {
+    writer.beforeCommit(txn);
+    events.beforeCommit(txn);
+    changes.beforeCommit(txn);
+    scripts.beforeCommit(txn);
+    importMode.beforeCommit(txn);
+    cache.beforeCommit(txn);
+    destructiveWrites.beforeCommit(txn);
+    steps.beforeCommit(txn);
+    scriptClock.beforeCommit(txn);
+    for (int i = namedCount; i < all.size(); i++) {
+      all.get(i).beforeCommit(txn);
+    }
+  }
+
+  void afterCommit() {
+    writer.afterCommit();
+    events.afterCommit();
+    changes.afterCommit();
+    scripts.afterCommit();
+    importMode.afterCommit();
+    cache.afterCommit();
+    destructiveWrites.afterCommit();
+    steps.afterCommit();
+    scriptClock.afterCommit();
+    for (int i = namedCount; i < all.size(); i++) {
+      all.get(i).afterCommit();
+    }
   }
 
   /** The keys that the open revision changes, for client-side caching and blocked clients. */
