@@ -256,6 +256,7 @@ public final class ServerNode implements AutoCloseable {
     users =
         new UserSharing(
             core.engine.state(),
+            core.threads.apply(),
             core.engine.leadership(),
             core.engine.logins(),
             core::otherMembers,
@@ -314,7 +315,7 @@ public final class ServerNode implements AutoCloseable {
     observability.status.open();
 
     ScheduledExecutorService clientLoops = core.threads.clients();
-    core.startTicks(this::tick, sentinel::needsTicks);
+    core.startTicks(this::tick, () -> sentinel.needsTicks() || users.needsTicks());
     timers.add(
         clientLoops.scheduleAtFixedRate(
             () -> {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,8 +26,8 @@ import java.util.stream.Collectors;
 
 /**
  * Follows the changes of the users: reports this node's progress to its peers, keeps theirs, and
- * has the connections checked again. {@link #tick} and {@link #heard} are called on the raft loop,
- * the other methods on any thread.
+ * has the connections checked again. {@link #tick}, {@link #needsTicks} and {@link #heard} are
+ * called on the raft loop, the other methods on any thread.
  *
  * <p>A change is confirmed when it is in a checkpoint. A node that restarts without a quorum cannot
  * replay its log, so it would otherwise accept the old passwords again.
@@ -40,6 +41,7 @@ public final class UserSharing implements UserSpread {
   private record Report(UserProgress progress, long atNanos) {}
 
   private final ReplicatedKeyspace state;
+  private final Executor apply;
   private final LeadershipView leadership;
   private final Logins logins;
   private final Supplier<Set<NodeId>> members;
@@ -67,6 +69,10 @@ public final class UserSharing implements UserSpread {
 
   private long lastRevision;
   private boolean wasDurable = true;
+
+  /** The last revision of the users for whose confirmation the clients were woken. */
+  private long confirmedRevision;
+
   private Standing lastStanding = Standing.UNKNOWN;
 
   /**
@@ -75,6 +81,7 @@ public final class UserSharing implements UserSpread {
    */
   public UserSharing(
       ReplicatedKeyspace state,
+      Executor apply,
       LeadershipView leadership,
       Logins logins,
       Supplier<Set<NodeId>> members,
@@ -87,6 +94,7 @@ public final class UserSharing implements UserSpread {
     this.lastConfiguration = lastConfiguration;
     this.onChange = onChange;
     this.state = state;
+    this.apply = apply;
     this.leadership = leadership;
     this.logins = logins;
     this.members = members;
@@ -170,6 +178,12 @@ public final class UserSharing implements UserSpread {
         reports.values().stream()
             .flatMap(each -> each.progress().removable().stream())
             .collect(Collectors.toUnmodifiableSet());
+    maybeWakeClients();
+  }
+
+  /** Whether a change waits for this node's checkpoint, whose end only a tick notices. */
+  public boolean needsTicks() {
+    return revision() != lastRevision || !wasDurable;
   }
 
   /** To be called once a tick. */
@@ -188,6 +202,15 @@ public final class UserSharing implements UserSpread {
     lastRevision = progress.revision();
     wasDurable = isDurable;
     lastStanding = standing;
+    maybeWakeClients();
+  }
+
+  /** Without this, the client of a confirmed change would wait for a tick of its event loop. */
+  private void maybeWakeClients() {
+    if (confirmedRevision != lastRevision && isConfirmed(lastRevision)) {
+      confirmedRevision = lastRevision;
+      apply.execute(state.applied()::announce);
+    }
   }
 
   private void checkAgain(Connection connection) {
