@@ -70,7 +70,7 @@ public interface TreeType extends ScalarType {
     /** Null if the path has no integer of up to 18 digits. */
     @Nullable Long integerAt(List<byte[]> path);
 
-    /** Whether both trees have equal leaves at a path. */
+    /** Whether both trees have equal leaves at a path, or equal branches in the same order. */
     boolean isSameLeaf(List<byte[]> path, Tree other);
 
     /** The value at a path, as a report of conflicts shows it. It must exist. */

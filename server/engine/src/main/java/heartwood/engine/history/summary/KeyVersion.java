@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.ScalarType;
+import heartwood.engine.history.TreeType;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
@@ -96,6 +97,11 @@ final class KeyVersion {
     view().meter().dropCollectedSince(mark);
     present.budget().onSteps(text.length);
     return text;
+  }
+
+  /** Whether this is a document that has a {@link #text}, and is stored in several rows. */
+  boolean isPagedTree() {
+    return type() instanceof TreeType && event.size() <= MAX_TEXT_BYTES && entry().hasElementRows();
   }
 
   /**

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.ScalarType;
 import heartwood.engine.history.TreeType;
+import heartwood.engine.history.TreeType.Shape;
+import heartwood.engine.history.TreeType.Tree;
 import heartwood.engine.history.diff.Change;
 import heartwood.engine.history.diff.DiffPage;
 import heartwood.engine.history.diff.DiffType;
@@ -45,11 +47,18 @@ final class ValueDiff {
   private final Predicate<Part> isWanted;
   private final Visitor visitor;
   private boolean isComplete = true;
+  private boolean omitsArrays;
 
   ValueDiff(Keyspace present, Predicate<Part> isWanted, Visitor visitor) {
     this.present = present;
     this.isWanted = isWanted;
     this.visitor = visitor;
+  }
+
+  /** Lets the visitor get null for both values of a changed array, which may be long. */
+  ValueDiff omittingArrays() {
+    omitsArrays = true;
+    return this;
   }
 
   /** False if a value was too large to compare all its parts. */
@@ -70,6 +79,8 @@ final class ValueDiff {
     }
     if (type instanceof MemberType members) {
       compareMembers(members, older, newer);
+    } else if (type instanceof TreeType trees && older.isPagedTree() && newer.isPagedTree()) {
+      compareTrees(trees, older, newer);
     } else {
       compareWhole(type, older, newer);
     }
@@ -99,6 +110,66 @@ final class ValueDiff {
   private void visitKey(KeyType type, KeyVersion older, KeyVersion newer) {
     if (isWanted.test(Part.KEY)) {
       visitor.onPart(type, Part.KEY, older.shown(), newer.shown());
+    }
+  }
+
+  /**
+   * Compares two large documents, and prints only the members that differ. Successive versions
+   * share most of their pages, which are not even read.
+   */
+  private void compareTrees(TreeType type, KeyVersion older, KeyVersion newer) {
+    long olderMark = older.view().meter().collectedBytes();
+    long newerMark = newer.view().meter().collectedBytes();
+    Tree was = type.tree(older.view(), older.entry());
+    Tree is = type.tree(newer.view(), newer.entry());
+    TreeChanges changes = new TreeChanges(type, was, is);
+    present.budget().onSteps(is.changesSince(was, changes));
+    boolean isReordered = changes.last == null && !is.isSameLeaf(List.of(), was);
+    older.view().meter().dropCollectedSince(olderMark);
+    newer.view().meter().dropCollectedSince(newerMark);
+    if (isReordered) {
+      compareWhole(type, older, newer);
+    }
+  }
+
+  /** Visits the same parts as a comparison of the texts. */
+  private final class TreeChanges implements TreeType.Changes {
+    private final TreeType type;
+    private final Tree older;
+    private final Tree newer;
+
+    /** The path that was compared last, with all its members. Null before the first change. */
+    private @Nullable List<String> last;
+
+    TreeChanges(TreeType type, Tree older, Tree newer) {
+      this.type = type;
+      this.older = older;
+      this.newer = newer;
+    }
+
+    @Override
+    public void onChange(List<byte[]> fullPath, Shape olderShape, boolean isArray) {
+      List<byte[]> path = fullPath.subList(0, Math.min(fullPath.size(), MAX_DEPTH));
+      List<String> names = path.stream().map(Part::text).toList();
+      if (last != null
+          && names.size() >= last.size()
+          && names.subList(0, last.size()).equals(last)) {
+        return;
+      }
+      last = names;
+      if (isArray && omitsArrays) {
+        visit(type, names.isEmpty() ? Part.KEY : new Part(Part.Kind.PATH, names), null, null);
+      } else if (names.isEmpty()) {
+        compareTexts(type, older.shown(path), newer.shown(path));
+      } else {
+        int end = names.size() - 1;
+        compareMember(
+            type, names.subList(0, end), names.get(end), textAt(older, path), textAt(newer, path));
+      }
+    }
+
+    private static @Nullable JsonText textAt(Tree tree, List<byte[]> path) {
+      return tree.shape(path) == Shape.ABSENT ? null : new JsonText(tree.shown(path));
     }
   }
 

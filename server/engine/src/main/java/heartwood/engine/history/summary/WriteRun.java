@@ -89,6 +89,7 @@ final class WriteRun {
             }
           };
       new ValueDiff(present, each -> true, remember)
+          .omittingArrays()
           .compareAllParts(versions.get(comparedCount), newer);
     }
     return writes.getOrDefault(part, 0L);
@@ -116,7 +117,9 @@ final class WriteRun {
               jumps.putIfAbsent(each, newer.revision);
             }
           };
-      new ValueDiff(present, each -> true, remember).compare(versions.get(position + 1), newer);
+      new ValueDiff(present, each -> true, remember)
+          .omittingArrays()
+          .compare(versions.get(position + 1), newer);
       jumpsComparedCount++;
     }
     long firstJump = jumps.getOrDefault(part, lastWrite);
