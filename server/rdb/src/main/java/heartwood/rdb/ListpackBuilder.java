@@ -43,7 +43,8 @@ final class ListpackBuilder {
     } else {
       last.put((byte) 0xf0).putInt(length);
     }
-    last.put(bytes.duplicate());
+    bytes.get(bytes.position(), last.array(), last.position(), length);
+    last.position(last.position() + length);
     endElement(start);
   }
 

@@ -52,8 +52,10 @@ public final class StreamWriter {
    * @param parts a field, its value, the next field, and so on
    */
   public void entry(EntryId id, List<ByteBuffer> parts) {
-    if (!parts.stream().allMatch(StreamWriter::canWrite)) {
-      onUnportable.run();
+    for (ByteBuffer part : parts) {
+      if (!canWrite(part)) {
+        onUnportable.run();
+      }
     }
     expected.take(1);
     if (written % NODE_ENTRIES == 0) {
