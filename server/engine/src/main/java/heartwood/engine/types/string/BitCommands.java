@@ -11,6 +11,7 @@ import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.engine.version.Feature;
 import heartwood.resp.ReplySink;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** Commands on the bits of strings, with the most significant bit of a byte first. */
@@ -148,6 +149,7 @@ final class BitCommands {
   }
 
   private static int count(ByteBuffer bytes) {
+    bytes.order(ByteOrder.nativeOrder()); // The order changes no count, and a swap costs time.
     int count = 0;
     int i = 0;
     for (; i <= bytes.limit() - Long.BYTES; i += Long.BYTES) {
