@@ -41,11 +41,25 @@ final class HelpCommand implements Callable<Integer> {
     for (String name : names) {
       CommandLine next = command.getSubcommands().get(name);
       if (next == null) {
-        throw new UnmatchedArgumentException(command, List.of(name));
+        throw new UnknownCommandException(command, name);
       }
       command = next;
     }
     command.usage(Stdio.outWriter());
     return ExitCode.OK;
+  }
+
+  /** Picocli's own message names a position, which it knows only while it parses. */
+  private static final class UnknownCommandException extends UnmatchedArgumentException {
+    private static final long serialVersionUID = 1;
+
+    UnknownCommandException(CommandLine parent, String name) {
+      super(parent, List.of(name));
+    }
+
+    @Override
+    public String getMessage() {
+      return "unknown command '" + getUnmatched().get(0) + "'";
+    }
   }
 }

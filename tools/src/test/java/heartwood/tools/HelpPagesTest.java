@@ -95,6 +95,14 @@ class HelpPagesTest {
   }
 
   @Test
+  void helpForAnUnknownCommandNamesNoPosition() {
+    assertThat(ToolRun.of("help", "statu").requireExit(ExitCode.USAGE))
+        .contains("heartwood: unknown command 'statu'", "Did you mean: heartwood status?");
+    assertThat(ToolRun.of("help", "cluster", "kil").requireExit(ExitCode.USAGE))
+        .contains("heartwood: unknown command 'kil'", "cluster kill");
+  }
+
+  @Test
   void serverNamesEachDirectiveAndAnotherPageExplainsThem() {
     String server = ToolRun.succeeding("server", "--help");
     String all = ToolRun.succeeding("help", "directives");
