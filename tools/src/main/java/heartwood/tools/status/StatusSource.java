@@ -44,7 +44,8 @@ public final class StatusSource {
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .build();
 
-  private final StatusRequests requests;
+  private final @Nullable ClientTls tls;
+  private StatusRequests requests;
 
   /** The values of the Authorization header, in the order in which they are tried. Empty: none. */
   private final List<String> credentials = new ArrayList<>();
@@ -74,6 +75,7 @@ public final class StatusSource {
   /** Like the other constructors, but waits this long for each response. */
   public StatusSource(
       List<String> addresses, String token, @Nullable ClientTls tls, Duration timeout) {
+    this.tls = tls;
     requests = new StatusRequests(tls, timeout);
     members = unnamed(addresses);
     if (!token.strip().matches("[\\t -~\\x80-\\xff]*")) {
@@ -84,6 +86,12 @@ public final class StatusSource {
     if (!StandardCharsets.US_ASCII.newEncoder().canEncode(token)) {
       credentials.add(basic("default", token.strip()));
     }
+  }
+
+  /** Waits this long for each response from now on. */
+  public StatusSource waiting(Duration timeout) {
+    requests = new StatusRequests(tls, timeout);
+    return this;
   }
 
   /** Logs in as this user where the token is missing or refused. */

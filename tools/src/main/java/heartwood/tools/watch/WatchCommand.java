@@ -12,6 +12,7 @@ import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,12 @@ public final class WatchCommand implements Callable<Integer> {
   private static final int WIDTH = 100;
   private static final int HEIGHT = 30;
   private static final long JSON_MILLIS = 1000;
+
+  /**
+   * No later frame corrects a single one, so it waits as long as {@code heartwood status} does. The
+   * first report of a node that is busy with its start can take over a second.
+   */
+  private static final Duration SINGLE_FRAME_TIMEOUT = Duration.ofSeconds(5);
 
   @Option(
       names = "--token",
@@ -55,7 +62,7 @@ public final class WatchCommand implements Callable<Integer> {
       return streamJson(source);
     }
     if (isJson || isOnce || !Terminals.isOutput() || !Terminals.isInput()) {
-      ClusterReports sight = source.look();
+      ClusterReports sight = source.waiting(SINGLE_FRAME_TIMEOUT).look();
       if (isJson) {
         Stdio.out().println(sight.json());
       } else {
