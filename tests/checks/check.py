@@ -212,7 +212,7 @@ CHECKS = {
                             "--rounds 3 --pipelines 16 --count 40000 --connections 40000"),
         "write-cost": Case("write_cost", "the CPU time and history of SET, HSET, a transaction and a script, beside 0.11.0",
                            "--rounds 3 --loads HSET MULTI --count 40000"),
-        "corner-cost": Case("corner_cost", "the CPU time of ACL SETUSER among 10,000 users, of INFO, and of long scripts",
+        "corner-cost": Case("corner_cost", "the CPU time of ACL SETUSER among 10,000 users, of INFO, long scripts and a summary",
                             "--rounds 3 --parts info zincrby"),
         "no-op-cost": Case("no_op_cost", "the CPU time and log entries of writes that change nothing, beside Redis",
                            "--rounds 3 --loads XREADGROUP LTRIM EXPIRE-GT"),

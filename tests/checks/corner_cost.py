@@ -1,24 +1,28 @@
-"""Measures the CPU time of rare loads that once cost far too much: a change among many users, INFO, and long scripts.
+"""Measures the CPU time of rare loads that once cost far too much: a change of users, INFO, long scripts, and a summary.
 
 The servers take turns in each round. Redis syncs each write. Linux only.
 """
 from __future__ import annotations
 
 import itertools
+import json
 import random
 import statistics
+import time
 from collections.abc import Callable, Sequence
 
 from rig import Rig, peer, require_linux
 from rig.builds import BUILD_HELP, RELEASE_0_11, launcher_of
 from rig.costs import MIN_ROUNDS
-from rig.servers import Node, encode, force_checkpoint, send_all, start_server
+from rig.servers import Node, encode, force_checkpoint, revision, send_all, start_server
 
 FEW_USERS, MANY_USERS, CHANGES = 10, 10_000, 20
 INFOS = 2000
 HASH_SCRIPT = "for i = 1, tonumber(ARGV[1]) do redis.call('HINCRBY', KEYS[1], 'f' .. i % 1000, 1) end"
 ZSET_SCRIPT = "for i = 1, tonumber(ARGV[1]) do redis.call('ZINCRBY', KEYS[1], i % 7 + 1, 'm' .. i % 1000) end"
-PARTS = "users", "info", "hincrby", "zincrby"
+ITEMS, MANY_VERSIONS = 6000, 200
+MAX_CHANGE_MILLIS = 30
+PARTS = "users", "info", "hincrby", "zincrby", "summary"
 
 
 class Corners:
@@ -60,6 +64,11 @@ class Corners:
             nodes.append(self.start("users", "--aclfile", file))
             self.rig.until("the users", lambda: len(nodes[-1].call("ACL", "USERS")) == count + 1)
             force_checkpoint(nodes[-1])
+        began = time.monotonic()
+        change(nodes[-1])
+        millis = (time.monotonic() - began) * 1000 / CHANGES
+        print(f"| ACL SETUSER, ms until the reply | {millis:.1f} | | | {MAX_CHANGE_MILLIS} |")
+        self.rig.verdict.target(millis <= MAX_CHANGE_MILLIS, f"ACL SETUSER takes {millis:.0f} ms")
         self.compare("ACL SETUSER with 10,000 users; with ten", nodes, change, CHANGES, 2)
 
     def info(self) -> None:
@@ -83,6 +92,17 @@ class Corners:
 
         self.compare(row, (self.start("new"), other), run, count, max_ratio)
 
+    def summary(self) -> None:
+        items = {f"item{i}": {"name": f"product {i}", "price": 100 + i, "stock": 50, "tags": ["a", "b"]} for i in range(ITEMS)}
+        starts = {}
+        for count in MANY_VERSIONS, 1:
+            node = self.start("summary")
+            node.call("JSON.SET", "catalog", "$", json.dumps({"items": items}))
+            starts[node] = revision(node)
+            send_all(node, (["JSON.NUMINCRBY", "catalog", f"$.items.item{29 * i}.price", 1] for i in range(count)))
+        self.compare("a summary of a large document with 200 writes; with one", list(starts),
+                     lambda node: node.call("TIMELINE", "SUMMARY", starts[node], "now"), 1, 10)
+
 
 def corner_cost(rig: Rig) -> None:
     rig.option("--parts", list(PARTS), "the loads", choices=PARTS)
@@ -104,3 +124,5 @@ def corner_cost(rig: Rig) -> None:
         old = corners.start("old", program=[*launcher_of(options.against), "server"])
         old.await_version()
         corners.script("a script of 200,000 ZINCRBY; in the other build", old, ZSET_SCRIPT, 200_000, 1)
+    if "summary" in options.parts:
+        corners.summary()
