@@ -88,5 +88,6 @@ def write_cost(rig: Rig) -> None:
     print("\n| ratios of medians | CPU time | history | bytes of history | in the other build |\n" + "|---" * 5 + "|")
     for name, rounds in sizes.items():
         (new_micros, old_micros), (new, old) = medians(costs.rows[name]), medians(rounds)
-        print(f"| {name} | {new_micros / old_micros:.3f} | {new / old:.3f} | {new:.1f} | {old:.1f} |")
+        history = f"{new / old:.3f}" if old else ""  # A read adds none.
+        print(f"| {name} | {new_micros / old_micros:.3f} | {history} | {new:.1f} | {old:.1f} |")
         rig.verdict.expect(not LOADS[name].is_single or new <= old + NOISE_BYTES, f"{name} has {new - old:.1f} bytes more history")
