@@ -490,6 +490,11 @@ public final class ServerNode implements AutoCloseable {
     return core.engine.state().store().isAtRest();
   }
 
+  /** The memory of the node's copy of vectors. */
+  public long vectorCopyBytes() {
+    return core.engine.state().vectors().usage().bytes();
+  }
+
   /** Blocks until the node has stopped, by {@link #close} or because of a failure. */
   public void awaitEnd() throws InterruptedException {
     ended.await();

@@ -117,7 +117,9 @@ public final class DemoCommand implements Callable<Integer> {
     AdjustableClock clock = new AdjustableClock();
     clock.set(isNew ? SampleData.AGE.negated() : Duration.ZERO);
     cluster.start(files, clock);
-    jvm.trimHeap(() -> cluster.nodes().stream().allMatch(ServerNode::isAtRest));
+    jvm.trimHeap(
+        () -> cluster.nodes().stream().allMatch(ServerNode::isAtRest),
+        () -> cluster.nodes().stream().mapToLong(ServerNode::vectorCopyBytes).sum());
     int proxyPort = cluster.nodes().get(0).proxyPort();
     try (RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", proxyPort))) {
       int commandCount = isNew ? SampleData.write(client, ago -> goTo(ago, clock, cluster)) : 0;

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -34,14 +35,20 @@ final class HeapTrimmer {
   /** Space for the young generation, and for the log entries that die between two markings. */
   private static final long FREE_BYTES = 56 << 20;
 
-  /** The launcher lets a marking begin at this share of free space. */
-  private static final int IDLE_FREE_PERCENT = 30;
+  /** The launcher lets a marking begin at this share. With less, G1 would mark all the time. */
+  private static final int LEAST_FREE_PERCENT = 30;
+
+  /** From this size a marking costs so much that it is worth memory to mark less often. */
+  private static final long LARGE_HEAP_BYTES = 384 << 20;
 
   /**
-   * G1 grows the heap only to the minimum, which is four fifths of this. That must be well above
-   * the share at which a marking begins, or G1 would mark all the time.
+   * With a larger copy of vectors, the heap counts as large. Otherwise the copy would keep the heap
+   * at the occupancy at which G1 marks.
    */
-  private static final int BUSY_FREE_PERCENT = 45;
+  private static final long LARGE_COPY_BYTES = 16 << 20;
+
+  /** Four fifths of it are the minimum, which leaves room before the next marking begins. */
+  private static final int LARGE_HEAP_FREE_PERCENT = 45;
 
   /** A heap that has grown by less since the last trim is not worth the collections. */
   private static final long MIN_GROWTH_BYTES = 48 << 20;
@@ -66,7 +73,7 @@ final class HeapTrimmer {
    * Trims until the process ends, unless it has another collector or the user has set one of the
    * flags.
    */
-  static void start(BooleanSupplier isIdle) {
+  static void start(BooleanSupplier isIdle, LongSupplier vectorCopyBytes) {
     if (!mayTrim(name -> hotSpot().getVMOption(name))) {
       return;
     }
@@ -75,7 +82,12 @@ final class HeapTrimmer {
     Runtime heap = Runtime.getRuntime();
     Executors.newSingleThreadScheduledExecutor(Daemons.named("heap-trimmer"))
         .scheduleWithFixedDelay(
-            () -> trimmer.tick(isIdle.getAsBoolean(), heap.totalMemory(), heap.freeMemory()),
+            () ->
+                trimmer.tick(
+                    isIdle.getAsBoolean(),
+                    heap.totalMemory(),
+                    heap.freeMemory(),
+                    vectorCopyBytes.getAsLong()),
             1,
             1,
             TimeUnit.SECONDS);
@@ -96,7 +108,7 @@ final class HeapTrimmer {
   }
 
   /** Called once a second. */
-  void tick(boolean isIdle, long heapBytes, long freeBytes) {
+  void tick(boolean isIdle, long heapBytes, long freeBytes, long vectorCopyBytes) {
     trimmedHeapBytes = Math.min(trimmedHeapBytes, heapBytes);
     smallestHeapBytes = trimSecondsLeft == 0 ? heapBytes : Math.min(smallestHeapBytes, heapBytes);
     if (!isIdle) {
@@ -115,8 +127,11 @@ final class HeapTrimmer {
     restSeconds = isIdle ? restSeconds + 1 : 0;
     setFlag.accept(INTERVAL, trimSecondsLeft > 0 ? TRIM_INTERVAL_MILLIS : 0);
     long usedBytes = Math.max(1, heapBytes - freeBytes);
-    int wantedPercent = (int) (100 * FREE_BYTES / (usedBytes + FREE_BYTES));
-    setFreePercent(isIdle ? IDLE_FREE_PERCENT : Math.max(BUSY_FREE_PERCENT, wantedPercent));
+    int wantedPercent = isIdle ? 0 : (int) (100 * FREE_BYTES / (usedBytes + FREE_BYTES));
+    boolean isLargeAndBusy =
+        !isIdle && (usedBytes > LARGE_HEAP_BYTES || vectorCopyBytes > LARGE_COPY_BYTES);
+    setFreePercent(
+        Math.max(isLargeAndBusy ? LARGE_HEAP_FREE_PERCENT : LEAST_FREE_PERCENT, wantedPercent));
   }
 
   private void setFreePercent(int most) {

@@ -4,6 +4,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ServerConfig;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -40,7 +41,7 @@ public interface Jvm {
   default void silenceOpenTelemetry() {}
 
   /** Starts a {@link HeapTrimmer}. */
-  default void trimHeap(BooleanSupplier isIdle) {}
+  default void trimHeap(BooleanSupplier isIdle, LongSupplier vectorCopyBytes) {}
 
   /** Runs a full collection, which pauses all threads. */
   default void collectGarbage() {}

@@ -8,6 +8,7 @@ import io.netty.util.internal.logging.Slf4JLoggerFactory;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.Signals;
 import org.slf4j.Logger;
@@ -82,8 +83,8 @@ public final class OwnJvm implements Jvm {
   }
 
   @Override
-  public void trimHeap(BooleanSupplier isIdle) {
-    HeapTrimmer.start(isIdle);
+  public void trimHeap(BooleanSupplier isIdle, LongSupplier vectorCopyBytes) {
+    HeapTrimmer.start(isIdle, vectorCopyBytes);
   }
 
   @Override

@@ -138,7 +138,7 @@ public sealed class ServerCommand implements Callable<Integer>, HelpPage.OwnSect
     onSignal.complete(() -> stop(node, pidFile, systemd, endTracing));
     systemd.ready();
     jvm.setNode(node);
-    jvm.trimHeap(node::isAtRest);
+    jvm.trimHeap(node::isAtRest, node::vectorCopyBytes);
     node.awaitEnd();
     return node.hasFailed() || new NodeControl(node).hasShutdownSaveFailed()
         ? ExitCode.FAILED

@@ -98,7 +98,7 @@ public final class SandboxCommand implements Callable<Integer> {
       ServerNode node = Waiting.during("starting the node", () -> sandbox.start(withPorts(config)));
       new Welcome(node, given.isEmpty() ? password : null, Stdio.outWriter())
           .print(restored, folder.path());
-      jvm.trimHeap(node::isAtRest);
+      jvm.trimHeap(node::isAtRest, node::vectorCopyBytes);
       node.awaitEnd();
       return node.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
     } catch (IOException | RuntimeException e) {

@@ -59,16 +59,15 @@ class HeapTrimmerTest {
   }
 
   @Test
-  void aBusyHeapOfAnySizeStaysBelowTheOccupancyThatStartsAMarking() {
-    for (int heapMb = 20; heapMb < 4000; heapMb *= 2) {
-      collectingSeconds(1, false, heapMb);
-      assertThat(flags.get(MIN_FREE)).as("%d MB", heapMb).isGreaterThan(35);
-    }
+  void aSmallOrLargeBusyHeapKeepsALargerShareFree() {
+    collectingSeconds(1, false, 2000);
     assertThat(flags).containsEntry(MAX_FREE, 45);
-  }
+    assertThat(flags.get(MIN_FREE))
+        .as("well above the share that starts a marking")
+        .isGreaterThan(35);
+    collectingSeconds(1, false, 300);
+    assertThat(flags).containsEntry(MAX_FREE, 30);
 
-  @Test
-  void aSmallHeapKeepsALargerShareFreeWhileItIsBusy() {
     collectingSeconds(1, false, 40);
     assertThat(flags.get(MAX_FREE)).isBetween(50, 99);
 
@@ -84,6 +83,15 @@ class HeapTrimmerTest {
     assertThat(mayTrim(true, MAX_FREE)).isFalse();
     assertThat(mayTrim(true, INTERVAL)).isFalse();
     assertThat(mayTrim(true, "G1PeriodicGCInvokesConcurrent")).isFalse();
+  }
+
+  @Test
+  void aBusyNodeKeepsMoreFreeSpaceBesideACopyOfVectors() {
+    trimmer.tick(false, 150 << 20, 0, 0);
+    assertThat(flags).containsEntry(MAX_FREE, 30);
+
+    trimmer.tick(false, 150 << 20, 0, 80 << 20);
+    assertThat(flags).containsEntry(MAX_FREE, 45);
   }
 
   @Test
@@ -107,7 +115,7 @@ class HeapTrimmerTest {
   private int collectingSeconds(int seconds, boolean isIdle, long heapMb) {
     int count = 0;
     for (int i = 0; i < seconds; i++) {
-      trimmer.tick(isIdle, heapMb << 20, 0);
+      trimmer.tick(isIdle, heapMb << 20, 0, 0);
       count += Integer.signum(flags.getOrDefault(INTERVAL, 0));
     }
     return count;
