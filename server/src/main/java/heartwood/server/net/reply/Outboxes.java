@@ -23,21 +23,21 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries replies from the apply thread to the event loops. A batch has one outbox per loop, so
- * that it wakes each loop only once, however many clients it answers. A deferred reply has an
- * outbox of its own, and so have the client's later replies. These leave when all earlier ones have
- * left. Confined to the apply thread. A flushed outbox belongs to its loop until it is empty, and
- * is then used again. {@link ReplyMemory} limits how much may be in all of them.
+ * Carries replies from the apply thread to the event loops. A batch has few outboxes per loop, and
+ * wakes each loop only once, however many clients it answers. A deferred reply has an outbox of its
+ * own, and so have the client's later replies. These leave when all earlier ones have left.
+ * Confined to the apply thread. A flushed outbox belongs to its loop until it is empty, and is then
+ * used again. {@link ReplyMemory} limits how much may be in all of them.
  */
 public final class Outboxes implements Replies {
-  /**
-   * An outbox above this size is sent before the batch ends. Each spare outbox sooner or later
-   * grows to about twice this size, and there may be one in flight for each client.
-   */
-  private static final int MAX_BYTES = 48 << 10;
+  /** A loop's replies above this size are sent before the batch ends. */
+  private static final int MAX_BYTES = 1 << 20;
 
-  /** What a reply may have beyond its client's limit, for the framing of a value of that size. */
-  private static final int SLACK_BYTES = 1 << 20;
+  /**
+   * Further replies go into another outbox. Each spare outbox sooner or later grows to about twice
+   * this size, and there may be one in flight for each client.
+   */
+  private static final int FULL_BYTES = 48 << 10;
 
   private static final int INITIAL_BYTES = 16 * 1024;
   private static final int INITIAL_RUNS = 64;
@@ -111,7 +111,7 @@ public final class Outboxes implements Replies {
   }
 
   private static long limitOf(Recipient receiver) {
-    return receiver.maxReplyBytes() + SLACK_BYTES;
+    return receiver.maxReplyBytes() + MAX_BYTES;
   }
 
   @Override
@@ -176,8 +176,17 @@ public final class Outboxes implements Replies {
     }
     CompositeByteBuf large = outbox.sink.takeLarge();
     outbox.add(receiver, large, null);
-    if ((large != null || outbox.bytes.writerIndex() > MAX_BYTES) && open.remove(outbox)) {
-      outbox.send();
+    if ((large != null || outbox.isFull()) && open.contains(outbox)) {
+      maybeSendEarly(outbox.loop, large != null);
+    }
+  }
+
+  private void maybeSendEarly(@Nullable Loop loop, boolean hasLargeReply) {
+    List<Outbox> ofLoop = open.stream().filter(each -> each.loop == loop).toList();
+    if (hasLargeReply
+        || ofLoop.stream().mapToInt(each -> each.bytes.writerIndex()).sum() > MAX_BYTES) {
+      open.removeAll(ofLoop);
+      ofLoop.forEach(Outbox::send);
     }
   }
 
@@ -261,7 +270,7 @@ public final class Outboxes implements Replies {
 
   private Outbox outbox(Loop loop) {
     for (int i = 0; i < open.size(); i++) {
-      if (open.get(i).loop == loop) {
+      if (open.get(i).loop == loop && !open.get(i).isFull()) {
         return open.get(i);
       }
     }
@@ -332,6 +341,10 @@ public final class Outboxes implements Replies {
 
     int capacity() {
       return bytes.capacity();
+    }
+
+    boolean isFull() {
+      return bytes.writerIndex() > FULL_BYTES;
     }
 
     @Override

@@ -11,7 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OutboxesTest {
-  private final Loop loop = new SteppedLoop(Runnable::run, () -> 0);
+  private int sentOutboxes;
+  private final Loop loop = new SteppedLoop(this::runOnLoop, () -> 0);
   private final Outboxes outboxes = new Outboxes(Runnable::run);
   private final List<String> answers = new ArrayList<>();
   private final TestClient first = new TestClient("first", loop, outboxes.replyMemory(), answers);
@@ -34,14 +35,33 @@ class OutboxesTest {
 
   /** Otherwise each spare outbox would grow to the largest batch, and few could be kept. */
   @Test
-  void longRepliesLeaveBeforeTheirBatchEnds() {
-    for (int i = 0; i < 50; i++) {
-      outboxes.begin(first, RespVersion.RESP2).bulk("x".repeat(10_000));
+  void longRepliesFillSeveralOutboxesInOrder() {
+    addLongReplies(50);
+    outboxes.flush();
+
+    assertThat(sentOutboxes).isEqualTo(10);
+    assertThat(answers).hasSize(50).isSorted();
+  }
+
+  /** An entry's replies follow its statistics, so that INFO shows a client its own writes. */
+  @Test
+  void repliesWaitForTheEndOfTheirBatchUpToAMegabyte() {
+    addLongReplies(100);
+    assertThat(answers).isEmpty();
+
+    addLongReplies(10);
+    assertThat(answers).hasSizeGreaterThan(100);
+  }
+
+  private void addLongReplies(int count) {
+    for (int i = 0; i < count; i++) {
+      outboxes.begin(first, RespVersion.RESP2).bulk("%010000d".formatted(i));
       outboxes.end();
     }
-    assertThat(answers).hasSizeGreaterThan(40);
+  }
 
-    outboxes.flush();
-    assertThat(answers).hasSize(50);
+  private void runOnLoop(Runnable task) {
+    sentOutboxes++;
+    task.run();
   }
 }
