@@ -100,7 +100,7 @@ public final class CurrentState implements ReadableState {
    */
   public void loadUsers(@Nullable List<String> names) {
     if (users.load(store.read(), names)) {
-      store.requestCheckpoint();
+      store.requestUrgentCheckpoint(revision);
     }
   }
 

@@ -34,6 +34,9 @@ final class OverlayRotation {
 
   private volatile boolean isCheckpointWanted;
 
+  /** Checkpoints make no pauses until this revision is durable. */
+  private volatile long awaitedRevision;
+
   /**
    * The active overlay's written bytes, as a share of the size that its run of history should have.
    */
@@ -227,6 +230,11 @@ final class OverlayRotation {
     isCheckpointWanted = true;
   }
 
+  void hurryTo(long revision) {
+    awaitedRevision = revision;
+    requestCheckpoint();
+  }
+
   void wakeCheckpointThread() {
     if (checkpointThread != null) {
       checkpointThread.wake();
@@ -251,7 +259,9 @@ final class OverlayRotation {
   }
 
   boolean isBehind(double done) {
-    return isFull() || done <= 1.25 * Math.max(usedShare(view), runShare);
+    return isFull()
+        || driver.durable().revision() < awaitedRevision
+        || done <= 1.25 * Math.max(usedShare(view), runShare);
   }
 
   long writeDelayNanos() {

@@ -696,6 +696,11 @@ public final class VersionedStore implements Store {
     rotation.requestCheckpoint();
   }
 
+  /** The same for a revision that a client awaits. No checkpoint pauses until it is durable. */
+  public void requestUrgentCheckpoint(long revision) {
+    rotation.hurryTo(revision);
+  }
+
   /**
    * Rewrites all runs, in the background and without pauses. They lose the versions that the last
    * checkpoint cannot read. Any thread.

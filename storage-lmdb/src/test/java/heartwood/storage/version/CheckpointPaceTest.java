@@ -53,6 +53,21 @@ class CheckpointPaceTest {
   }
 
   @Test
+  void checkpointsSpeedUpUntilAnAwaitedRevisionIsDurable() {
+    try (VersionedStore store =
+        VersionedStore.openStepped(
+            TestVersions.latest(new MemoryTables()), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
+      put(store, 1, "a", "x");
+      store.requestUrgentCheckpoint(1);
+      applied(store, 1);
+      assertThat(store.isBehind(0.5)).isTrue();
+
+      store.checkpoint();
+      assertThat(store.isBehind(0.5)).isFalse();
+    }
+  }
+
+  @Test
   void writesAreDelayedMoreAndMoreBeforeTheOverlayIsFull() {
     // The log is never durable, so the checkpoint does not advance.
     try (VersionedStore store =
