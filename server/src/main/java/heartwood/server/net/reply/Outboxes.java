@@ -23,11 +23,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries replies from the apply thread to the event loops. A batch has few outboxes per loop, and
- * wakes each loop only once, however many clients it answers. A deferred reply has an outbox of its
- * own, and so have the client's later replies. These leave when all earlier ones have left.
- * Confined to the apply thread. A flushed outbox belongs to its loop until it is empty, and is then
- * used again. {@link ReplyMemory} limits how much may be in all of them.
+ * Carries replies from the apply thread to the event loops. The clients of a loop share outboxes,
+ * so that a batch needs few tasks there, however many clients it answers. A deferred reply has an
+ * outbox of its own, and so have the client's later replies. These leave when all earlier ones have
+ * left. Confined to the apply thread. A flushed outbox belongs to its loop until it is empty, and
+ * is then used again. {@link ReplyMemory} limits how much may be in all of them.
  */
 public final class Outboxes implements Replies {
   /** A loop's replies above this size are sent before the batch ends. */
@@ -44,7 +44,10 @@ public final class Outboxes implements Replies {
 
   private final SpareOutboxes spare = new SpareOutboxes();
   private final ReplyMemory replyMemory;
+
+  /** Invariant: all outboxes of a loop but its last are full, which keeps its replies in order. */
   private final List<Outbox> open = new ArrayList<>();
+
   private @Nullable Outbox current;
   private @Nullable Recipient client;
 

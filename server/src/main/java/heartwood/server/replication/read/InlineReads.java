@@ -141,7 +141,9 @@ final class InlineReads {
     return true;
   }
 
-  /** The same for a dry run. Returns whether {@link #lift} must follow. */
+  /**
+   * Limits a dry run, if the caller is the raft loop. Returns whether {@link #lift} must follow.
+   */
   boolean tryBeginDryRun() {
     if (isInTask) {
       begin(true);
@@ -170,7 +172,7 @@ final class InlineReads {
     }
   }
 
-  /** Lifts the limits of a read, and charges it to the task. */
+  /** Calls {@link #lift} for a read, and remembers whether its command was too large. */
   void end(PendingRead read, boolean hasFinished) {
     lift(hasFinished);
     CommandSpec spec = read.batch.commands.spec(read.operation);
@@ -185,7 +187,7 @@ final class InlineReads {
     }
   }
 
-  /** The same for a dry run. */
+  /** Lifts the limits of a read or a dry run, and charges it to the task. */
   void lift(boolean hasFinished) {
     ReadBudget budget = state.keyspace().budget();
     state.store().reportWorkTo(null);

@@ -139,13 +139,7 @@ class InlineReadsTest {
 
   @Test
   void raftLoopWaitsForOneLookupOnASlowDisk() {
-    client.ask("SADD a 1");
-    client.ask("SADD b 2");
-    loop.checkpoint();
-    long nanos = rig.monotonicNanos;
-    rig.rowReadCount = 0;
-    rig.onClockRead =
-        () -> rig.monotonicNanos = nanos + rig.rowReadCount * 2 * InlineReads.MAX_TASK_NANOS;
+    storeTwoSetsOnASlowDisk();
     rig.client().send("SUNION b a");
 
     assertThat(loop.sendInline("SUNION a b")).isEmpty();
@@ -156,6 +150,16 @@ class InlineReadsTest {
 
   @Test
   void dryRunWaitsForOneLookupOnASlowDiskToo() {
+    storeTwoSetsOnASlowDisk();
+
+    assertThat(loop.sendInline("SMOVE a b missing")).isEmpty();
+
+    assertThat(rig.rowReadCount).isEqualTo(1);
+    assertThat(loop.release()).containsExactly(":0");
+  }
+
+  /** Each lookup of a row then takes longer than a task may. */
+  private void storeTwoSetsOnASlowDisk() {
     client.ask("SADD a 1");
     client.ask("SADD b 2");
     loop.checkpoint();
@@ -163,11 +167,6 @@ class InlineReadsTest {
     rig.rowReadCount = 0;
     rig.onClockRead =
         () -> rig.monotonicNanos = nanos + rig.rowReadCount * 2 * InlineReads.MAX_TASK_NANOS;
-
-    assertThat(loop.sendInline("SMOVE a b missing")).isEmpty();
-
-    assertThat(rig.rowReadCount).isEqualTo(1);
-    assertThat(loop.release()).containsExactly(":0");
   }
 
   @Test
