@@ -35,7 +35,7 @@ LOADS = {
 def declare_sizes(rig: Rig, loads: list[str]) -> None:
     rig.option("--loads", loads, "each has its own servers", choices=LOADS)
     rig.option("--rounds", 5, "of each server", least=2)
-    rig.option("--seconds", 2, "of each round")
+    rig.option("--seconds", 5, "of each round; a shorter one may miss the checkpoints that it causes")
     rig.option("--warm-up", 60, "seconds for each Heartwood and load, divided among its rows; three nodes on two cores compile that long")
     rig.option("--keys", 100_000, "or members of the sorted set")
 

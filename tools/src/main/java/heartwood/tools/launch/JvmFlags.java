@@ -79,6 +79,12 @@ public final class JvmFlags {
   private static final String EARLY_MARKING = "-XX:-G1UseAdaptiveIHOP";
 
   /**
+   * {@code HeapTrimmer} keeps a medium heap about 70 % full. At that threshold G1 would mark all
+   * the time. A higher one than this lets garbage grow the heap by a tenth.
+   */
+  private static final int MARKING_PERCENT = 74;
+
+  /**
    * From this JDK on, -XX:G1IHOP replaces -XX:InitiatingHeapOccupancyPercent. The old name is
    * deprecated, and a later JDK is to refuse it (JDK-8227106).
    */
@@ -282,9 +288,8 @@ public final class JvmFlags {
       if (!contains(own + " " + given.forAllJvms(), SETS_GROWTH)) {
         flags.add(EARLY_MARKING);
         flags.add(
-            jdk < FIRST_JDK_WITH_G1IHOP
-                ? "-XX:InitiatingHeapOccupancyPercent=70"
-                : "-XX:G1IHOP=70");
+            (jdk < FIRST_JDK_WITH_G1IHOP ? "-XX:InitiatingHeapOccupancyPercent=" : "-XX:G1IHOP=")
+                + MARKING_PERCENT);
         if (jdk <= LAST_JDK_WITH_LESS_GROWTH) {
           flags.add(LESS_GROWTH);
         }

@@ -35,7 +35,7 @@ final class HeapTrimmer {
   /** Space for the young generation, and for the log entries that die between two markings. */
   private static final long FREE_BYTES = 56 << 20;
 
-  /** The launcher lets a marking begin at this share. With less, G1 would mark all the time. */
+  /** The launcher lets a marking begin just below this share. With less, G1 would always mark. */
   private static final int LEAST_FREE_PERCENT = 30;
 
   /** From this size a marking costs so much that it is worth memory to mark less often. */

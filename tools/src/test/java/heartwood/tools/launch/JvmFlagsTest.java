@@ -95,10 +95,10 @@ class JvmFlagsTest {
   @Test
   void eachJdkGetsItsOwnNameForTheMarkingThreshold() {
     assertThat(new JvmFlags(Map.of(), 26).of(List.of("server")))
-        .contains("-XX:InitiatingHeapOccupancyPercent=70")
+        .contains("-XX:InitiatingHeapOccupancyPercent=74")
         .noneMatch(flag -> flag.contains("G1IHOP"));
     assertThat(new JvmFlags(Map.of(), 27).of(List.of("server")))
-        .contains("-XX:G1IHOP=70")
+        .contains("-XX:G1IHOP=74")
         .noneMatch(flag -> flag.contains("InitiatingHeapOccupancyPercent"));
   }
 
