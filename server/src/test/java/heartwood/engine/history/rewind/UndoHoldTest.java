@@ -263,6 +263,25 @@ class UndoHoldTest {
     assertThat(call(preview + 10 * MB)).contains("the leader's disk leaves", "Enlarge the disks");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void previewMeasuresAListThatGrewAfterTheMoment(boolean requeues) {
+    call("RPUSH q first");
+    String to = "TO @" + rig.state.revision();
+    call("RPUSH q " + "v".repeat(500_000));
+    call("DEL q");
+    String until = " UNTIL @" + rig.state.revision();
+    if (requeues) {
+      call("RPUSH q new");
+    }
+    measure(1000 * MB);
+
+    String options = " ONLYDELETED" + (requeues ? " REQUEUE" : "") + " DRYRUN SPACE 0";
+    String[] reply = call("REWIND MATCH q " + to + until + options).split(" ", -1);
+
+    assertThat(Long.parseLong(reply[reply.length - 2].substring(1))).isBetween(500_000L, 550_000L);
+  }
+
   @Test
   void spaceNeedsADryRunAndASize() {
     assertThat(call("REWIND DB TO now UNTIL now SPACE 0")).isEqualTo("-ERR SPACE needs DRYRUN");

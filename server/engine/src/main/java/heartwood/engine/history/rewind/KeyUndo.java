@@ -396,6 +396,15 @@ final class KeyUndo {
     return phase == Phase.WHOLE ? requireNonNull(facts).before().keyspace() : null;
   }
 
+  /** The revisions whose whole values the undo copies; empty if it merges parts. */
+  List<Long> sourceRevisions() {
+    Keyspace whole = wholeMoment();
+    if (whole != null) {
+      return List.of(whole.context().revision());
+    }
+    return merge instanceof QueueMerge queue ? queue.sourceRevisions() : List.of();
+  }
+
   /** The change that ONEXPIRED makes to that old value; null if there is none. */
   @Nullable Substitute substitute() {
     return requireNonNull(facts).substitute();

@@ -127,6 +127,11 @@ final class QueueMerge implements Merge {
         - 1;
   }
 
+  /** The revisions whose lists return. */
+  List<Long> sourceRevisions() {
+    return trace.deletions.stream().map(deletion -> deletion - 1).toList();
+  }
+
   private boolean copy(Slice slice) {
     long moment = momentOf(copiedLists);
     Companions companions = new Companions(past);

@@ -117,10 +117,11 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
    * The result for a key.
    *
    * @param isInPlace whether only a few of its members are written
+   * @param sources the revisions whose values an undo copies, if the job measures space
    */
-  public record KeyResult(byte[] key, Result result, boolean isInPlace) {
+  public record KeyResult(byte[] key, Result result, boolean isInPlace, List<Long> sources) {
     public KeyResult(byte[] key, Result result) {
-      this(key, result, false);
+      this(key, result, false, List.of());
     }
   }
 
@@ -378,9 +379,13 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = target(i);
       boolean isInPlace = target.edits != null || (target.undo != null && target.undo.isInPlace());
+      List<Long> sources =
+          target.undo != null && mode.measuresSpace() && head.rules().selectsParts()
+              ? target.undo.sourceRevisions()
+              : List.of();
       Result result = lastSteps.get(i).get();
       if (result != null) {
-        results.add(new KeyResult(target.key, result, isInPlace));
+        results.add(new KeyResult(target.key, result, isInPlace, sources));
       } else if (mode.cursor() == NONE) {
         results.add(new KeyResult(target.key, new Result(Outcome.UNCHANGED, 0)));
       }

@@ -73,8 +73,13 @@ final class RewindSpace {
         bytes +=
             pageBytes(each.key().length, KEY_BYTES + keyspace.find(each.key()).payloadLength());
       } else if (outcome == Outcome.RESTORED || outcome == Outcome.MERGED) {
-        // The undo of one writer can restore a value that others wrote after the moment.
-        bytes += bytesOf(each.key(), then.find(each.key()).exists() ? then : keyspace);
+        if (each.sources().isEmpty()) {
+          // The undo of one writer can restore a value that others wrote after the moment.
+          bytes += bytesOf(each.key(), then.find(each.key()).exists() ? then : keyspace);
+        }
+        for (long source : each.sources()) {
+          bytes += bytesOf(each.key(), keyspace.at(source, 0));
+        }
       }
     }
     String warning = bytes == 0 ? null : warning(bytes);
