@@ -95,6 +95,25 @@ class DiffToolTest extends MigrationRig {
   }
 
   @Test
+  void nameOfAMemberCannotControlTheTerminal() throws IOException {
+    heartwood.call("JSON.SET", "doc:1", "$", "{\"a\\u001b[2Jb\":1}");
+    String from = "@" + now();
+    heartwood.call("JSON.SET", "doc:1", "$", "{\"a\\u001b[2Jb\":2}");
+
+    assertThat(diff("--from " + from).expect(0)).contains("[2Jb").doesNotContain("\033");
+  }
+
+  @Test
+  void commandsOfARowReplaceThoseOfTheRequest() throws IOException {
+    heartwood.run("HSET user:1 a 1");
+    String from = "@" + now();
+    heartwood.run("HSET user:1 a 2", "EXPIRE user:1 9999");
+
+    assertThat(diff("--from " + from + " --command hset --command expire").expect(0))
+        .contains("--match 'user:*' --command expire --to");
+  }
+
+  @Test
   void listHasEachKeyWithItsOldAndNewValue() throws IOException {
     String from = damage("product:");
     heartwood.run("HINCRBY product:7 stock -1");

@@ -74,8 +74,12 @@ record SummaryRow(SummaryEntry entry) {
     return Words.number(Words.field(field("rule"), "estimated")) != 0;
   }
 
+  /** A path has no escape for a control character, so a terminal would obey it. */
   boolean hasUndo() {
-    return !(field("undo") instanceof Reply.Null);
+    return !(field("undo") instanceof Reply.Null)
+        && undoList("paths").stream()
+            .flatMapToInt(each -> new String(each, UTF_8).chars())
+            .noneMatch(Character::isISOControl);
   }
 
   /** Whether its undo restores whole keys, and so takes back other rows too. */
@@ -117,7 +121,7 @@ record SummaryRow(SummaryEntry entry) {
     undoList("paths").forEach(each -> WriterRow.add(words, "--path", new String(each, UTF_8)));
     Map<String, List<String>> options = new LinkedHashMap<>(selectors);
     if (!undoList("commands").isEmpty()) {
-      options.putIfAbsent(
+      options.put(
           "--command", undoList("commands").stream().map(each -> new String(each, UTF_8)).toList());
     }
     Stream.of("deleted", "requeue")

@@ -74,7 +74,7 @@ public record Parts(List<GlobPattern> fields, List<List<GlobPattern>> paths) {
   }
 
   /** Whether these parts certainly include all of {@code others}. */
-  boolean contain(Parts others, ReadBudget budget) {
+  public boolean contain(Parts others, ReadBudget budget) {
     if (isAll() || others.isAll()) {
       return isAll();
     }

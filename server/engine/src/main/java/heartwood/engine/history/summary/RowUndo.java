@@ -1,7 +1,9 @@
 package heartwood.engine.history.summary;
 
+import heartwood.engine.history.rewind.Parts;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.summary.PartChange.Kind;
+import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.engine.keyspace.name.GlobPattern;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The options of an undo that takes back one row of a summary, in addition to the summary's own
- * selectors. It never changes a field of another row. Immutable.
+ * selectors. It never changes a field of another row, or one that the request has left out.
+ * Immutable.
  *
  * @param commands the ids of the commands that have removed the row's keys
  * @param needsCommands whether the undo must select those commands
@@ -54,15 +57,17 @@ public record RowUndo(
 
     private final Summary summary;
     private final List<GlobPattern> patterns;
+    private final Parts asked;
     private final Map<KeyGroup, Keys> keysOfGroups = new HashMap<>();
     private int rowCount;
 
     /**
-     * @param scope the summary's request, with its MATCH and EXCLUDE patterns
+     * @param scope the summary's request, with its patterns and parts
      */
     public Finder(Summary summary, UndoScope scope) {
       this.summary = summary;
       patterns = scope.patterns();
+      asked = scope.parts();
     }
 
     /** Returns null if no options take back the row and leave the other rows' fields alone. */
@@ -74,13 +79,13 @@ public record RowUndo(
       }
       List<SummaryRow> others = new ArrayList<>(row.group.rows.values());
       others.remove(row);
-      return RowUndo.of(row, others, keys.match, keys.excluded);
+      return RowUndo.of(row, others, asked, keys.match, keys.excluded);
     }
 
     private Keys keysOf(KeyGroup group) {
       // A request may have a narrower pattern than the row.
-      String asked = Part.text(patterns.get(0).bytes());
-      byte[] glob = Part.bytes(NameFolder.covers(asked, group.glob) ? group.glob : asked);
+      String given = Part.text(patterns.get(0).bytes());
+      byte[] glob = Part.bytes(NameFolder.covers(given, group.glob) ? group.glob : given);
       GlobPattern match = new GlobPattern(glob);
       List<byte[]> excluded = new ArrayList<>();
       patterns.stream().skip(1).forEach(each -> excluded.add(each.bytes()));
@@ -99,11 +104,11 @@ public record RowUndo(
   }
 
   private static @Nullable RowUndo of(
-      SummaryRow row, List<SummaryRow> others, byte[] match, List<byte[]> excluded) {
+      SummaryRow row, List<SummaryRow> others, Parts asked, byte[] match, List<byte[]> excluded) {
     Part.Kind part = row.id.globs().kind();
     Kind kind = row.id.kind();
-    List<byte[]> fields = part.isField() ? fieldsOf(row, others) : List.of();
-    List<byte[]> paths = part == Part.Kind.PATH ? pathsOf(row, others) : List.of();
+    List<byte[]> fields = part.isField() ? fieldsOf(row, others, asked) : List.of();
+    List<byte[]> paths = part == Part.Kind.PATH ? pathsOf(row, others, asked) : List.of();
     boolean isRemoval = kind == Kind.DELETED || kind == Kind.RECREATED || kind == Kind.EMPTIED;
     boolean isWhole = !isRemoval && !isSelectable(part);
     boolean hasOtherFields = others.stream().anyMatch(each -> isSelectable(each.id.globs().kind()));
@@ -111,6 +116,7 @@ public record RowUndo(
     if (fields == null
         || paths == null
         || kind == Kind.EXPIRED
+        || !(asked.isAll() || isSelectable(part))
         || (isWhole && hasOtherFields && !isOfExpiries)) {
       return null;
     }
@@ -134,11 +140,12 @@ public record RowUndo(
   }
 
   /**
-   * FIELD patterns that match the row's fields, and no field of another row; or null. It tries the
-   * row's own pattern, its literal names, and then narrower forms such as {@code item:[0-9]*} and
-   * {@code item:???*}.
+   * FIELD patterns that match the row's fields, and no field of another row or outside the request;
+   * or null. It tries the row's own pattern, its literal names, narrower forms such as {@code
+   * item:[0-9]*} and {@code item:???*}, and last the request's patterns.
    */
-  private static @Nullable List<byte[]> fieldsOf(SummaryRow row, List<SummaryRow> others) {
+  private static @Nullable List<byte[]> fieldsOf(
+      SummaryRow row, List<SummaryRow> others, Parts asked) {
     String glob = row.id.globs().names().get(0);
     List<String> literals =
         row.names.stream().map(steps -> NameFolder.literal(steps.get(0))).toList();
@@ -157,23 +164,34 @@ public record RowUndo(
       int count = Math.min(MAX_DEMANDED_BYTES, row.shortestNameBytes - glob.length() + 1);
       choices.add(List.of(glob.replace("*", "?".repeat(Math.max(0, count)) + "*")));
     }
+    if (!asked.isAll()) {
+      choices.add(asked.fields().stream().map(each -> Part.text(each.bytes())).toList());
+    }
     List<String> foreign =
         namesOfOthers(row, others.stream().filter(each -> each.id.globs().kind().isField()))
             .map(steps -> steps.get(0))
             .toList();
     for (List<String> choice : choices) {
-      if (choice.stream()
-          .noneMatch(each -> foreign.stream().anyMatch(name -> NameFolder.matches(each, name)))) {
+      if (asked.contain(new Parts(patternsOf(choice.stream()), List.of()), new ReadBudget())
+          && choice.stream()
+              .noneMatch(
+                  each -> foreign.stream().anyMatch(name -> NameFolder.matches(each, name)))) {
         return choice.stream().map(Part::bytes).toList();
       }
     }
     return null;
   }
 
+  private static List<GlobPattern> patternsOf(Stream<String> globs) {
+    return globs.map(each -> new GlobPattern(Part.bytes(each))).toList();
+  }
+
   /**
-   * PATH options that select the row's members; null if they would include those of another row.
+   * PATH options that select the row's members; null if they would include those of another row, or
+   * any outside the request.
    */
-  private static @Nullable List<byte[]> pathsOf(SummaryRow row, List<SummaryRow> others) {
+  private static @Nullable List<byte[]> pathsOf(
+      SummaryRow row, List<SummaryRow> others, Parts asked) {
     List<List<String>> foreign =
         namesOfOthers(row, others.stream().filter(each -> each.id.globs().kind() == Part.Kind.PATH))
             .toList();
@@ -186,7 +204,11 @@ public record RowUndo(
                     other.size() >= steps.size()
                         && IntStream.range(0, steps.size())
                             .allMatch(i -> row.variesAt(i) || steps.get(i).equals(other.get(i))));
-    if (!isStarTooWide) {
+    List<GlobPattern> starred =
+        patternsOf(
+            IntStream.range(0, steps.size())
+                .mapToObj(i -> row.variesAt(i) ? "*" : NameFolder.literal(steps.get(i))));
+    if (!isStarTooWide && asked.contain(new Parts(List.of(), List.of(starred)), new ReadBudget())) {
       return List.of(example.path(row::variesAt));
     } else if (row.hasMoreNames || foreign.stream().anyMatch(other -> isBelow(other, row.names))) {
       return null;

@@ -9,6 +9,7 @@ import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.Timeline;
+import heartwood.engine.history.Pins;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.summary.ChangeSource;
 import heartwood.engine.history.summary.CursorReader;
@@ -33,6 +34,11 @@ final class SummaryCommand {
 
   /** A page ends after this time, so that a client can show progress. */
   private static final long PAGE_NANOS = 500_000_000;
+
+  /** The margin after a moving horizon is this part of the interval, up to a maximum. */
+  private static final int MARGIN_DIVISOR = 16;
+
+  private static final long MAX_MARGIN_MILLIS = 10 * 60_000;
 
   /** Why a summary does not begin where it was asked to. */
   private enum Start {
@@ -156,26 +162,48 @@ final class SummaryCommand {
 
   /**
    * Resolves the two moments of a first page. With PREVIEW, a start before the history is an error,
-   * as in REWIND. Otherwise the start moves to the oldest readable revision.
+   * as in REWIND. Otherwise the start moves to the oldest revision that stays readable.
    */
   private Interval findInterval() {
     Moments moments = new Moments(keyspace);
     Moment first = moments.parse(args.text(2));
     Timeline.Point until = moments.find(args, 3);
-    long horizon = keyspace.history().past().horizon();
-    boolean isCut = !isPreview && moments.isBeforeHorizon(first);
+    boolean isTime = first instanceof Moment.Ago || first instanceof Moment.Time;
+    long lasting = firstLastingRevision(until);
+    boolean isCut =
+        !isPreview
+            && (moments.isBeforeHorizon(first)
+                || (isTime && moments.find(first).revision() < lasting));
     Timeline.Point from =
         isCut
-            ? new Timeline.Point(horizon, keyspace.history().stampOf(horizon))
+            ? new Timeline.Point(lasting, keyspace.history().stampOf(lasting))
             : moments.find(first);
     if (from.revision() > until.revision() || from.stampMillis() > until.stampMillis()) {
       throw new CommandException("ERR the first time is later than the second");
     }
-    boolean isTime = first instanceof Moment.Ago || first instanceof Moment.Time;
     if (isTime && !isPreview && isEmptyAt(from)) {
       return new Interval(from, until, Start.FIRST_VALUES);
     }
     return new Interval(from, until, isCut ? Start.HORIZON : Start.AS_ASKED);
+  }
+
+  /**
+   * A revision shortly after the horizon, if that moves on. The later pages and the rows' undos
+   * need their start to be readable still.
+   */
+  private long firstLastingRevision(Timeline.Point until) {
+    long horizon = keyspace.history().past().horizon();
+    if (horizon == 0
+        || Pins.all(keyspace.reads(), keyspace.context().stampMillis()).stream()
+            .anyMatch(pin -> pin.revision() <= horizon)) {
+      return horizon;
+    }
+    long oldestMillis = keyspace.history().stampOf(horizon);
+    long marginMillis =
+        Math.min(MAX_MARGIN_MILLIS, (until.stampMillis() - oldestMillis) / MARGIN_DIVISOR);
+    return marginMillis <= 0
+        ? horizon
+        : Math.max(horizon, keyspace.history().past().revisionAt(oldestMillis + marginMillis));
   }
 
   private boolean isEmptyAt(Timeline.Point moment) {

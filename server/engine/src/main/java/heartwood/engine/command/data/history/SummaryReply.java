@@ -107,17 +107,10 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
   }
 
   private void undo(@Nullable RowUndo undo) {
-    List<String> commands =
-        (undo == null ? List.<Integer>of() : undo.commands())
-            .stream()
-                .map(table::byId)
-                .filter(Objects::nonNull)
-                .filter(SelectorLists::isSelectable)
-                .map(CommandSpec::name)
-                .toList();
+    List<String> commands = undo == null ? null : commandsOf(undo);
     reply.bulk("undo");
-    if (undo == null || (undo.isOnlyDeleted() && commands.isEmpty())) {
-      reply.nullArray(); // No selector takes the deletions of a REWIND.
+    if (undo == null || commands == null) {
+      reply.nullArray();
       return;
     }
     reply.map(11);
@@ -127,13 +120,39 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
     field(reply, "exclude", undo.excluded());
     field(reply, "fields", undo.fields());
     field(reply, "paths", undo.paths());
-    texts(
-        "commands",
-        undo.isOfExpiries() ? EXPIRY_COMMANDS : undo.needsCommands() ? commands : List.of());
+    texts("commands", commands);
     field(reply, "deleted", undo.isOnlyDeleted() ? 1 : 0);
     field(reply, "requeue", undo.requeues() ? 1 : 0);
     textOrNull(reply, "on-conflict", undo.subtracts() ? "subtract" : null);
     field(reply, "wider", undo.isWider() ? 1 : 0);
+  }
+
+  /**
+   * The commands that an undo must select in place of the request's; empty if it needs no others.
+   * Null if none would do, as for the deletions of a REWIND.
+   */
+  private @Nullable List<String> commandsOf(RowUndo undo) {
+    List<String> asked = selectableNames(scope.selector().commands());
+    if (undo.isOfExpiries()) {
+      List<String> shared =
+          EXPIRY_COMMANDS.stream().filter(each -> asked.isEmpty() || asked.contains(each)).toList();
+      return shared.isEmpty() ? null : shared;
+    }
+    List<String> removing = selectableNames(undo.commands());
+    if (undo.isOnlyDeleted() && removing.isEmpty()) {
+      return null;
+    }
+    boolean isNeeded = undo.needsCommands() || (undo.isOnlyDeleted() && !asked.isEmpty());
+    return isNeeded ? removing : List.of();
+  }
+
+  private List<String> selectableNames(List<Integer> commands) {
+    return commands.stream()
+        .map(table::byId)
+        .filter(Objects::nonNull)
+        .filter(SelectorLists::isSelectable)
+        .map(CommandSpec::name)
+        .toList();
   }
 
   void changes(Listing listing) {

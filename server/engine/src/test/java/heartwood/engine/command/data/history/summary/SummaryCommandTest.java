@@ -4,11 +4,14 @@ import static heartwood.engine.command.data.history.summary.SummaryRig.BAD;
 import static heartwood.engine.command.data.history.summary.SummaryRig.GOOD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.Replies;
 import heartwood.engine.command.data.history.summary.SummaryRig.Fields;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rows of TIMELINE SUMMARY, and the options of their undos. */
 class SummaryCommandTest {
@@ -264,6 +267,51 @@ class SummaryCommandTest {
   }
 
   @Test
+  void undoStaysWithinTheFieldsOfTheRequest() {
+    rig.writeEach(40, GOOD, "HSET cart:1 item:1# a item:9# a");
+    String from = rig.now();
+    rig.writeEach(40, GOOD, "HSET cart:1 item:1# b item:9# b");
+
+    assertThat(rig.since(from, "FIELD item:17 FIELD item:18").row("cart:").undo())
+        .endsWith("\" FIELD \"item:17\" FIELD \"item:18\"");
+    rig.undo(rig.since(from, "FIELD item:1*").row("cart:"), "");
+
+    assertThat(rig.ask("HMGET cart:1 item:11 item:140 item:91")).isEqualTo("[\"a\", \"a\", \"b\"]");
+  }
+
+  @Test
+  void undoStaysWithinThePathsOfTheRequest() {
+    rig.write("JSON.SET doc:1 $ '{\"items\":{\"17\":1,\"18\":1,\"99\":1}}'");
+    String from = rig.now();
+    rig.write("JSON.SET doc:1 $ '{\"items\":{\"17\":2,\"18\":2,\"99\":2}}'");
+
+    rig.undo(rig.since(from, "PATH $.items.17 PATH $.items.18").row("doc:"), "");
+
+    assertThat(rig.ask("JSON.GET doc:1 $.items.*")).isEqualTo("[1,1,2]");
+  }
+
+  @Test
+  void chosenMemberOfAStringHasNoUndoBecauseThatWouldTakeTheOthersToo() {
+    rig.writeEach(2, GOOD, "SET item:# '{\"price\":1,\"stock\":5}'");
+    String from = rig.now();
+    rig.write("SET item:1 '{\"price\":2,\"stock\":5}'", "SET item:2 '{\"price\":1,\"stock\":4}'");
+
+    assertThat(rig.since(from, "PATH $.price").row("item:").has("undo")).isFalse();
+  }
+
+  @Test
+  void undoNarrowsTheCommandsOfTheRequest() {
+    rig.write("HSET user:1 a 1", "RPUSH q:1 x", "RPUSH q:2 x");
+    String from = rig.now();
+    rig.write("HSET user:1 a 2", "EXPIRE user:1 9999", "DEL q:1", "LPOP q:2");
+
+    assertThat(rig.since(from, "COMMAND hset COMMAND expire").row("user:* (expiry)").undo())
+        .isEqualTo("MATCH \"user:*\" COMMAND expire");
+    assertThat(rig.since(from, "COMMAND del COMMAND lpop").row("q:* (key) deleted").undo())
+        .isEqualTo("MATCH \"q:*\" COMMAND del ONLYDELETED REQUEUE");
+  }
+
+  @Test
   void keyThatOnlyExpiredIsNoChange() {
     rig.write("SET untouched a PX 50", "SET shortened a");
     String from = rig.now();
@@ -362,6 +410,34 @@ class SummaryCommandTest {
 
     assertThat(summary.text("start")).isEqualTo("horizon");
     assertThat(summary.row("p:* (key) changed").example()).isEqualTo("p:1 a -> b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-1h", "-160ms"})
+  void undoNearAMovingHorizonStillRunsALittleLater(String from) {
+    rig.write("SET p:1 a", "SET p:2 a");
+    long horizon = rig.server.revision;
+    rig.store.raiseHorizon(horizon);
+    rig.writeEach(159, GOOD, "SET other #");
+    rig.write("SET p:1 b");
+
+    Fields summary = rig.since(from, "");
+    rig.store.raiseHorizon(horizon + 5);
+    rig.undo(summary.row("p:* (key) changed"), "");
+
+    assertThat(summary.text("start")).isEqualTo("horizon");
+    assertThat(rig.ask("GET p:1")).isEqualTo("a");
+  }
+
+  @Test
+  void pinnedHorizonHasNoMargin() {
+    rig.write("SET p:1 a", "TIMELINE PIN kept now");
+    rig.store.raiseHorizon(
+        Long.parseLong(Replies.list(rig.server.ask("TIMELINE RESOLVE #kept")).get(0).toString()));
+    rig.write("SET p:1 b");
+    rig.writeEach(160, GOOD, "SET other #");
+
+    assertThat(rig.since("-1h", "").row("p:* (key) changed").example()).isEqualTo("p:1 a -> b");
   }
 
   @Test
