@@ -61,11 +61,13 @@ class FeatureVersionsTest {
           """
           SENDERS UNDO_SELECTORS UNDO_HOLDS COUNTED_REMAINS PATTERN_LISTS
           DIRECT_EVICTION ROLLBACK_ON_ERROR
+          """,
+          """
+          DATA_TRAITS CONDITIONAL_DELUSER USER_TOTALS UNDO_PARTS HISTORY_CUTS RESTORED_HISTORY
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED =
-      "DATA_TRAITS CONDITIONAL_DELUSER USER_TOTALS UNDO_PARTS HISTORY_CUTS RESTORED_HISTORY";
+  private static final String UNRELEASED = "";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

@@ -63,7 +63,7 @@ class OldEntriesTest {
 
   static IntStream undoVersions() {
     int first = Sizes.of("replay.firstUndoVersion", 11, 4);
-    return IntStream.of(4, 5, 6, 7, 11).filter(version -> version >= first);
+    return IntStream.of(4, 5, 6, 7, 11, 12).filter(version -> version >= first);
   }
 
   @ParameterizedTest
