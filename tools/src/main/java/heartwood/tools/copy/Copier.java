@@ -91,7 +91,7 @@ final class Copier {
         outcome.vanished.add(key);
       }
       SmallKey key = decoded.get(i);
-      if (!target.isLiveUntil(dump.expiry())) {
+      if (!target.isLiveUntil(key == null ? dump.expiry() : key.goneAt())) {
         outcome.vanished.add(dump.key()); // Writing it would delete a key that it should replace.
       } else if (key != null) {
         keys.add(key);

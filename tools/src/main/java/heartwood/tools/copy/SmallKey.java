@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
  * The commands that write one small key. Each RESTORE is a line in the audit log of every node, so
  * it serves only streams, which no other command copies exactly, and documents, which it checks
  * before it replaces anything. Immutable.
+ *
+ * @param goneAt see {@link ValueCommands#goneAt}
  */
 @SuppressWarnings("ArrayRecordComponent") // Nothing compares or changes it.
-record SmallKey(byte[] name, List<List<byte[]>> commands) {
+record SmallKey(byte[] name, List<List<byte[]>> commands, long goneAt) {
   /**
    * Null if the source has no payload for the key, or one that Heartwood cannot read.
    *
@@ -30,6 +32,7 @@ record SmallKey(byte[] name, List<List<byte[]>> commands) {
       return null;
     }
     Collected collected = new Collected();
+    long goneAt = dump.expiry();
     try {
       byte[] bytes = DumpPayload.downgrade(Words.bytes(dump.payload()));
       DumpPayload payload = DumpPayload.of(bytes, 0, bytes.length);
@@ -38,7 +41,9 @@ record SmallKey(byte[] name, List<List<byte[]>> commands) {
         collected.all.add(
             Words.of("RESTORE", dump.key(), dump.expiry(), bytes, "ABSTTL", "REPLACE"));
       } else {
-        payload.read(MemoryLimit.NONE, new ValueCommands(dump.key(), dump.expiry(), collected));
+        ValueCommands value = new ValueCommands(dump.key(), dump.expiry(), collected);
+        payload.read(MemoryLimit.NONE, value);
+        goneAt = value.goneAt();
       }
     } catch (RdbException e) {
       return null;
@@ -46,7 +51,7 @@ record SmallKey(byte[] name, List<List<byte[]>> commands) {
     if (!replaces && Words.name(collected.all.get(0)).equals("del")) {
       collected.all.remove(0);
     }
-    return new SmallKey(dump.key(), collected.all);
+    return new SmallKey(dump.key(), collected.all, goneAt);
   }
 
   private static final class Collected implements ValueCommands.Sink {

@@ -47,6 +47,9 @@ public final class ValueCommands implements ValueVisitor {
   private boolean hasStringPart;
   private ValueType type = ValueType.STRING;
 
+  /** When the last field so far expires; Long.MAX_VALUE if one never does. */
+  private long lastFieldExpiry;
+
   private final PendingEntries pending = new PendingEntries();
   private byte[] group = {};
   private Object[] consumer = {};
@@ -86,6 +89,8 @@ public final class ValueCommands implements ValueVisitor {
   @Override
   public void field(byte[] field, byte[] value, long fieldExpiry) {
     append(open("HSET"), field, value);
+    lastFieldExpiry =
+        Math.max(lastFieldExpiry, fieldExpiry == NO_EXPIRY ? Long.MAX_VALUE : fieldExpiry);
     if (fieldExpiry != NO_EXPIRY) {
       command("HPEXPIREAT", key, fieldExpiry, "FIELDS", 1, field);
     }
@@ -193,6 +198,14 @@ public final class ValueCommands implements ValueVisitor {
       command("PEXPIREAT", key, expiry);
     }
     sink.onEnd(commands);
+  }
+
+  /** When a whole value ends: at its own expiry, or with its last field. May be NO_EXPIRY. */
+  public long goneAt() {
+    if (type != ValueType.HASH || lastFieldExpiry == Long.MAX_VALUE) {
+      return expiry;
+    }
+    return expiry == NO_EXPIRY ? lastFieldExpiry : Math.min(expiry, lastFieldExpiry);
   }
 
   /** The command for the next element. */

@@ -189,6 +189,21 @@ class CopyTest {
     assertThat(target.call("DBSIZE")).isEqualTo("0");
   }
 
+  @Test
+  void hashWhoseFieldsHaveAllExpiredReplacesNothing() {
+    source.run("MULTI", "HSET all f old", "HSET some f old g old");
+    source.run("HPEXPIRE all 1 FIELDS 1 f", "HPEXPIRE some 1 FIELDS 1 f", "EXEC");
+    String moment = "@" + source.call("HISTORY", "all", "REV", "COUNT", "1").split(" ", -1)[0];
+    Await.until("the expiry", () -> source.call("EXISTS", "all").equals("0"));
+    target.run("HSET all f mine", "HSET some f mine");
+
+    String text = succeeding(copy("--match", "*", "--at", moment, "--replace", "--yes"));
+
+    assertThat(target.call("HGETALL", "all")).isEqualTo("f mine");
+    assertThat(target.call("HGETALL", "some")).isEqualTo("g old");
+    assertThat(text).contains("Copied 1 key.", "meanwhile: 1 key, namely \"all\"");
+  }
+
   private Object[] copy(Object... options) {
     return Stream.concat(
             Stream.of("copy", "redis://127.0.0.1:" + source.port(), "-p", target.port()),
