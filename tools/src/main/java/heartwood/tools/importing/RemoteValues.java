@@ -51,8 +51,15 @@ public final class RemoteValues {
 
   public RemoteValues(RetryingClient server) {
     this.server = server;
-    String error = Words.error(server.call("PEXPIRETIME", "k"));
-    hasExpireTime = error == null || ServerError.of(error).is("MOVED");
+    ServerError error = ServerError.of(server.call("PEXPIRETIME", "k"));
+    hasExpireTime = error.message().isEmpty() || isAboutKey(error);
+  }
+
+  /** A server looks at the key only if it has the command, and the user may run it. */
+  private static boolean isAboutKey(ServerError error) {
+    return error.is("MOVED")
+        || error.is("ASK")
+        || (error.is("NOPERM") && error.message().contains("permissions to access"));
   }
 
   /** Whether ordinary commands had to read a key, whose record would stop the import of a file. */

@@ -204,6 +204,16 @@ class CopyTest {
     assertThat(text).contains("Copied 1 key.", "meanwhile: 1 key, namely \"all\"");
   }
 
+  @Test
+  void userWithKeyPatternsCopiesExactExpiries() {
+    source.run("ACL SETUSER narrow reset on >p ~order:* +@all", "SET order:1 a PXAT 9999999999999");
+    String url = "redis://narrow:p@127.0.0.1:" + source.port();
+
+    succeeding("copy", url, "-p", target.port(), "--match", "order:*", "--at", "now", "--yes");
+
+    assertThat(target.call("PEXPIRETIME", "order:1")).isEqualTo("9999999999999");
+  }
+
   private Object[] copy(Object... options) {
     return Stream.concat(
             Stream.of("copy", "redis://127.0.0.1:" + source.port(), "-p", target.port()),
