@@ -26,7 +26,7 @@ final class Copier {
   private final boolean replaces;
   private final Outcome outcome = new Outcome();
 
-  /** Small keys of one shard. */
+  /** Small keys of one shard. They follow each other in the plan, so none is repeated. */
   private final List<byte[]> batch = new ArrayList<>();
 
   /** The last batch. Until it ends, it owns the target and the outcome. */
@@ -63,6 +63,7 @@ final class Copier {
 
   private void add(Plan.Key key, Progress progress) {
     if (key.isLarge()) {
+      copyBatch(progress);
       copyInPages(key.shard(), key.name(), progress);
       progress.add(1);
       return;

@@ -10,9 +10,12 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +34,13 @@ final class Plan implements AutoCloseable {
     }
   }
 
+  /**
+   * How many of the last keys are never repeated. Redis' SCAN returns a key again within a few
+   * pages if its table shrinks. Invariant: more than one batch of the {@link Copier} has.
+   */
+  private static final int DISTINCT_KEYS = 10_000;
+
+  private final Set<ByteBuffer> recent = new LinkedHashSet<>();
   private final FileChannel file;
   private final DataOutputStream out;
   private long keyCount;
@@ -42,12 +52,19 @@ final class Plan implements AutoCloseable {
     out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
   }
 
-  void add(Key key) throws IOException {
+  /** Returns false for a key that was added shortly before. */
+  boolean tryAdd(Key key) throws IOException {
+    if (!recent.add(ByteBuffer.wrap(key.name()))) {
+      return false;
+    } else if (recent.size() > DISTINCT_KEYS) {
+      recent.remove(recent.iterator().next());
+    }
     out.writeInt(key.shard());
     out.writeInt(key.name().length);
     out.write(key.name());
     out.writeLong(key.bytes());
     keyCount++;
+    return true;
   }
 
   long keyCount() {

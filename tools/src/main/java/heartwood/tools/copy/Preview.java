@@ -126,9 +126,10 @@ final class Preview {
     long[] sizes = KeySizes.of(source.server(shard), source.database(), keys);
     List<Boolean> isMissing = asking.await();
     for (int i = 0; i < keys.size(); i++) {
-      (isMissing.get(i) ? created : replaces ? replaced : kept).add(keys.get(i));
-      if (isMissing.get(i) || replaces) {
-        plan.add(new Plan.Key(shard, keys.get(i), sizes[i]));
+      if (!isMissing.get(i) && !replaces) {
+        kept.add(keys.get(i));
+      } else if (plan.tryAdd(new Plan.Key(shard, keys.get(i), sizes[i]))) {
+        (isMissing.get(i) ? created : replaced).add(keys.get(i));
         bytes += sizes[i] == Long.MAX_VALUE ? 0 : sizes[i];
       }
     }

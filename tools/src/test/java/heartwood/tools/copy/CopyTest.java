@@ -19,6 +19,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -212,6 +214,26 @@ class CopyTest {
     succeeding("copy", url, "-p", target.port(), "--match", "order:*", "--at", "now", "--yes");
 
     assertThat(target.call("PEXPIRETIME", "order:1")).isEqualTo("9999999999999");
+  }
+
+  @Test
+  void keyThatScanReturnsTwiceIsCopiedOnce() throws IOException {
+    source.run("RPUSH queue job");
+    String name = "$5\r\nqueue\r\n";
+    AtomicBoolean isRepeated = new AtomicBoolean();
+    UnaryOperator<String> repeat =
+        reply -> {
+          isRepeated.compareAndSet(false, reply.contains("*1\r\n" + name));
+          return reply.replace("*1\r\n" + name, "*2\r\n" + name + name);
+        };
+
+    try (RewritingProxy redis = new RewritingProxy(source.port(), repeat)) {
+      String text = succeeding("copy", redis.url(), "-p", target.port(), "--match", "*", "--yes");
+
+      assertThat(isRepeated).isTrue();
+      assertThat(target.call("LRANGE", "queue", "0", "-1")).isEqualTo("job");
+      assertThat(text).contains("to create: 1 key", "Copied 1 key.");
+    }
   }
 
   private Object[] copy(Object... options) {
