@@ -30,7 +30,10 @@ final class TargetSpace {
     Map<String, String> info = target.info("history");
     long quotaBytes = infoNumber(info, "max_data_bytes");
     long dataBytes = infoNumber(info, "data_bytes");
-    long keptBytes = dataBytes - (isHistoryKept(target) ? 0 : infoNumber(info, "history_bytes"));
+    long cacheBytes = evictableBytes(target.info("cache"));
+    long yieldingBytes =
+        cacheBytes + (isHistoryKept(target) ? 0 : infoNumber(info, "history_bytes"));
+    long keptBytes = Math.max(0, dataBytes - yieldingBytes);
     if (quotaBytes > 0 && keptBytes + neededBytes > quotaBytes) {
       long advisedMegabytes = (dataBytes + 2 * neededBytes) / MB + 1;
       throw shortage(
@@ -44,13 +47,23 @@ final class TargetSpace {
     boolean isFull = "disk".equals(info.get("space_limited_by"));
     long freeBytes =
         capacityBytes > 0 || isFull ? capacityBytes : infoNumber(info, "disk_free_bytes");
-    if (neededBytes > freeBytes && (freeBytes > 0 || isFull)) {
+    if (neededBytes > freeBytes + cacheBytes && (freeBytes > 0 || isFull)) {
       throw shortage(
           neededBytes,
           "the disk of " + target,
-          freeBytes,
+          freeBytes + cacheBytes,
           "Enlarge the disks first, or copy fewer keys.");
     }
+  }
+
+  /** What the cache gives up before a write is refused. Without a limit, it evicts nothing. */
+  private static long evictableBytes(Map<String, String> cache) {
+    double share =
+        (double) infoNumber(cache, "cache_evictable_keys")
+            / Math.max(1, infoNumber(cache, "cache_used_keys"));
+    return infoNumber(cache, "cache_max_bytes") == 0
+        ? 0
+        : (long) (share * infoNumber(cache, "cache_used_bytes"));
   }
 
   /** Whether a pin or a chosen setting stops history from giving way to the quota. */

@@ -37,6 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CopyTest {
   private static final String LARGE_LIST =
       "for i = 1, 1500 do redis.call('rpush', KEYS[1], string.rep('x', 1000) .. i) end";
+  private static final String FILL =
+      "for i = 1, ARGV[2] do redis.call('set', ARGV[1] .. i, string.rep('x', 100000)) end";
 
   @AutoClose private TestNode source;
   @AutoClose private TestNode target;
@@ -233,6 +235,27 @@ class CopyTest {
       assertThat(isRepeated).isTrue();
       assertThat(target.call("LRANGE", "queue", "0", "-1")).isEqualTo("job");
       assertThat(text).contains("to create: 1 key", "Copied 1 key.");
+    }
+  }
+
+  @Test
+  void cacheGivesWayToACopyOnlyIfItMayEvict(@TempDir Path directory) throws ConfigException {
+    source.call("EVAL", FILL, "0", "order:", "100");
+    try (TestNode full = new TestNode(directory, "--cache-keys", "page:*")) {
+      assertThat(full.call("EVAL", FILL, "0", "page:", "300")).isEqualTo("(nil)");
+      full.run("ACL SETUSER checkpoint", "CONFIG SET max-data-bytes 40mb");
+      Await.until(
+          "the measurement",
+          () -> full.info("data_bytes") > 28_000_000 && full.info("cache_used_keys") == 300);
+      Object[] command = {
+        "copy", "redis://127.0.0.1:" + source.port(), "-p", full.port(), "--match", "*", "--yes"
+      };
+      assertThat(failing(command)).contains("does not fit");
+
+      full.run("CONFIG SET cache-max-bytes 1gb");
+      Await.until("the limit", () -> full.info("cache_max_bytes") > 0);
+
+      assertThat(succeeding(command)).contains("Copied 100 keys.");
     }
   }
 
