@@ -14,6 +14,7 @@ import heartwood.raft.node.Proposal;
 import heartwood.server.auth.ConfiguredUsers;
 import heartwood.server.auth.EditedUsers;
 import heartwood.server.auth.LastConfiguration;
+import heartwood.server.auth.ListedUsers;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.FirstValues;
@@ -71,13 +72,12 @@ final class ConfigEdits {
 
   /**
    * @param configured the prepared rules of each user in the configuration, as they are written
-   * @param hasLostFile see {@code ListedUsers}
    */
-  void apply(Map<String, List<String>> configured, boolean hasLostFile) throws ConfigException {
+  void apply(Map<String, List<String>> configured, ListedUsers listed) throws ConfigException {
     if (!core.isAlone()) {
       file.delete();
       return;
-    } else if (hasLostFile && !config.isDropIn()) {
+    } else if (listed.hasLostFile() && !config.isDropIn()) {
       return;
     }
     Map<String, String> last = file.read();
@@ -94,6 +94,9 @@ final class ConfigEdits {
                 && !Objects.equals(now.get(DEFAULT_USER), last.get(DEFAULT_USER))
             ? ConfiguredUsers.ofLines(config, core.table)
             : configured;
+    if (listed.hasLostConfiguration() && last != null) {
+      now.putAll(userKeys(last)); // A drop-in still applies its settings.
+    }
     Map<SharedSetting, String> settings = FirstValues.given(config);
 
     settings.forEach(

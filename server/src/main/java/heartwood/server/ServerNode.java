@@ -265,7 +265,7 @@ public final class ServerNode implements AutoCloseable {
             password::onUsersChanged,
             lastConfiguration,
             config);
-    listedUsers = new ListedUsers(data.directory(), config.current());
+    listedUsers = new ListedUsers(data.directory(), config);
     userRemoval =
         new UserRemoval(
             core.node, core.engine, data.warnings(), users, listedUsers, password.disk());
@@ -298,7 +298,7 @@ public final class ServerNode implements AutoCloseable {
           new OpenAccess(
               core.config, core.engine.logins(), data, core.observer.incidents().refusals());
       core.start();
-      new ConfigEdits(core, lastConfiguration).apply(users.lines(), listedUsers.hasLostFile());
+      new ConfigEdits(core, lastConfiguration).apply(users.lines(), listedUsers);
     } catch (ConfigException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }

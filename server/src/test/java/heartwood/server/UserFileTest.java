@@ -13,8 +13,10 @@ import heartwood.testsupport.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +97,33 @@ class UserFileTest {
         assertThat(send(node, "AUTH app command")).doesNotContain("-");
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("long")
+  void startWithoutTheConfigurationFileChangesNoUser(boolean isOfDropIn) throws Exception {
+    isDropIn = isOfDropIn;
+    Path file = data.resolveSibling("node.conf");
+    Files.write(file, List.of("user " + APP, "user gone on >pw"));
+    runWith(file, "ACL SETUSER app resetpass >command", "ACL DELUSER gone");
+
+    for (Path given : Arrays.asList(null, null, file)) {
+      assertThat(runWith(given, "AUTH app pw", "AUTH gone pw", "AUTH app command"))
+          .matches("(-WRONGPASS[^+]*){2}(\\+OK ){2}");
+    }
+
+    Files.writeString(file, "");
+    assertThat(runWith(file, "AUTH app command")).startsWith("-WRONGPASS");
+  }
+
+  @Test
+  @Tag("long")
+  void dropInDeletesTheUserOfARemovedFlag() throws Exception {
+    isDropIn = true;
+    start("--aclfile", "", "--user", "app", "on", ">pw").close();
+
+    assertThat(runWith(null, "AUTH app pw")).startsWith("-WRONGPASS");
   }
 
   @Test
@@ -195,6 +224,18 @@ class UserFileTest {
 
   private String run(String... commands) throws Exception {
     try (ServerNode node = start()) {
+      return send(node, commands);
+    }
+  }
+
+  /** Runs a node that has no ACL file. */
+  private String runWith(@Nullable Path configFile, String... commands) throws Exception {
+    List<String> words = SingleNode.flags(data);
+    if (configFile != null) {
+      words.add(0, configFile.toString());
+    }
+    try (ServerNode node =
+        ServerNode.start(ConfigReader.read(words).withDropIn(isDropIn), configFile)) {
       return send(node, commands);
     }
   }

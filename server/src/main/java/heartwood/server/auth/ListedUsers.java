@@ -6,7 +6,7 @@ import heartwood.engine.command.Login;
 import heartwood.engine.command.acl.User;
 import heartwood.engine.command.acl.UserTable;
 import heartwood.server.config.Directives;
-import heartwood.server.config.ServerConfig;
+import heartwood.server.config.LiveConfig;
 import heartwood.server.disk.directory.NodeFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   number "/" fingerprint "user" name    the number is 0 until a stored user has matched the line
  *   "set aclfile"                         the lines were those of an ACL file
+ *   "set configuration"                   the node had users and a configuration file
  *   fingerprint                           of all lines above, as in {@link LastConfiguration}
  * </pre>
  */
@@ -36,6 +37,7 @@ public final class ListedUsers {
   private static final Logger logger = LoggerFactory.getLogger(ListedUsers.class);
 
   private static final String ACLFILE = "aclfile";
+  private static final String CONFIGURATION = "configuration";
 
   /** No user but the default one has this number. */
   private static final String ANY_NUMBER = Login.DEFAULT_NUMBER + "/";
@@ -43,6 +45,7 @@ public final class ListedUsers {
   private final LastConfiguration file;
   private final Map<String, String> marks;
   private final boolean hasLostFile;
+  private final boolean hasLostConfiguration;
 
   /** The names of the users that have lost their lines after a change. Not persistent. */
   private final Set<String> changed = new TreeSet<>();
@@ -59,28 +62,44 @@ public final class ListedUsers {
   private boolean isWritten;
 
   /** Blocks. */
-  public ListedUsers(Path directory, ServerConfig config) {
+  public ListedUsers(Path directory, LiveConfig config) {
     file = new LastConfiguration(directory, NodeFile.LISTED);
     Map<String, String> written = Objects.requireNonNullElse(file.read(), Map.of());
     marks = new TreeMap<>(written);
-    boolean hasFile = !config.get(Directives.ACLFILE).isEmpty();
-    hasLostFile = marks.containsKey(ACLFILE) && !hasFile && config.get(Directives.USER).isEmpty();
-    if (hasLostFile) {
+    boolean hasAclFile = !config.get(Directives.ACLFILE).isEmpty();
+    boolean hasUsers = hasAclFile || !config.get(Directives.USER).isEmpty();
+    hasLostConfiguration = !hasUsers && marks.containsKey(CONFIGURATION) && config.file() == null;
+    hasLostFile = hasLostConfiguration || (!hasUsers && marks.containsKey(ACLFILE));
+    if (hasLostConfiguration) {
+      logger.info("the configuration file is no longer given, so no removed line is noticed");
+    } else if (hasLostFile) {
       logger.info("aclfile is no longer set, so no removed line is noticed");
-    } else if (hasFile) {
-      marks.put(ACLFILE, "set");
     } else {
-      marks.remove(ACLFILE);
+      setMark(ACLFILE, hasAclFile);
+      setMark(CONFIGURATION, hasUsers && config.file() != null);
     }
     isWritten = marks.equals(written);
   }
 
+  private void setMark(String key, boolean isSet) {
+    if (isSet) {
+      marks.put(key, "set");
+    } else {
+      marks.remove(key);
+    }
+  }
+
   /**
-   * Whether the node has had an ACL file, and starts without any users now. That may be a start
-   * without its configuration, so it counts as no edit.
+   * Whether the node has had an ACL file or a configuration file with users, and starts without
+   * that file and without any users now. That may be a slip, so it counts as no edit.
    */
   public boolean hasLostFile() {
     return hasLostFile;
+  }
+
+  /** Whether the lost file is the configuration itself. */
+  public boolean hasLostConfiguration() {
+    return hasLostConfiguration;
   }
 
   /** Changes with any change of a user, and if the user is deleted and created again. */
