@@ -34,6 +34,7 @@ final class Copier {
 
   private int batchShard;
   private long batchBytes;
+  private boolean mayHavePurged;
 
   Copier(Source source, Target target, Journal journal, boolean replaces) {
     this.source = source;
@@ -59,6 +60,14 @@ final class Copier {
     }
     outcome.lastRevision = target.lastRevision();
     return outcome;
+  }
+
+  /** The further options for the undo of a run. A purged name would make it end as incomplete. */
+  String undoOptionsOfEnd() {
+    String exclusion = " --exclude '" + target.ownKey() + ":*'";
+    return (mayHavePurged || journal.isResumed() ? exclusion : "")
+        + " --until @"
+        + outcome.lastRevision;
   }
 
   private void add(Plan.Key key, Progress progress) {
@@ -125,7 +134,8 @@ final class Copier {
 
   private void copyInPages(int shard, byte[] key, Progress progress) {
     awaitWrites();
-    new LargeKey(source, shard, key, target, new PartialKey(target, journal, progress))
-        .copy(replaces, outcome);
+    PartialKey partial = new PartialKey(target, journal, progress);
+    new LargeKey(source, shard, key, target, partial).copy(replaces, outcome);
+    mayHavePurged |= partial.mayBePurged();
   }
 }

@@ -142,7 +142,7 @@ public final class CopyCommand implements Callable<Integer> {
     out.flush();
     Outcome outcome = copier.run(plan);
     outcome.print(out);
-    out.printf("To undo this copy:%n  %s --until @%d%n", undo, outcome.lastRevision);
+    out.printf("To undo this copy:%n  %s%s%n", undo, copier.undoOptionsOfEnd());
     return outcome.hasFailures() ? ExitCode.FAILED : ExitCode.OK;
   }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   start     the revision before the first write
  *   moment    the option --at, with a relative time made absolute
- *   partial   the key that is being built
+ *   partial   the key that is being built, or whose history may still need a purge
  *   any other field: a hash of 8 bytes for each key of one transaction
  * </pre>
  */
@@ -88,6 +88,14 @@ final class Journal {
     return isResumed;
   }
 
+  /** The way to abandon an interrupted run, as a sentence for the user. */
+  String adviceToBeginAgain() {
+    String partial = notes.get(PARTIAL);
+    return "To begin again instead, run this in database %d of the cluster: DEL %s"
+            .formatted(target.database(), target.ownKey())
+        + (partial == null ? "" : " " + partial + ", and then TIMELINE PURGE " + partial);
+  }
+
   /** The moment to read: that of the first run. */
   String moment() {
     return notes.getOrDefault(MOMENT, "");
@@ -106,10 +114,14 @@ final class Journal {
   String begin() {
     String start = notes.computeIfAbsent(START, absent -> String.valueOf(target.lastRevision()));
     List<List<byte[]>> commands = writes(START, start, MOMENT, moment());
-    if (notes.containsKey(PARTIAL)) {
-      commands.add(Words.of("DEL", notes.get(PARTIAL)));
+    String partial = notes.get(PARTIAL);
+    if (partial != null) {
+      commands.add(Words.of("DEL", partial));
     }
     target.transact(commands);
+    if (partial != null) {
+      new PartialHistory(target, partial).purge();
+    }
     return start;
   }
 
@@ -127,6 +139,10 @@ final class Journal {
   /** The same for the name under which a large key is built. */
   List<List<byte[]>> recordPartial(String name) {
     return writes(PARTIAL, name);
+  }
+
+  List<byte[]> forgetPartial() {
+    return Words.of("HDEL", target.ownKey(), PARTIAL);
   }
 
   private List<List<byte[]>> writes(Object... fields) {

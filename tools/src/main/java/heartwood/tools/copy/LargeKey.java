@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Failure;
 import heartwood.tools.importing.ValueCommands;
 import heartwood.tools.importing.ValuePages;
 import java.util.List;
@@ -50,6 +51,13 @@ final class LargeKey implements FileVisitor {
     } catch (PartialKey.Broken e) {
       partial.delete();
       outcome.failed.add(key, String.valueOf(e.getMessage()));
+    } catch (Failure e) {
+      try {
+        partial.delete();
+      } catch (Failure ofTarget) {
+        e.addSuppressed(ofTarget); // The journal has the name, for a repeated run.
+      }
+      throw e;
     }
   }
 
@@ -62,6 +70,7 @@ final class LargeKey implements FileVisitor {
     if (watching != null && !isUnchanged(watching)) {
       return false;
     } else if (unsupported != null) {
+      partial.delete();
       outcome.failed.add(key, unsupported);
     } else if (!isRead || !partial.exists() || !target.isLiveUntil(expiry)) {
       partial.delete();
@@ -72,6 +81,7 @@ final class LargeKey implements FileVisitor {
         outcome.incomplete.add(key);
       }
     } else {
+      partial.delete();
       outcome.appeared.add(key);
     }
     return true;

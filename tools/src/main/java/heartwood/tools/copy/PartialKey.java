@@ -2,8 +2,10 @@ package heartwood.tools.copy;
 
 import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
+import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Progress;
+import heartwood.tools.copy.PartialHistory.Stranded;
 import heartwood.tools.importing.ValueCommands;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,17 +32,23 @@ final class PartialKey implements ValueCommands.Sink {
   private final Journal journal;
   private final Progress progress;
   private final String name;
+  private final PartialHistory history;
+
+  /** Whether a part may have been written since the last rename or deletion. */
+  private boolean isBegun;
 
   /** As of the last part. Expired fields can empty a hash. */
   private boolean exists;
 
   private boolean lacksPendingEntries;
+  private boolean mayBePurged;
 
   PartialKey(Target target, Journal journal, Progress progress) {
     this.target = target;
     this.journal = journal;
     this.progress = progress;
     name = target.ownKey() + ":" + UUID.randomUUID();
+    history = new PartialHistory(target, name);
   }
 
   @Override
@@ -53,7 +61,8 @@ final class PartialKey implements ValueCommands.Sink {
       commands.addAll(StreamCommands.ordinaryFormOf(command));
     }
     commands.add(Words.of("PEXPIRE", name, KEEP_MILLIS));
-    List<Reply> replies = run(commands);
+    isBegun = true;
+    List<Reply> replies = checked(target.transact(commands));
     if (isOne(replies.get(checkPosition)) != exists) {
       throw new Broken("its partial copy was deleted or evicted");
     }
@@ -77,27 +86,53 @@ final class PartialKey implements ValueCommands.Sink {
     return lacksPendingEntries;
   }
 
+  /** Whether the name was purged, or the user was asked to purge it. */
+  boolean mayBePurged() {
+    return mayBePurged;
+  }
+
   /** Gives the value its name and expiry. False if the key exists, and must stay. */
   boolean tryRename(byte[] key, long expiry, boolean replaces) {
+    Stranded stranded = history.afterRenameTo(key);
     List<List<byte[]>> commands = new ArrayList<>();
     commands.add(
         expiry == ValueVisitor.NO_EXPIRY
             ? Words.of("PERSIST", name)
             : Words.of("PEXPIREAT", name, expiry));
-    commands.add(Words.of(replaces ? "RENAME" : "RENAMENX", name, key));
-    commands.add(Words.of("DEL", name));
+    commands.add(Words.of("RENAME", name, key));
     commands.addAll(journal.recordWritten(UUID.randomUUID(), List.of(key)));
-    return !run(commands).get(1).equals(new Reply.IntegerReply(0));
+    if (stranded != Stranded.YES) {
+      commands.add(journal.forgetPartial()); // Otherwise a repeated run would purge it.
+    }
+    Reply reply = target.transactUnlessExists(replaces ? List.of() : List.of(key), commands);
+    if (reply instanceof Reply.Null) {
+      return false;
+    } else if (!ServerError.of(reply).is("EXECUTED")) {
+      checked(reply);
+    }
+    isBegun = false;
+    mayBePurged |= stranded != Stranded.NO;
+    if (stranded == Stranded.YES) {
+      history.purge();
+    } else if (stranded == Stranded.UNKNOWN) {
+      history.warnOfUnknown(key);
+    }
+    return true;
   }
 
+  /** Abandons the parts so far, with their history. */
   void delete() {
-    target.transact(List.of(Words.of("DEL", name)));
+    if (isBegun) {
+      target.transact(List.of(Words.of("DEL", name)));
+      history.purge();
+      mayBePurged = true;
+    }
+    isBegun = false;
     exists = false;
     lacksPendingEntries = false;
   }
 
-  private List<Reply> run(List<List<byte[]>> commands) {
-    Reply reply = target.transact(commands);
+  private static List<Reply> checked(Reply reply) {
     List<Reply> replies = reply instanceof Reply.Array all ? all.elements() : List.of(reply);
     for (Reply each : replies) {
       if (each instanceof Reply.SimpleError error) {

@@ -221,9 +221,7 @@ final class Preview {
 
   void print(PrintWriter out) {
     if (journal.isResumed()) {
-      out.printf(
-          "This continues an interrupted copy. To begin again instead, delete the key %s in the cluster.%n",
-          target.ownKey());
+      out.println("This continues an interrupted copy. " + journal.adviceToBeginAgain());
     }
     out.printf(
         "%s has %s of your choice in database %d.%n",

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,6 +55,8 @@ class CopyTest {
     source.run("SELECT 0", "FLUSHALL");
     target.run(
         "SELECT 0", "FLUSHALL", "CONFIG SET max-data-bytes 0", "CONFIG SET rollback-on-error no");
+    target.call("CONFIG", "SET", "history-exclude-pattern", "");
+    target.call("CONFIG", "SET", "cache-keys", "");
   }
 
   @ParameterizedTest
@@ -259,6 +262,101 @@ class CopyTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"history-exclude-pattern", "cache-keys"})
+  void largeKeyWithoutHistoryLeavesNoneUnderItsTemporaryName(String setting) {
+    source.call("EVAL", LARGE_LIST, "1", "private");
+    source.call("EVAL", LARGE_LIST, "1", "public");
+    target.run("CONFIG SET " + setting + " private");
+    String before = target.now();
+
+    assertThat(succeeding(copy("--match", "*", "--yes"))).doesNotContain("WARNING");
+
+    assertThat(readablePartials(before)).hasSize(1);
+    assertThat(target.call("LLEN", "private")).isEqualTo("1500");
+    assertThat(target.call("HISTORY", "public")).contains(readablePartials(before).get(0));
+    target.run("TIMELINE PURGE public");
+    assertThat(readablePartials(before)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-timeline|purge", "-at -timeline|purge"})
+  void userThatMayNotPurgeGetsTheCommand(String rules) {
+    source.call("EVAL", LARGE_LIST, "1", "private");
+    target.run("CONFIG SET cache-keys private", "ACL SETUSER app reset on >p ~* +@all " + rules);
+    String before = target.now();
+
+    String text = succeeding(copy("--match", "*", "--user", "app", "-a", "p", "--yes"));
+
+    assertThat(readablePartials(before)).hasSize(1);
+    String purge = "TIMELINE PURGE " + readablePartials(before).get(0);
+    assertThat(text).contains(purge);
+    target.run(purge);
+    assertThat(readablePartials(before)).isEmpty();
+  }
+
+  @Test
+  void largeKeyThatAClientCreatesFirstLeavesNoHistoryAndTheUndoStillWorks() {
+    source.run("SET small old");
+    source.call("EVAL", LARGE_LIST, "1", "large");
+    String before = target.now();
+
+    ToolRun run = answering("y", () -> target.run("SET large new"), copy("--match", "*"));
+
+    assertThat(readablePartials(before)).isEmpty();
+    succeeding(printedUndo(run.requireExit(ExitCode.OK)));
+    assertThat(target.call("KEYS", "*")).isEqualTo("large");
+  }
+
+  @Test
+  void failedRunPurgesItsPartialKeyOrLeavesThatToTheNext() {
+    source.call("EVAL", LARGE_LIST, "1", "large");
+    target.run("ACL SETUSER app reset on >p ~* +@all -persist");
+    Object[] command = copy("--match", "*", "--user", "app", "-a", "p", "--yes");
+    String before = target.now();
+    failing(command);
+    assertThat(readablePartials(before)).isEmpty();
+
+    target.run("ACL SETUSER app -timeline|purge");
+    failing(command);
+    assertThat(readablePartials(before)).hasSize(1);
+
+    target.run("ACL SETUSER app +@all");
+    succeeding(command);
+    target.run("TIMELINE PURGE large");
+    assertThat(readablePartials(before)).isEmpty();
+  }
+
+  @Test
+  void repeatedRunPurgesNothingOfALargeKeyWithHistory(@TempDir Path directory) throws IOException {
+    source.call("EVAL", LARGE_LIST, "1", "a");
+    source.run("SADD z member");
+    target.run("ACL SETUSER app reset on >p ~* +@all");
+    Path keys = Files.writeString(directory.resolve("keys"), "a\nz\n");
+    Object[] command = copy("--keys", keys, "--user", "app", "-a", "p");
+    String before = target.now();
+    answering("y", () -> target.run("ACL SETUSER app -sadd"), command).requireExit(ExitCode.FAILED);
+    target.run("ACL SETUSER app +sadd");
+
+    String text = answering("y", () -> {}, command).requireExit(ExitCode.OK);
+
+    assertThat(text).contains("written by the interrupted run: 1 key, namely \"a\"");
+    assertThat(readablePartials(before)).hasSize(1);
+    succeeding(printedUndo(text.replace(" --user app --askpass", "")));
+    assertThat(target.call("DBSIZE")).isEqualTo("0");
+  }
+
+  /** The temporary names that some moment since this one still shows. */
+  private List<String> readablePartials(String since) {
+    long last = Long.parseLong(target.now().substring(1));
+    return LongStream.rangeClosed(Long.parseLong(since.substring(1)), last)
+        .mapToObj(revision -> target.call("AT", "@" + revision, "KEYS", "heartwood:copy:*:*"))
+        .filter(names -> !names.isEmpty())
+        .flatMap(names -> Stream.of(names.split(" ", -1)))
+        .distinct()
+        .toList();
+  }
+
   private Object[] copy(Object... options) {
     return Stream.concat(
             Stream.of("copy", "redis://127.0.0.1:" + source.port(), "-p", target.port()),
@@ -269,7 +367,7 @@ class CopyTest {
   private static Object[] printedUndo(String text) {
     String line =
         text.substring(text.lastIndexOf("heartwood rewind") + "heartwood ".length()).strip();
-    return (line + " --yes").split(" ", -1);
+    return (line.replace("'", "") + " --yes").split(" ", -1);
   }
 
   /** Runs a command whose question is answered after something else has happened. */
