@@ -90,6 +90,7 @@ final class Copier {
   /** Reads a batch while the target still writes the one before. */
   private void copyBatch(Progress progress) {
     List<RemoteValues.Dump> dumps = source.values(batchShard).dump(source.database(), batch);
+    source.requireSameCluster();
     List<@Nullable SmallKey> decoded = new ArrayList<>();
     dumps.forEach(dump -> decoded.add(SmallKey.of(dump, replaces)));
     awaitWrites();

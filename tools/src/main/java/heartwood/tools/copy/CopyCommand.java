@@ -85,7 +85,7 @@ public final class CopyCommand implements Callable<Integer> {
     try (Source source = Source.connect(url, sourceOptions, keys.database());
         Target target = Target.connect(connect.all(), keys.database(), nameOfRun(source));
         Plan plan = new Plan()) {
-      Journal journal = Journal.open(target, at);
+      Journal journal = Journal.open(target, source.origin(), at);
       if (at != null) {
         out.println("The source's keys are those of " + source.freezeAt(journal.moment()) + ".");
         source.warningOfLackingHistory().ifPresent(out::println);

@@ -5,6 +5,7 @@ import heartwood.engine.command.Timeline;
 import heartwood.resp.Reply;
 import heartwood.storage.Hash64;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Failure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   start     the revision before the first write
  *   moment    the option --at, with a relative time made absolute
+ *   source    see {@link Source#origin}
  *   partial   the key that is being built, or whose history may still need a purge
  *   any other field: a hash of 8 bytes for each key of one transaction
  * </pre>
@@ -36,9 +38,11 @@ final class Journal {
 
   private static final String START = "start";
   private static final String MOMENT = "moment";
+  private static final String SOURCE = "source";
   private static final String PARTIAL = "partial";
 
   private final Target target;
+  private final String origin;
   private final Map<String, String> notes = new HashMap<>();
 
   /** The hashes of the keys of earlier runs, sorted. */
@@ -46,8 +50,9 @@ final class Journal {
 
   private final boolean isResumed;
 
-  private Journal(Target target) {
+  private Journal(Target target, String origin) {
     this.target = target;
+    this.origin = origin;
     LongStream.Builder hashes = LongStream.builder();
     String cursor = "0";
     do {
@@ -62,9 +67,30 @@ final class Journal {
     isResumed = notes.containsKey(START);
   }
 
-  /** Reads the journal of an interrupted run, if there is one. Writes nothing. */
-  static Journal open(Target target, @Nullable String at) {
-    Journal journal = new Journal(target);
+  /**
+   * Reads the journal of an interrupted run, if there is one. Writes nothing.
+   *
+   * @throws Failure if that run has read other data
+   */
+  static Journal open(Target target, String origin, @Nullable String at) {
+    Journal journal = new Journal(target, origin);
+    String former = journal.notes.getOrDefault(SOURCE, origin);
+    if (!former.equals(origin)) {
+      throw Failure.failed(
+          """
+          an interrupted run of this command has read %s, but the source is now %s. Nothing was written.
+          To continue, serve the former source at that address, and repeat the command.
+          If the new source has the same data, first run this in database %d of the cluster: HDEL %s %s
+          %s
+          The keys of the interrupted run then stay, unless you run its printed undo or add --replace."""
+              .formatted(
+                  former,
+                  origin,
+                  target.database(),
+                  target.ownKey(),
+                  SOURCE,
+                  journal.adviceToBeginAgain()));
+    }
     String moment =
         at != null && Moment.parse(at) instanceof Moment.Ago ago
             ? Timeline.iso(System.currentTimeMillis() - ago.millis())
@@ -74,7 +100,7 @@ final class Journal {
   }
 
   private void read(String field, Reply value, LongStream.Builder hashes) {
-    if (List.of(START, MOMENT, PARTIAL).contains(field)) {
+    if (List.of(START, MOMENT, SOURCE, PARTIAL).contains(field)) {
       notes.put(field, Words.text(value));
     } else {
       for (ByteBuffer bytes = ByteBuffer.wrap(Words.bytes(value));
@@ -113,7 +139,7 @@ final class Journal {
   /** Creates the journal, or cleans up after its last run. Returns the revision of its start. */
   String begin() {
     String start = notes.computeIfAbsent(START, absent -> String.valueOf(target.lastRevision()));
-    List<List<byte[]>> commands = writes(START, start, MOMENT, moment());
+    List<List<byte[]>> commands = writes(START, start, MOMENT, moment(), SOURCE, origin);
     String partial = notes.get(PARTIAL);
     if (partial != null) {
       commands.add(Words.of("DEL", partial));

@@ -67,6 +67,7 @@ final class LargeKey implements FileVisitor {
     long expiry = source.values(shard).expiryOf(source.database(), key);
     boolean isRead =
         expiry >= 0 && new ValuePages(server, source.database(), key).read(expiry, this);
+    source.requireSameCluster();
     if (watching != null && !isUnchanged(watching)) {
       return false;
     } else if (unsupported != null) {

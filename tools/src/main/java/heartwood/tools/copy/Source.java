@@ -2,6 +2,8 @@ package heartwood.tools.copy;
 
 import heartwood.engine.command.Moment;
 import heartwood.resp.Reply;
+import heartwood.server.disk.recovery.RestorePins;
+import heartwood.server.disk.recovery.SandboxState;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
@@ -20,6 +22,10 @@ final class Source implements AutoCloseable {
   private final int database;
   private final boolean isHeartwood;
   private final List<RemoteValues> values;
+
+  /** Empty for a Redis, whose id changes with each restart. */
+  private final String clusterId;
+
   private boolean isFrozen;
 
   private Source(Shards shards, int database) {
@@ -27,6 +33,7 @@ final class Source implements AutoCloseable {
     this.database = database;
     isHeartwood = server(0).info("server").containsKey("heartwood_version");
     values = shards.servers().stream().map(RemoteValues::new).toList();
+    clusterId = readClusterId();
   }
 
   static Source connect(String url, SourceOptions options, int database) {
@@ -41,6 +48,37 @@ final class Source implements AutoCloseable {
 
   String name() {
     return shards.name();
+  }
+
+  /**
+   * Names the data behind the address, for the journal and the user. Each start of a sandbox has a
+   * new cluster id, so its moment stands for it.
+   */
+  String origin() {
+    if (!isHeartwood) {
+      return "a Redis";
+    }
+    return resolve(SandboxState.PIN) instanceof Reply.Array
+            && resolve(RestorePins.OF_MOMENT) instanceof Reply.Array moment
+        ? "a sandbox of @%d (%s)"
+            .formatted(Words.number(moment.elements().get(0)), Words.text(moment.elements().get(2)))
+        : "the cluster " + clusterId;
+  }
+
+  private Reply resolve(String pin) {
+    return server(0).call("TIMELINE", "RESOLVE", "#" + pin);
+  }
+
+  /** To be called between a read and its write, because the client reconnects by itself. */
+  void requireSameCluster() {
+    if (!readClusterId().equals(clusterId)) {
+      throw Failure.failed(
+          "another cluster or sandbox now answers at " + name() + ". Repeat this command.");
+    }
+  }
+
+  private String readClusterId() {
+    return isHeartwood ? server(0).info("replication").getOrDefault("master_replid", "") : "";
   }
 
   int database() {

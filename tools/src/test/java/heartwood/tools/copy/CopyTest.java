@@ -357,6 +357,42 @@ class CopyTest {
         .toList();
   }
 
+  @Test
+  void sourceThatIsReplacedAfterThePreviewStopsTheCopy(@TempDir Path directory) throws Exception {
+    TestNode[] node = {new TestNode(directory.resolve("first"))};
+    String port = node[0].port();
+    Runnable replace =
+        () -> {
+          node[0].close();
+          node[0] = startOn(port, directory.resolve("second"));
+          node[0].run("SET a second");
+        };
+    Object[] command = {"copy", "redis://127.0.0.1:" + port, "-p", target.port(), "--match", "*"};
+    try {
+      node[0].run("SET a first");
+
+      assertThat(answering("y", replace, command).requireExit(ExitCode.FAILED))
+          .contains("another cluster or sandbox");
+      assertThat(target.call("EXISTS", "a")).isEqualTo("0");
+
+      String refusal = failing(command);
+      assertThat(refusal).contains("but the source is now the cluster");
+      target.run(refusal.replaceAll("(?s).*(HDEL \\S+ \\S+).*", "$1"));
+      answering("y", () -> {}, command).requireExit(ExitCode.OK);
+      assertThat(target.call("GET", "a")).isEqualTo("second");
+    } finally {
+      node[0].close();
+    }
+  }
+
+  private static TestNode startOn(String port, Path directory) {
+    try {
+      return new TestNode(directory, "--port", port);
+    } catch (ConfigException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   private Object[] copy(Object... options) {
     return Stream.concat(
             Stream.of("copy", "redis://127.0.0.1:" + source.port(), "-p", target.port()),

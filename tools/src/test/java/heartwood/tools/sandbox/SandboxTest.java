@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -124,6 +125,37 @@ class SandboxTest {
   }
 
   @Test
+  void interruptedCopyContinuesOnlyFromASandboxOfTheSameMoment() throws Exception {
+    try (TestNode source = new TestNode(directory.resolve("source"));
+        TestNode target = new TestNode(directory.resolve("target"))) {
+      source.run("ACL SETUSER reader on >p ~* +@all -watch", "SET a early");
+      source.run("SETRANGE large 2000000 x");
+      String early = source.now();
+      source.run("MSET a late b late");
+      String url = "redis://127.0.0.1:" + source.port();
+      int port;
+      Object[] copy;
+      try (Running sandbox = new Running(url, "--at", early)) {
+        port = sandbox.port;
+        String from = "redis://reader:p@127.0.0.1:" + port;
+        copy = new Object[] {"copy", from, "-p", target.port(), "--match", "*", "--yes"};
+        assertThat(failing(copy)).contains("NOT COPIED: 1 key");
+      }
+
+      try (Running sandbox = new Running(port, List.of(url))) {
+        sandbox.call("ACL", "SETUSER", "reader", "+watch");
+        assertThat(failing(copy)).contains("has read a sandbox of " + early, "To begin again");
+      }
+
+      try (Running sandbox = new Running(port, List.of(url, "--at", early))) {
+        sandbox.call("ACL", "SETUSER", "reader", "+watch");
+        assertThat(succeeding(copy)).contains("written by the interrupted run: 1 key");
+      }
+      assertThat(target.call("KEYS", "*").split(" ", -1)).containsExactlyInAnyOrder("a", "large");
+    }
+  }
+
+  @Test
   void failedRunDeletesItsOwnFolderAndThatOfAKilledOne() throws IOException {
     Path killed = Files.createDirectory(temporary.resolve("heartwood-sandbox-123"));
     Files.writeString(killed.resolve("backup"), "production data");
@@ -148,9 +180,14 @@ class SandboxTest {
     private final String password;
 
     Running(Object... options) {
+      this(0, List.of(options));
+    }
+
+    Running(int wantedPort, List<?> options) {
       String[] words =
           Stream.concat(
-                  Stream.of("sandbox", "--port", 0, "--tmp-dir", temporary), Stream.of(options))
+                  Stream.of("sandbox", "--port", wantedPort, "--tmp-dir", temporary),
+                  options.stream())
               .map(String::valueOf)
               .toArray(String[]::new);
       exitCode =
