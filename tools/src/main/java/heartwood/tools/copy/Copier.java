@@ -34,7 +34,6 @@ final class Copier {
 
   private int batchShard;
   private long batchBytes;
-  private boolean mayHavePurged;
 
   Copier(Source source, Target target, Journal journal, boolean replaces) {
     this.source = source;
@@ -62,12 +61,14 @@ final class Copier {
     return outcome;
   }
 
-  /** The further options for the undo of a run. A purged name would make it end as incomplete. */
+  /**
+   * The further options for the undo of a run. A purged name would make it end as incomplete. A
+   * renamed one must stay selected, or the undo would keep the real key.
+   */
   String undoOptionsOfEnd() {
-    String exclusion = " --exclude '" + target.ownKey() + ":*'";
-    return (mayHavePurged || journal.isResumed() ? exclusion : "")
-        + " --until @"
-        + outcome.lastRevision;
+    StringBuilder options = new StringBuilder();
+    journal.abandoned().forEach(name -> options.append(" --exclude ").append(name));
+    return options + " --until @" + outcome.lastRevision;
   }
 
   private void add(Plan.Key key, Progress progress) {
@@ -135,8 +136,7 @@ final class Copier {
 
   private void copyInPages(int shard, byte[] key, Progress progress) {
     awaitWrites();
-    PartialKey partial = new PartialKey(target, journal, progress);
-    new LargeKey(source, shard, key, target, partial).copy(replaces, outcome);
-    mayHavePurged |= partial.mayBePurged();
+    new LargeKey(source, shard, key, target, new PartialKey(target, journal, progress))
+        .copy(replaces, outcome);
   }
 }

@@ -44,6 +44,7 @@ final class Journal {
   private final Target target;
   private final String origin;
   private final Map<String, String> notes = new HashMap<>();
+  private final List<String> abandoned = new ArrayList<>();
 
   /** The hashes of the keys of earlier runs, sorted. */
   private final long[] written;
@@ -146,9 +147,20 @@ final class Journal {
     }
     target.transact(commands);
     if (partial != null) {
-      new PartialHistory(target, partial).purge();
+      purgeAbandoned(partial);
     }
     return start;
+  }
+
+  /** Removes the history of a partial key that was deleted. */
+  void purgeAbandoned(String name) {
+    new PartialHistory(target, name).purge();
+    abandoned.add(name);
+  }
+
+  /** The partial keys that this run has abandoned. */
+  List<String> abandoned() {
+    return abandoned;
   }
 
   /**

@@ -31,8 +31,9 @@ final class PartialKey implements ValueCommands.Sink {
   private final Target target;
   private final Journal journal;
   private final Progress progress;
-  private final String name;
-  private final PartialHistory history;
+
+  /** New for each attempt, so the name that is renamed was never purged. */
+  private String name;
 
   /** Whether a part may have been written since the last rename or deletion. */
   private boolean isBegun;
@@ -41,14 +42,16 @@ final class PartialKey implements ValueCommands.Sink {
   private boolean exists;
 
   private boolean lacksPendingEntries;
-  private boolean mayBePurged;
 
   PartialKey(Target target, Journal journal, Progress progress) {
     this.target = target;
     this.journal = journal;
     this.progress = progress;
-    name = target.ownKey() + ":" + UUID.randomUUID();
-    history = new PartialHistory(target, name);
+    name = newName(target);
+  }
+
+  private static String newName(Target target) {
+    return target.ownKey() + ":" + UUID.randomUUID();
   }
 
   @Override
@@ -86,13 +89,9 @@ final class PartialKey implements ValueCommands.Sink {
     return lacksPendingEntries;
   }
 
-  /** Whether the name was purged, or the user was asked to purge it. */
-  boolean mayBePurged() {
-    return mayBePurged;
-  }
-
   /** Gives the value its name and expiry. False if the key exists, and must stay. */
   boolean tryRename(byte[] key, long expiry, boolean replaces) {
+    PartialHistory history = new PartialHistory(target, name);
     Stranded stranded = history.afterRenameTo(key);
     List<List<byte[]>> commands = new ArrayList<>();
     commands.add(
@@ -111,7 +110,6 @@ final class PartialKey implements ValueCommands.Sink {
       checked(reply);
     }
     isBegun = false;
-    mayBePurged |= stranded != Stranded.NO;
     if (stranded == Stranded.YES) {
       history.purge();
     } else if (stranded == Stranded.UNKNOWN) {
@@ -124,8 +122,8 @@ final class PartialKey implements ValueCommands.Sink {
   void delete() {
     if (isBegun) {
       target.transact(List.of(Words.of("DEL", name)));
-      history.purge();
-      mayBePurged = true;
+      journal.purgeAbandoned(name);
+      name = newName(target);
     }
     isBegun = false;
     exists = false;

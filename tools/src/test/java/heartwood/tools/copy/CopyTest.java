@@ -403,7 +403,7 @@ class CopyTest {
   private static Object[] printedUndo(String text) {
     String line =
         text.substring(text.lastIndexOf("heartwood rewind") + "heartwood ".length()).strip();
-    return (line.replace("'", "") + " --yes").split(" ", -1);
+    return (line + " --yes").split(" ", -1);
   }
 
   /** Runs a command whose question is answered after something else has happened. */
