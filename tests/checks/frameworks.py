@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Sequence
+from pathlib import Path
 
 import bullmq_cases
 from merged_replies import merged_replies
@@ -17,7 +18,8 @@ from rig.libraries import LIBRARIES, WITHOUT_CLUSTER_MODE, WITHOUT_KILLS, Run, a
 from rig.servers import Member
 
 CASES = bullmq_cases.CASES | {"merged-replies": merged_replies}
-CACHE = "redis-py-cache"  # It runs own_writes.py at every node during the kills.
+CACHE = "redis-py-cache"  # It runs this program at every node during the kills.
+CACHE_PROGRAM = Path(__file__).with_name("own_writes.py")
 COLUMNS = SECOND_START, KILLS, CLUSTER_MODE = "second start", "kills", "cluster mode"
 
 # It calls a method that the cluster client lacks, whatever the server.
@@ -72,7 +74,7 @@ def run_matrix(rig: Rig, commands: dict[str, Sequence[object]], cache_python: st
 def kill_leader(rig: Rig, nodes: Cluster[Member], runs: list[Run], cache_python: str | None) -> None:
     leader = nodes[nodes.index(nodes.leader()) or 1]
     nodes.make_leader(leader)
-    caches = {node: Run(rig, "cache", node.name, [cache_python, "own_writes.py", HOST], node.port) for node in nodes if cache_python}
+    caches = {node: Run(rig, "cache", node.name, [cache_python, CACHE_PROGRAM, HOST], node.port) for node in nodes if cache_python}
     await_progress(*runs)
     failures = [caches.pop(leader).finish()] if caches else []
     leader.process.kill()
