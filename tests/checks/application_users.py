@@ -11,6 +11,7 @@ from rig.libraries import Run, command_of
 from rig.servers import start_server
 
 FRAMEWORKS = "bullmq", "sidekiq", "celery"
+PEOPLE = "admin", "support"  # These users are not for applications.
 PASSWORD = "a-password-for-this-check"
 
 
@@ -26,7 +27,7 @@ def users_of_the_manual() -> list[User]:
     for page in sorted(ROOT.glob("docs/*/*.md")):
         for name, rest in re.findall(r"ACL SETUSER (\w+) on (.*)", page.read_text()):
             words = itertools.takewhile(re.compile("[>~%&+-]|reset|all").match, (word.strip("'\"`") for word in rest.split()))
-            if name != "admin" and page.parent.name != "reference":
+            if name not in PEOPLE and page.parent.name != "reference":
                 users.append(User(str(page.relative_to(ROOT / "docs")), name, [word for word in words if word[0] != ">"]))
     return users
 
