@@ -3,6 +3,7 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.keyspace.KeyLayout;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
@@ -247,7 +248,8 @@ class ReleasedRecoveryTest {
 
     KeptSettings.write(configOf(old), restored, true, step -> {});
 
-    requireRaised(format, restored);
+    requireVersion(
+        ClusterVersion.FLOOR, restored); // The state is new, and only its start raises it.
     try (SingleNode node = start(format, restored);
         SingleNode source = start(format, old)) {
       assertThat(ask(node, "KEYS", "*")).isEmpty();
@@ -316,11 +318,15 @@ class ReleasedRecoveryTest {
     }
   }
 
-  /** Looks before the start, which would raise the state too. */
   private static void requireRaised(ReleasedFormat format, Path directory) throws ConfigException {
+    requireVersion(format.servedVersion(), directory);
+  }
+
+  /** Looks before the start, which would raise the state too. */
+  private static void requireVersion(int version, Path directory) throws ConfigException {
     try (StateDirectory state = NodeData.openState(configOf(directory));
         LmdbTables tables = state.openTables()) {
-      assertThat(VersionedStore.rulesOf(tables)).isEqualTo(format.servedVersion());
+      assertThat(VersionedStore.rulesOf(tables)).isEqualTo(version);
     }
   }
 
