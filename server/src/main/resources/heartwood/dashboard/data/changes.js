@@ -63,6 +63,6 @@ function statusOf(summary) {
   const { keys, start } = summary;
   const interval = `from ${start === 'first-values' || summary.from === 0 ? 'the first write' : timeOf(summary['from-ms'])} to ${timeOf(summary['until-ms'])}`;
   return keys === 0 ? `No key that you may see changed ${interval}. Move the first slider back to look further.`
-    : `${counted(keys, 'key')} changed ${interval}.${start === 'horizon' ? ' History does not reach further back.'
+    : `${counted(keys, 'key')} changed ${interval}.${start === 'horizon' ? ' Older history is gone or about to leave.'
       : start === 'first-values' ? ' Each value is compared with its first one.' : ''}`;
 }

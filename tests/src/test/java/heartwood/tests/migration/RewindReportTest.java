@@ -116,6 +116,16 @@ class RewindReportTest extends MigrationRig {
   }
 
   @Test
+  void mergeIntoAKeyThatWasCreatedAgainWarnsOfAnotherRecord() throws IOException {
+    heartwood.run("HSET user:7 name ann city rome");
+    String options = "--db 0 --dry-run --on-conflict merge " + damage("DEL user:7");
+    heartwood.run("HSET user:7 name bob");
+
+    assertThat(rewind(options).expect(0))
+        .contains("created 1 key again: \"user:7\"", "is another record");
+  }
+
+  @Test
   void fileHasEveryConflictOfAKeyAndAnyBytes() throws IOException {
     String write =
         "local t = {} for i = 1, 500, 2 do t[i], t[i + 1] = i .. '\\254', ARGV[1] end"

@@ -74,7 +74,7 @@ record SummaryRow(SummaryEntry entry) {
     return Words.number(Words.field(field("rule"), "estimated")) != 0;
   }
 
-  /** A path has no escape for a control character, so a terminal would obey it. */
+  /** False also if a path has a control character: it has no escape, and a terminal obeys it. */
   boolean hasUndo() {
     return !(field("undo") instanceof Reply.Null)
         && undoList("paths").stream()

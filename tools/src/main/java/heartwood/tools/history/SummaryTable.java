@@ -156,7 +156,7 @@ record SummaryTable(Reply reply) {
             ? "Found no change that you may see " + interval + "."
             : Tally.keys(number("keys")) + " changed " + interval + ".");
     if (start.equals("horizon")) {
-      notes.add("History does not reach back to --from, so this begins near its oldest moment.");
+      notes.add("The history at --from is gone or about to leave, so this begins later.");
     } else if (start.equals("first-values") && number("keys") > 0) {
       notes.add("The cluster held no key at --from, so each value is compared with its first one.");
     }

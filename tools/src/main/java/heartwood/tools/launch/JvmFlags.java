@@ -80,7 +80,7 @@ public final class JvmFlags {
 
   /**
    * {@code HeapTrimmer} keeps a medium heap about 70 % full. At that threshold G1 would mark all
-   * the time. A higher one than this lets garbage grow the heap by a tenth.
+   * the time. At 78 %, garbage grows a busy node's memory by a tenth.
    */
   private static final int MARKING_PERCENT = 74;
 

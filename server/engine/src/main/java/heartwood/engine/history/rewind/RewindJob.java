@@ -117,7 +117,8 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
    * The result for a key.
    *
    * @param isInPlace whether only a few of its members are written
-   * @param sources the revisions whose values an undo copies, if the job measures space
+   * @param sources the revisions whose values an undo copies, if the job measures space. Empty
+   *     before version 12, whose entries must keep their reads
    */
   public record KeyResult(byte[] key, Result result, boolean isInPlace, List<Long> sources) {
     public KeyResult(byte[] key, Result result) {
