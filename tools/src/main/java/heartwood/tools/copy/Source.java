@@ -4,6 +4,7 @@ import heartwood.engine.command.Moment;
 import heartwood.resp.Reply;
 import heartwood.server.disk.recovery.RestorePins;
 import heartwood.server.disk.recovery.SandboxState;
+import heartwood.tools.client.RespConnection;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** One database of the servers that a copy reads. Confined to one thread. */
 final class Source implements AutoCloseable {
@@ -25,6 +27,9 @@ final class Source implements AutoCloseable {
 
   /** Empty for a Redis, whose id changes with each restart. */
   private final String clusterId;
+
+  /** The last connection that is known to lead to that cluster. */
+  private @Nullable RespConnection checked;
 
   private boolean isFrozen;
 
@@ -71,10 +76,11 @@ final class Source implements AutoCloseable {
 
   /** To be called between a read and its write, because the client reconnects by itself. */
   void requireSameCluster() {
-    if (!readClusterId().equals(clusterId)) {
+    if (server(0).lastConnection() != checked && !readClusterId().equals(clusterId)) {
       throw Failure.failed(
           "another cluster or sandbox now answers at " + name() + ". Repeat this command.");
     }
+    checked = server(0).lastConnection();
   }
 
   private String readClusterId() {
