@@ -2,6 +2,7 @@ package heartwood.tests.chaos;
 
 import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.history.Operation;
 import heartwood.tests.history.Outcome;
 import io.lettuce.core.ClientOptions;
@@ -9,6 +10,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code tests/check lettuce}: a chaos run in which each node has one Lettuce connection that many
- * threads share. Each thread is a client of the history. No node is killed, so each connection must
- * last for the whole run.
+ * threads share. Each thread is a client of the history. No node is killed, so a connection must
+ * last until its node has stood still.
  */
 final class LettuceChaos extends LoadClient {
   private static final int FIRST_NUMBER = 200;
@@ -34,16 +36,46 @@ final class LettuceChaos extends LoadClient {
   /** So long that some readers still begin a command after a new leader is elected. */
   private static final int LONG_REST_MILLIS = 2000;
 
-  private final RedisCommands<String, String> redis;
+  /** The connection to one node. It is opened again at most once for each standstill there. */
+  private static final class SharedConnection {
+    private final RedisClient lettuce;
+    private final LocalCluster cluster;
+    private final MemberAddress node;
+    private final Recorder recorder;
+    private StatefulRedisConnection<String, String> connection;
+    private int closedCount;
+
+    SharedConnection(
+        RedisClient lettuce, LocalCluster cluster, MemberAddress node, Recorder recorder) {
+      this.lettuce = lettuce;
+      this.cluster = cluster;
+      this.node = node;
+      this.recorder = recorder;
+      connection = connect();
+    }
+
+    private StatefulRedisConnection<String, String> connect() {
+      return lettuce.connect(RedisURI.create("127.0.0.1", node.proxyPort()));
+    }
+
+    synchronized RedisCommands<String, String> commands() {
+      if (!connection.isOpen()) {
+        connection = connect(); // Its handshake ends after the node has logged the standstill.
+        long standstills =
+            cluster.log(node.id()).lines().filter(line -> line.contains("stood still")).count();
+        recorder.check(
+            "a closed connection follows a standstill", ++closedCount <= standstills, node);
+      }
+      return connection.sync();
+    }
+  }
+
+  private final SharedConnection shared;
 
   private LettuceChaos(
-      int number,
-      RedisCommands<String, String> redis,
-      Workload workload,
-      Recorder recorder,
-      long seed) {
+      int number, SharedConnection shared, Workload workload, Recorder recorder, long seed) {
     super(number, workload, recorder, seed);
-    this.redis = redis;
+    this.shared = shared;
   }
 
   /** Takes a directory, the seconds, the threads of a connection, the read setup and a seed. */
@@ -63,8 +95,7 @@ final class LettuceChaos extends LoadClient {
         (rig, workload, recorder) -> {
           List<LoadClient> clients = new ArrayList<>();
           for (MemberAddress node : rig.memberAddresses()) {
-            RedisCommands<String, String> shared =
-                lettuce.connect(RedisURI.create("127.0.0.1", node.proxyPort())).sync();
+            SharedConnection shared = new SharedConnection(lettuce, rig, node, recorder);
             for (int i = 0; i < threadCount; i++) {
               clients.add(
                   new LettuceChaos(
@@ -97,6 +128,7 @@ final class LettuceChaos extends LoadClient {
 
   private Reply call(String[] words) {
     try {
+      RedisCommands<String, String> redis = shared.commands();
       return switch (words[0]) {
         case "SET" -> new Reply.SimpleString(redis.set(words[1], words[2]));
         case "GET" -> bulk(redis.get(words[1]));
