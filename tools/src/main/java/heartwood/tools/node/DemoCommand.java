@@ -122,7 +122,8 @@ public final class DemoCommand implements Callable<Integer> {
         () -> cluster.nodes().stream().mapToLong(ServerNode::vectorCopyBytes).sum());
     int proxyPort = cluster.nodes().get(0).proxyPort();
     try (RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", proxyPort))) {
-      int commandCount = isNew ? SampleData.write(client, ago -> goTo(ago, clock, cluster)) : 0;
+      int commandCount =
+          isNew ? SampleData.write(client.options(), ago -> goTo(ago, clock, cluster)) : 0;
       if (isWithLoad) {
         startLoad(cluster);
       }

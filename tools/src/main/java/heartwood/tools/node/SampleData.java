@@ -1,11 +1,12 @@
 package heartwood.tools.node;
 
 import heartwood.resp.Reply;
-import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
-import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -54,41 +55,41 @@ final class SampleData {
 
   private SampleData() {}
 
-  /** Writes the data; returns the number of commands. */
-  static int write(RedisClient client, TimeMachine time) throws IOException, InterruptedException {
-    int count = 0;
-    for (int i = 0; i < TIMES.size(); i++) {
-      time.goTo(TIMES.get(i));
-      if (i == 0) {
-        // Without older writes to compare with, only those of the first revision look usual to the
-        // list of writers. So each kind of write begins in one transaction, except the incident.
-        Words.requireNoError(client.call("MULTI"));
-        count += fillShop(client) + logIn(client);
+  /**
+   * Writes the data; returns the number of commands. On a slow machine a node may close the
+   * connection, and a repeated sale does the samples no harm.
+   */
+  static int write(ClientOptions node, TimeMachine time) throws IOException, InterruptedException {
+    try (RetryingClient shop = RetryingClient.connect(List.of(node))) {
+      time.goTo(TIMES.get(0));
+      // Without older writes to compare with, only those of the first revision look usual to the
+      // list of writers. So each kind of write begins in one transaction, except the incident.
+      List<List<byte[]>> first = new ArrayList<>(products());
+      first.add(logIn());
+      first.addAll(sales());
+      first.addAll(otherWrites(0));
+      int count = first.size();
+      first.add(0, Words.of("MULTI"));
+      first.add(Words.of("EXEC"));
+      send(shop, first);
+      for (int round = 1; round < TIMES.size(); round++) {
+        time.goTo(TIMES.get(round));
+        count += send(shop, sales());
+        count += round == INCIDENT_ROUND ? ruinPrices(node) : 0;
+        for (List<byte[]> command : otherWrites(round)) {
+          count += send(shop, List.of(command));
+        }
       }
-      count += sell(client);
-      count += i == INCIDENT_ROUND ? ruinPrices(client) : 0;
-      count += write(client, "SET", "greeting", GREETINGS.get(i));
-      count += write(client, "HSET", "order:1", "state", STATES.get(i), "items", "" + (i + 1));
-      count += write(client, "INCRBY", "visits", "" + (7 * i + 5));
-      for (int user = 0; user < NAMES.size(); user++) {
-        String city = CITIES.get((user + i / 2) % CITIES.size());
-        String[] fields = {"name", NAMES.get(user), "city", city, "visits", "" + (user + 1) * i};
-        count += write(client, "HSET", "user:" + (user + 1), fields);
-      }
-      if (i == 0) {
-        Words.requireNoError(client.call("EXEC"));
-      }
+      return count + send(shop, List.of(logIn()));
     }
-    return count + logIn(client);
   }
 
-  private static int logIn(RedisClient shop) throws IOException {
-    return write(shop, "SET", "session:1", "user:1", "EX", "3600");
+  private static List<byte[]> logIn() {
+    return Words.of("SET", "session:1", "user:1", "EX", 3600);
   }
 
-  private static int fillShop(RedisClient shop) throws IOException {
-    return pipeline(
-        shop,
+  private static List<List<byte[]>> products() {
+    return numbered(
         PRODUCT_COUNT,
         n -> {
           String name = GOODS.get(n % GOODS.size());
@@ -97,36 +98,44 @@ final class SampleData {
   }
 
   /** Sales also follow the incident, and its undo keeps them. */
-  private static int sell(RedisClient shop) throws IOException {
-    return pipeline(shop, SALES_PER_ROUND, n -> Words.of("HINCRBY", "product:" + n, "stock", -1));
+  private static List<List<byte[]>> sales() {
+    return numbered(SALES_PER_ROUND, n -> Words.of("HINCRBY", "product:" + n, "stock", -1));
+  }
+
+  private static List<List<byte[]>> otherWrites(int round) {
+    List<List<byte[]>> commands = new ArrayList<>();
+    commands.add(Words.of("SET", "greeting", GREETINGS.get(round)));
+    commands.add(Words.of("HSET", "order:1", "state", STATES.get(round), "items", round + 1));
+    commands.add(Words.of("INCRBY", "visits", 7 * round + 5));
+    commands.addAll(
+        numbered(
+            NAMES.size(),
+            n -> {
+              String city = CITIES.get((n - 1 + round / 2) % CITIES.size());
+              String name = NAMES.get(n - 1);
+              return Words.of("HSET", "user:" + n, "name", name, "city", city, "visits", n * round);
+            }));
+    return commands;
   }
 
   /** Like most scripts, it has no name, and shares the shop's user and address. */
-  private static int ruinPrices(RedisClient shop) throws IOException {
-    try (RedisClient script = new RedisClient(shop.options())) {
-      return pipeline(script, PRODUCT_COUNT, n -> Words.of("HSET", "product:" + n, "price", 0));
+  private static int ruinPrices(ClientOptions node) throws IOException {
+    try (RetryingClient script = RetryingClient.connect(List.of(node))) {
+      return send(
+          script, numbered(PRODUCT_COUNT, n -> Words.of("HSET", "product:" + n, "price", 0)));
     }
   }
 
-  /** Sends a command for each number from 1 on, without waiting for an fsync after each. */
-  private static int pipeline(RedisClient client, int count, IntFunction<List<byte[]>> command)
-      throws IOException {
-    client.connection().sendAll(IntStream.rangeClosed(1, count).mapToObj(command).toList());
-    for (int i = 0; i < count; i++) {
-      Words.requireNoError(client.read());
-    }
-    return count;
+  /** A command for each number from 1 on. */
+  private static List<List<byte[]>> numbered(int count, IntFunction<List<byte[]>> command) {
+    return IntStream.rangeClosed(1, count).mapToObj(command).toList();
   }
 
-  private static int write(RedisClient client, String command, String key, String... more)
-      throws IOException {
-    String[] words = new String[2 + more.length];
-    words[0] = command;
-    words[1] = key;
-    System.arraycopy(more, 0, words, 2, more.length);
-    if (client.call(words) instanceof Reply.SimpleError error) {
-      throw Failure.failed(String.join(" ", words) + ": " + error.message());
+  /** Sends a pipeline, which does not wait for an fsync after each command. Returns its length. */
+  private static int send(RetryingClient client, List<List<byte[]>> commands) throws IOException {
+    for (Reply reply : client.callTogether(0, commands)) {
+      Words.requireNoError(reply);
     }
-    return 1;
+    return commands.size();
   }
 }

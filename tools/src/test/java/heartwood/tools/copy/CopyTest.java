@@ -9,6 +9,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
+import heartwood.tools.RewritingProxy;
 import heartwood.tools.backup.TestNode;
 import heartwood.tools.backup.ToolRun;
 import heartwood.tools.console.ExitCode;

@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.testsupport.SingleNode;
+import heartwood.tools.RewritingProxy;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.Words;
@@ -14,8 +15,11 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The data and the load of the demo. */
 class DemoSamplesTest {
@@ -23,12 +27,33 @@ class DemoSamplesTest {
   void suggestedCommandListsAllUsersAmongManyOtherKeys(@TempDir Path directory) throws Exception {
     try (ServerNode node = start(directory.resolve("data"));
         RedisClient client = connect(node)) {
-      SampleData.write(client, ago -> {});
+      SampleData.write(client.options(), ago -> {});
       client.call("EVAL", "for i = 1, 200 do redis.call('SET', 'stock:' .. i, i) end", "0");
       String command =
           SampleData.SUGGESTIONS.stream().filter(each -> each.endsWith("user:*")).findFirst().get();
 
       assertThat(Words.list(client.call(command.split(" ", -1)))).hasSize(5);
+    }
+  }
+
+  /** A node closes connections after a standstill, and a slow machine has those. */
+  @ParameterizedTest
+  @ValueSource(strings = {"+QUEUED", ":48"})
+  void samplesAreWrittenAlthoughAReplyIsLost(String reply, @TempDir Path directory)
+      throws Exception {
+    AtomicBoolean isLost = new AtomicBoolean();
+    try (ServerNode node = start(directory);
+        RedisClient client = connect(node);
+        RewritingProxy proxy =
+            new RewritingProxy(
+                "" + node.port(),
+                text -> text.contains(reply) && !isLost.getAndSet(true) ? "" : text)) {
+      SampleData.write(ClientOptions.of("127.0.0.1", proxy.port()), ago -> {});
+
+      assertThat(isLost).isTrue();
+      assertThat(Words.text(client.call("GET", "greeting"))).isEqualTo("good evening");
+      assertThat(Words.text(client.call("HGET", "product:200", "price"))).isEqualTo("0");
+      assertThat(Words.number(client.call("DBSIZE"))).isEqualTo(209);
     }
   }
 

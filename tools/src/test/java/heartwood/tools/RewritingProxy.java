@@ -1,4 +1,4 @@
-package heartwood.tools.copy;
+package heartwood.tools;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -9,16 +9,23 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.function.UnaryOperator;
 
-/** A proxy that edits the short replies of a node on this machine. Thread-safe. */
-final class RewritingProxy implements AutoCloseable {
+/**
+ * A proxy that edits the short replies of a node on this machine. An edit that leaves nothing
+ * closes the connection. Thread-safe.
+ */
+public final class RewritingProxy implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 
-  RewritingProxy(String nodePort, UnaryOperator<String> edit) throws IOException {
+  public RewritingProxy(String nodePort, UnaryOperator<String> edit) throws IOException {
     Daemons.start("proxy", () -> accept(Integer.parseInt(nodePort), edit));
   }
 
-  String url() {
-    return "redis://127.0.0.1:" + listener.getLocalPort();
+  public int port() {
+    return listener.getLocalPort();
+  }
+
+  public String url() {
+    return "redis://127.0.0.1:" + port();
   }
 
   private void accept(int nodePort, UnaryOperator<String> edit) {
@@ -40,6 +47,9 @@ final class RewritingProxy implements AutoCloseable {
       byte[] buffer = new byte[64 << 10];
       for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
         String text = edit.apply(new String(buffer, 0, count, ISO_8859_1));
+        if (text.isEmpty()) {
+          return;
+        }
         to.getOutputStream().write(text.getBytes(ISO_8859_1));
       }
     } catch (IOException closed) {
