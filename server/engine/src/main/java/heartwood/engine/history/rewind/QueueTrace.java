@@ -147,6 +147,12 @@ final class QueueTrace {
       onDeletion(written, older);
     } else if (!deletions.isEmpty() && past.isWrite(newer, older)) {
       stepsOf(written).forEach(this::onStep);
+    } else if (!returned.isEmpty() && past.isWrite(newer, older)) {
+      // The requeue may be taken back and run again, and must then know the end too.
+      past.recorded.commands(written).stream()
+          .map(past.operations::queueStepOf)
+          .filter(QueueStep::isPush)
+          .forEach(step -> push = step);
     }
   }
 
@@ -163,7 +169,9 @@ final class QueueTrace {
       return; // The elements would have expired.
     }
     isQueue = true;
-    if (deletions.size() == MAX_DELETIONS) {
+    if (deletions.isEmpty()) {
+      push = QueueStep.NONE;
+    } else if (deletions.size() == MAX_DELETIONS) {
       onConflict(Cause.AMENDED);
       return;
     }
@@ -244,7 +252,6 @@ final class QueueTrace {
     }
     if (deletions.isEmpty()) {
       conflict = Cause.NONE;
-      push = QueueStep.NONE;
     }
   }
 

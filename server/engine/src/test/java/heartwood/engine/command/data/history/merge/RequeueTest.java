@@ -65,6 +65,25 @@ class RequeueTest {
       delimiter = '|',
       textBlock =
           """
+      LPUSH q x    | SET other 1  | [x, a, b]
+      RPUSH q x    | SET other 1  | [a, b, x]
+      LPUSH q x    | LPUSH q y    | [y, x, a, b]
+      SET other 1  | LPUSH q y    | [y, a, b]
+      """)
+  void requeueThatWasTakenBackRunsAgainAtTheSameEnd(String before, String after, String elements) {
+    queue.given("RPUSH q a b").bad("DEL q").good(before).undo("REQUEUE");
+    assertThat(queue.good(after).takeBack("KEEP")).isEmpty();
+
+    assertThat(queue.undo("REQUEUE")).isEmpty();
+
+    assertThat(queue.read(ALL)).isEqualTo(elements);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
       RPUSH q a                              | LPUSH q x; RPUSH q y                   | amended
       RPUSH q a                              | RPUSH q x y; LREM q 1 x                | amended
       RPUSH q a                              | RPUSH wait x; LMOVE wait q LEFT RIGHT  | move
