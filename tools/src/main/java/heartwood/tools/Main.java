@@ -273,6 +273,9 @@ public final class Main implements Runnable, HelpPage.OwnSections {
     int exitCode;
     try {
       exitCode = new RunLast().execute(parsed);
+      Stdio.requireWritten(Stdio.out());
+    } catch (Failure e) {
+      exitCode = onFailure(e, Stdio.errWriter());
     } catch (ExecutionException e) {
       exitCode = onFailure(e.getCause() instanceof Exception cause ? cause : e, Stdio.errWriter());
     }

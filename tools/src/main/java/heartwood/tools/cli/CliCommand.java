@@ -172,6 +172,7 @@ public final class CliCommand implements Callable<Integer> {
         connect.ignoreLocalCluster(); // The port also refuses after a SHUTDOWN.
       }
       out.flush();
+      Stdio.requireWritten(out);
     }
   }
 

@@ -10,6 +10,8 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * directly. A node's log belongs to the process.
  */
 public final class Stdio {
+  public static final Path OUT_PATH = Path.of("/dev/stdout");
+
   private static final Stdio OF_PROCESS = new Stdio();
   private static final InheritableThreadLocal<@Nullable Stdio> REDIRECTED =
       new InheritableThreadLocal<>();
@@ -98,6 +102,21 @@ public final class Stdio {
   /** Unlike {@link #out}, it throws at a closed pipe or a full disk. It has no buffer. */
   public static OutputStream rawOut() {
     return current().rawOut;
+  }
+
+  /** Whether the output goes to a file, and not to a pipe or a terminal. */
+  public static boolean isOutFile() {
+    return rawOut() instanceof FileOutputStream && Files.isRegularFile(OUT_PATH);
+  }
+
+  /**
+   * Fails if a stream has lost output for a file, which would then look complete. The reader of a
+   * pipe may leave at any time.
+   */
+  public static void requireWritten(PrintStream out) {
+    if (out.checkError() && isOutFile()) {
+      throw Failure.failed("cannot write to standard output, so its file is incomplete");
+    }
   }
 
   private static Stdio current() {

@@ -11,7 +11,6 @@ import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.nio.file.Files;
-import java.nio.file.Path;
 
 /**
  * Standard output in UTF-8, buffered so that each write has whole records. Confined to one thread.
@@ -27,10 +26,9 @@ final class RecordOutput {
   }
 
   private static final int BUFFER_CHARS = 64 << 10;
-  private static final Path STANDARD = Path.of("/dev/stdout");
 
   private final OutputStream out = Stdio.rawOut();
-  private final boolean isFile = out instanceof FileOutputStream && Files.isRegularFile(STANDARD);
+  private final boolean isFile = Stdio.isOutFile();
   private final StringWriter buffer = new StringWriter();
 
   /** Takes the text of a record. {@link #endRecord} must follow. */
@@ -69,7 +67,7 @@ final class RecordOutput {
 
   /** Whether the output is a file with earlier records. */
   boolean isAppending() throws IOException {
-    return isFile && Files.size(STANDARD) > 0;
+    return isFile && Files.size(Stdio.OUT_PATH) > 0;
   }
 
   /**
@@ -78,7 +76,7 @@ final class RecordOutput {
    */
   void endTornRecord(boolean isCsv) throws IOException {
     int last;
-    try (RandomAccessFile file = new RandomAccessFile(STANDARD.toFile(), "r")) {
+    try (RandomAccessFile file = new RandomAccessFile(Stdio.OUT_PATH.toFile(), "r")) {
       file.seek(file.length() - 1);
       last = file.read();
     } catch (IOException unreadable) {
@@ -93,7 +91,7 @@ final class RecordOutput {
 
   private static boolean hasOpenQuote() throws IOException {
     boolean isOpen = false;
-    try (InputStream file = Files.newInputStream(STANDARD)) {
+    try (InputStream file = Files.newInputStream(Stdio.OUT_PATH)) {
       byte[] bytes = new byte[BUFFER_CHARS];
       for (int count = file.read(bytes); count >= 0; count = file.read(bytes)) {
         for (int i = 0; i < count; i++) {
