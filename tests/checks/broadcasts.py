@@ -11,9 +11,10 @@ from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from rig import ROOT, Rig, require_linux, run
+from rig.builds import LAST_RELEASE, launcher_of
 from rig.cluster import Cluster, three_members
 from rig.pubsub import Publisher, Subscribers
-from rig.servers import Member, Node, Server, allow_files, encode, start_server
+from rig.servers import Member, Node, Server, allow_files, cluster_version_of, encode, start_server
 
 SUBSCRIBE = "SUBSCRIBE", "news"
 # Subscribers, messages, bytes of each, and whether they are in a transaction.
@@ -246,7 +247,21 @@ def crowds(rig: Rig) -> None:
                 rig.verdict.expect(not failed_count, f"{load}, at the {place}: {failed_count} clients failed")
 
 
-PARTS = {"bursts": bursts, "flood": flood, "bystanders": bystanders, "crowds": crowds}
+def mixed(rig: Rig) -> None:
+    """Bursts must also pass between a node of the last release and those of this build."""
+    with rig.part("mixed") as part:
+        nodes = three_members(part, "--cluster-version-max", cluster_version_of(part, launcher_of(LAST_RELEASE)))
+        old, new, busy = nodes
+        old.program = [*launcher_of(LAST_RELEASE), "server"]
+        nodes.start()
+        for leader, other in (new, old), (old, new):
+            nodes.make_leader(leader)
+            lost = burst_of_messages(other, busy, 200, 3000, 1000) + burst_of_messages(busy, old, 5, 100, 1000)
+            print(f"under a leader of {'the last release' if leader is old else 'this build'}: {lost} were disconnected")
+            rig.verdict.expect(not lost, "a cluster of two releases has disconnected subscribers")
+
+
+PARTS = {"bursts": bursts, "flood": flood, "bystanders": bystanders, "crowds": crowds, "mixed": mixed}
 
 
 def broadcasts(rig: Rig) -> None:

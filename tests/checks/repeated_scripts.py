@@ -9,7 +9,9 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from rig import Process, Rig, require_linux
-from rig.servers import Node, encode, has_reply, start_server
+from rig.builds import LAST_RELEASE, launcher_of
+from rig.cluster import three_members
+from rig.servers import Node, cluster_version_of, encode, has_reply, start_server
 from rig.writer import Writer
 
 # os.clock counts a hundred million steps as a second. Each run that gets through the loop leaves a log line.
@@ -129,20 +131,24 @@ def large(rig: Rig, _: Namespace) -> None:
     print("a correct script ran after each of three starved trials, two of them after a kill")
 
 
-def same_calls(rig: Rig, _: Namespace) -> None:
+def kill_three(leader: Node, homes: Sequence[Node]) -> None:
     """One kill ends three equal calls, and spares a correct script that waits too."""
-    node = start_node(rig)
-    node.call("CONFIG", "SET", "script-max-steps", 5_000_000_000)
-    callers = [node.send("EVAL", ENDLESS, 0) for _ in range(3)]
-    rig.until("a trial", node.has_trial)
-    correct = node.send("EVAL", f"{ROUTINE} --beside", 1, "beside")
-    for number in range(3):
-        node.call("SET", "other", number)
-    node.call("SCRIPT", "KILL")
-    rig.until("the error of the kill", lambda: any(map(has_reply, callers)))
+    leader.call("CONFIG", "SET", "script-max-steps", 5_000_000_000)
+    callers = [home.send("EVAL", ENDLESS, 0) for home in homes]
+    leader.rig.until("a trial", leader.has_trial)
+    correct = homes[0].send("EVAL", f"{ROUTINE} --beside", 1, "beside")
+    for home in homes:
+        home.call("SET", "other", 1)
+    homes[-1].call("SCRIPT", "KILL")
+    leader.rig.until("the error of the kill", lambda: any(map(has_reply, callers)))
     for caller in callers:
         assert (reply := caller.recv(1000)).startswith(KILLED), reply
     assert correct.recv(1000).startswith(b":"), "the correct script has failed"
+
+
+def same_calls(rig: Rig, _: Namespace) -> None:
+    node = start_node(rig)
+    kill_three(node, [node] * 3)
     print("one kill ended three calls, and the correct script beside them finished")
 
 
@@ -195,4 +201,31 @@ def times(rig: Rig, _: Namespace) -> None:
     assert pipeline_times([start_node(rig)] * 3, 12_000) == 0
 
 
-CASES = {"routine": routine, "starved": starved, "large": large, "same-calls": same_calls, "rewrites": rewrites, "times": times}
+def mixed(rig: Rig, _: Namespace) -> None:
+    """All these loads in a cluster with the last release. Each release leads once."""
+    release = launcher_of(LAST_RELEASE)
+    nodes = three_members(rig, "--cluster-version-max", cluster_version_of(rig, release), program=with_1_gb(rig.heartwood))
+    old, new = nodes[:2]
+    old.program = with_1_gb(release)
+    nodes.start()
+    for leader, home in (new, old), (old, new):
+        nodes.make_leader(leader)
+        print(f"{'the last release' if leader is old else 'this build'} leads")
+        with start_load(home) as load:
+            assert [home.call("EVAL", ROUTINE, 1, leader.name) for _ in range(5)] == [1, 2, 3, 4, 5]
+            kill_three(leader, nodes)
+            assert pipeline_times(nodes, 3000) == 0
+            with little_memory(leader) as size:
+                home.call("EVAL", LARGE, 0, size)
+                print("a large script has run")
+                hungry = SCAN.replace("= key end", "= key:rep(200) end")  # It reaches the command budget sooner.
+                replies = [reply_to(home, "EVAL", hungry, 0) for _ in range(3)]  # The first may end below its cap.
+            assert all(b"nothing was written" in each for each in replies), replies
+            assert replies[-1].startswith(NOT_RUN), replies
+        assert not load.errors, load.errors[:3]
+        assert nodes.leader() is leader, "there was an election"
+        nodes.await_equal_digests()
+        print(f"equal digests, after {logged(leader, 'verdict=starved')} starved trials")
+
+
+CASES = {"routine": routine, "starved": starved, "large": large, "same-calls": same_calls, "rewrites": rewrites, "times": times, "mixed": mixed}
