@@ -98,13 +98,17 @@ def healthy(rig: Rig, seed: int, minutes: int) -> None:
         logs = [[rig.directory / "done"], list(rig.directory.glob("bullmq*.log"))]
         return [sum(log.read_text().count("\n") for log in each if log.exists()) for each in logs]
 
+    def serve_pages() -> None:
+        for host in hosts:
+            for client in host.pool:
+                client.send_all([request(choices, sessions) for _ in range(REQUESTS // POOL_SIZE)])
+
     def minute(_: int) -> None:
         nonlocal added
         for host in hosts:
             host.add_jobs(JOBS)
             added += JOBS
-            for client in host.pool:
-                client.send_all([request(choices, sessions) for _ in range(REQUESTS // POOL_SIZE)])
+        serve_pages()
 
     def minute_with_deploy(number: int) -> None:
         for position, host in enumerate(hosts):
@@ -113,8 +117,12 @@ def healthy(rig: Rig, seed: int, minutes: int) -> None:
                 host.stop()
         minute(number)
 
+    def are_jobs_done() -> bool:
+        serve_pages()  # On a slow machine the jobs end late. If all sessions expired meanwhile, the database would shrink.
+        return min(done_counts()) >= added
+
     def await_jobs() -> None:
-        rig.until("all jobs", lambda: min(done_counts()) >= added)
+        rig.until("all jobs", are_jobs_done, MINUTE_SECONDS)
 
     minute(0)
     await_jobs()
