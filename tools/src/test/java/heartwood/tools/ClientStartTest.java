@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class ClientStartTest {
   }
 
   @Test
+  @Tag("long")
   void cliLoadsNoOtherTool() throws Exception {
     assertThat(classesOf("cli", ExitCode.FAILED))
         .contains("heartwood.tools.client.RespConnection")
@@ -36,6 +38,7 @@ class ClientStartTest {
   }
 
   @Test
+  @Tag("long")
   void statusWithoutTlsDoesNotSetItUp() throws Exception {
     assertThat(classesOf("status", ExitCode.UNHEALTHY))
         .contains("heartwood.tools.status.StatusSource")

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -240,6 +241,7 @@ class MainTest {
   }
 
   @Test
+  @Tag("long")
   void helpAndMistakesGetTheSameAnswersWithoutTheOptionsOfOtherTools() {
     List<String> lines =
         new ArrayList<>(

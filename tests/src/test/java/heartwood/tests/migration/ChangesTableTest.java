@@ -201,6 +201,7 @@ class ChangesTableTest extends UndoRig {
   }
 
   @Test
+  @Tag("long")
   void cursorFileResumesEvenBeforeTheFirstChange() {
     Path cursor = directory.resolve("cursor");
     String follow = "heartwood changes --follow -p " + heartwood.port + " --cursor-file " + cursor;

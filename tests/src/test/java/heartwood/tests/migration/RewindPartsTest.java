@@ -121,6 +121,7 @@ class RewindPartsTest extends UndoRig {
   }
 
   @Test
+  @Tag("long")
   void listedKeysAreUndoneInBatches() throws IOException {
     String setAll = "for i = 1, 1200 do redis.call('SET', 'k' .. i, ARGV[1]) end";
     heartwood.call("EVAL", setAll, "0", "good");

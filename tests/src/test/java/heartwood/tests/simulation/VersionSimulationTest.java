@@ -12,6 +12,7 @@ import heartwood.simulation.Simulation;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The founding of a cluster and the raise of old data. {@link VersionPlan} checks each entry. */
@@ -39,6 +40,7 @@ class VersionSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void founderThatIsHeldBackIsObeyed() {
     versions.hold(new NodeId(2), FLOOR);
     simulation.run(
@@ -108,6 +110,7 @@ class VersionSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void removalOfALostMemberThatWasHeldBelowTheFloorAllowsTheRaise() {
     Simulation faulty = new Simulation(97, SimulationMode.NODE);
 

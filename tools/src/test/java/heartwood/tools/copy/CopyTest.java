@@ -243,6 +243,7 @@ class CopyTest {
   }
 
   @Test
+  @Tag("long")
   void cacheGivesWayToACopyOnlyIfItMayEvict(@TempDir Path directory) throws ConfigException {
     source.call("EVAL", FILL, "0", "order:", "100");
     try (TestNode full = new TestNode(directory, "--cache-keys", "page:*")) {

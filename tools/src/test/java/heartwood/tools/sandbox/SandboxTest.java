@@ -96,6 +96,7 @@ class SandboxTest {
   }
 
   @Test
+  @Tag("long")
   void earlierMomentOfARunningClusterSaysThatItHasLaterHistory() throws Exception {
     String good;
     try (TestNode source = new TestNode(directory.resolve("source"))) {
@@ -112,6 +113,7 @@ class SandboxTest {
   }
 
   @Test
+  @Tag("long")
   void clusterWithoutHistoryStillShowsARehearsal() throws Exception {
     try (TestNode source = new TestNode(directory.resolve("source"), "--history-retention", "0")) {
       source.run("SET a before");
@@ -125,6 +127,7 @@ class SandboxTest {
   }
 
   @Test
+  @Tag("long")
   void interruptedCopyContinuesOnlyFromASandboxOfTheSameMoment() throws Exception {
     try (TestNode source = new TestNode(directory.resolve("source"));
         TestNode target = new TestNode(directory.resolve("target"))) {

@@ -11,11 +11,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Against an admin port that this test plays. */
 class WatchCommandTest {
   @Test
+  @Tag("long")
   void singleFrameWaitsLongerThanALiveOne() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     HttpServer slow = HttpServer.create(new InetSocketAddress(loopback, 0), 0);

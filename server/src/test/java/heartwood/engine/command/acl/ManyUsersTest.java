@@ -7,6 +7,7 @@ import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A change of one user reads no others, and still keeps the limits and the node's table right. */
@@ -43,6 +44,7 @@ class ManyUsersTest {
   }
 
   @Test
+  @Tag("long")
   void usersFromBeforeTheUpgradeCountForTheLimit() {
     rig.lead();
     create(0, 10);

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -124,6 +125,7 @@ class EveryInlineReadTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void readsOfManyElementsMoveToTheApplyThread(boolean isOnDisk) {
     fill(5000, 0, 1 << 20);
     if (isOnDisk) {
@@ -139,6 +141,7 @@ class EveryInlineReadTest {
   /** An element of the smaller size fits into the budget once. */
   @ParameterizedTest
   @ValueSource(ints = {50_000, 600_000})
+  @Tag("long")
   void wideElementsAreNotCopiedOnTheRaftLoop(int bytes) {
     fill(3, bytes, bytes);
 

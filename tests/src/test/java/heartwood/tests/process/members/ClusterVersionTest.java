@@ -17,6 +17,7 @@ class ClusterVersionTest {
   private static final Reply OK = new Reply.SimpleString("OK");
 
   @Test
+  @Tag("long")
   void twoOfThreeServeEveryCommandAndRefuseALatecomerThatIsHeldBack() {
     try (LocalCluster cluster = LocalCluster.firstOf(3, "--rollback-on-error", "scripts")) {
       cluster.start(2);

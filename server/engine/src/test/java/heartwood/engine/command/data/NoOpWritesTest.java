@@ -31,6 +31,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,6 +133,7 @@ class NoOpWritesTest {
     "expiries, expire pexpire expireat pexpireat getex",
     "scripts, script",
   })
+  @Tag("long")
   void dryRunAgreesWithTheExecutionOfEachFamily(String family, String noOps) {
     for (long seed = 1; seed <= SEEDS; seed++) {
       RandomCommands commands = new RandomCommands(seed);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ class LargeDocumentTest {
         "PATH $.added.x.y PATH $.offer.net",
         "PREVIEW ONCONFLICT MERGE"
       })
+  @Tag("long")
   void hasTheSameRowsAsASmallOne(String options) {
     assertThat(rowsOfAllIntervals(3000, options))
         .isNotEmpty()

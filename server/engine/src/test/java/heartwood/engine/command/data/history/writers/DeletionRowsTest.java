@@ -11,6 +11,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ class DeletionRowsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 50, 500, 5000})
+  @Tag("long")
   void xargsIsOneDeletionWithoutTheLogoutsOfItsHost(int batch) {
     int count = batch == 1 ? 9000 : 5001;
     fill("sess:", 0, count);
