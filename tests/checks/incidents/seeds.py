@@ -84,10 +84,12 @@ def check_notice(rig: Rig, seed: int, shop: Shop, since: int) -> None:
                if name.startswith("history_deletion") and value["revision"] > since]
     deleted = len(shop.oracle.damaged.get("cleanup", ()))
     expected = [deleted] if deleted >= NOTICED_KEYS else []
-    created = sum(key.endswith(":prefs") for key in shop.oracle.damaged.get("restart", ()))
-    if expected and not notices and 2 * created > deleted:  # The manual promises a notice only if the database shrinks.
-        print(f"seed {seed}: {created} new keys hide a cleanup of {deleted} from the notices")
-        return
+    if expected and len(notices) <= 1 and all(NOTICED_KEYS <= notice["keys"] <= deleted for notice in notices):
+        revisions = [revision for name, each in shop.bad_revisions if name == "cleanup" for revision in each]
+        before, after = (shop.lasting.call("AT", f"@{revision}", "DBSIZE") for revision in (min(revisions) - 1, max(revisions)))
+        if 2 * (before - after) < deleted:  # A notice begins and grows only while the database shrinks by half of its keys.
+            print(f"seed {seed}: a cleanup of {deleted} keys has shrunk the database only by {before - after}, and has {len(notices)} notices")
+            return
     report(rig, [notice["keys"] for notice in notices] == expected, f"seed {seed}: a cleanup of {deleted} keys has the notices {notices}")
 
 
