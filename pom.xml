@@ -388,6 +388,7 @@
               junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.threads}
               junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.threads}
               heartwood.output.redirected = ${test.redirect}
+              heartwood.class.times = ${project.build.directory}/class-times
             </configurationParameters>
           </properties>
           <systemPropertyVariables>

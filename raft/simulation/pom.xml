@@ -15,6 +15,11 @@
   <dependencies>
     <dependency>
       <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>heartwood</groupId>
       <artifactId>raft</artifactId>
     </dependency>
   </dependencies>

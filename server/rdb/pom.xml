@@ -14,6 +14,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Only for ByteText, which shows keys in messages. -->
       <groupId>heartwood</groupId>
       <artifactId>resp-codec</artifactId>

@@ -1,6 +1,7 @@
 package heartwood.testsupport;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -12,6 +13,10 @@ final class SampleRun {
   private SampleRun() {}
 
   static List<Failure> failuresOf(Class<?> sample) {
+    return failuresOf(sample, Map.of());
+  }
+
+  static List<Failure> failuresOf(Class<?> sample, Map<String, String> parameters) {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     LauncherFactory.create()
         .execute(
@@ -24,6 +29,7 @@ final class SampleRun {
                 .configurationParameter("junit.jupiter.execution.parallel.config.strategy", "fixed")
                 .configurationParameter(
                     "junit.jupiter.execution.parallel.config.fixed.parallelism", "2")
+                .configurationParameters(parameters)
                 .build(),
             listener);
     return listener.getSummary().getFailures();
