@@ -86,7 +86,7 @@
     <test.redirect>false</test.redirect>
     <!-- Whether Maven prints only each module's totals and failures, and no lines for each class. -->
     <test.hideClasses>false</test.hideClasses>
-    <!-- Where tests keep their temporary files: memory or disk. -->
+    <!-- Where tests keep their temporary files: memory or disk. Those with the tag "disk" always use the disk. -->
     <test.files>memory</test.files>
     <!-- The file system must not decide the order of tests. -Dtest.order=SEED shuffles it. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
@@ -454,7 +454,6 @@
         <!-- A module takes minutes here, so each class gets a line. -->
         <test.hideClasses>false</test.hideClasses>
         <test.long>true</test.long>
-        <test.files>disk</test.files>
         <test.threads>3</test.threads>
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone>
       </properties>

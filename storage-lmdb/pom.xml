@@ -13,8 +13,6 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <!-- Also in the profile "long". On a disk, these tests would mostly wait for fsync. -->
-    <test.files>memory</test.files>
   </properties>
 
   <dependencies>

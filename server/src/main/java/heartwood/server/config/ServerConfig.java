@@ -9,12 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** A configuration: a value for every directive. Immutable. */
 public final class ServerConfig {
   private static final ServerConfig DEFAULTS =
-      new ServerConfig(Map.of(), false, Container.NONE, null);
+      new ServerConfig(Map.of(), false, Container.NONE, 0, null);
 
   private final Map<Directive<?>, Object> given;
 
   private final boolean isDropIn;
   private final Container container;
+
+  /** The number of processors for which the node sizes its threads; 0: those of this JVM. */
+  private final int processors;
 
   /** Those of the node's data; null while they are unknown. */
   private final @Nullable DataTraits traits;
@@ -23,10 +26,12 @@ public final class ServerConfig {
       Map<Directive<?>, Object> given,
       boolean isDropIn,
       Container container,
+      int processors,
       @Nullable DataTraits traits) {
     this.given = given;
     this.isDropIn = isDropIn;
     this.container = container;
+    this.processors = processors;
     this.traits = traits;
   }
 
@@ -54,14 +59,14 @@ public final class ServerConfig {
   public <T> ServerConfig with(Directive<T> directive, T value) {
     Map<Directive<?>, Object> changed = new HashMap<>(given);
     changed.put(directive, value);
-    return new ServerConfig(changed, isDropIn, container, traits);
+    return new ServerConfig(changed, isDropIn, container, processors, traits);
   }
 
   /** This configuration with the defaults for a group of directives. */
   ServerConfig without(DirectiveGroup group) {
     Map<Directive<?>, Object> changed = new HashMap<>(given);
     group.stream().forEach(changed::remove);
-    return new ServerConfig(changed, isDropIn, container, traits);
+    return new ServerConfig(changed, isDropIn, container, processors, traits);
   }
 
   /** Whether the node replaces one Redis, as {@code heartwood redis-server} does. */
@@ -70,7 +75,7 @@ public final class ServerConfig {
   }
 
   public ServerConfig withDropIn(boolean isDropIn) {
-    return new ServerConfig(given, isDropIn, container, traits);
+    return new ServerConfig(given, isDropIn, container, processors, traits);
   }
 
   public Container container() {
@@ -78,7 +83,16 @@ public final class ServerConfig {
   }
 
   public ServerConfig withContainer(Container container) {
-    return new ServerConfig(given, isDropIn, container, traits);
+    return new ServerConfig(given, isDropIn, container, processors, traits);
+  }
+
+  int processors() {
+    return processors > 0 ? processors : Runtime.getRuntime().availableProcessors();
+  }
+
+  /** Sizes the node's threads for another number of processors than this JVM has, for tests. */
+  public ServerConfig withProcessors(int processors) {
+    return new ServerConfig(given, isDropIn, container, processors, traits);
   }
 
   @Nullable DataTraits traits() {
@@ -86,7 +100,7 @@ public final class ServerConfig {
   }
 
   ServerConfig withTraits(DataTraits traits) {
-    return new ServerConfig(given, isDropIn, container, traits);
+    return new ServerConfig(given, isDropIn, container, processors, traits);
   }
 
   /** Whether the directive was set, even if to its default value. */

@@ -48,8 +48,7 @@ public record Sizing(
 
   /** The sizing of a node in this JVM. */
   public static Sizing of(ServerConfig config) {
-    return of(
-        config, Runtime.getRuntime().availableProcessors(), Boolean.getBoolean(CPU_QUOTA_PROPERTY));
+    return of(config, config.processors(), Boolean.getBoolean(CPU_QUOTA_PROPERTY));
   }
 
   static Sizing of(ServerConfig config, int processors, boolean hasCpuQuota) {

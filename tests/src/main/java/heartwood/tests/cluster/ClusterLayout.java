@@ -2,6 +2,7 @@ package heartwood.tests.cluster;
 
 import heartwood.server.config.MemberAddress;
 import heartwood.storage.Directories;
+import heartwood.testsupport.RealServer;
 import heartwood.testsupport.ScratchDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +16,10 @@ import java.util.stream.IntStream;
 /**
  * The ports, directories and flags of a new {@link LocalCluster}. One thread sets its options
  * before the start. After that, any thread may read it.
+ *
+ * <p>The nodes size their threads for 2, 4 or 8 processors, as the seed draws them for each test.
  */
 public final class ClusterLayout {
-  /** This system property sets io-threads for all nodes whose flags do not. */
-  public static final String IO_THREADS_PROPERTY = "heartwood.io-threads";
-
   /** The logs of processes stay here after their cluster is deleted. */
   private static final Path KEPT_LOGS =
       Path.of(System.getProperty("heartwood.node.logs", "target/node-logs"));
@@ -53,6 +53,7 @@ public final class ClusterLayout {
   private final int founderCount;
   private final List<String> moreFlags;
   private final List<Integer> ports = new CopyOnWriteArrayList<>();
+  private NodeMachine machine = NodeMachine.ofThisTest();
   private Elections elections = Elections.PLANNED;
   private boolean hasProcesses =
       Boolean.getBoolean("test.processes") && NodeMain.toolsMain() != null;
@@ -98,6 +99,18 @@ public final class ClusterLayout {
   /** For {@code kill -9}, signals and exit codes. A process costs ten times the CPU time. */
   public ClusterLayout asProcesses() {
     hasProcesses = true;
+    return this;
+  }
+
+  /** Processes on JDK 25. They start without an archive of classes, and so cost more. */
+  public ClusterLayout onJava25() {
+    machine = new NodeMachine(machine.processors(), RealServer.JAVA_25.program());
+    return asProcesses();
+  }
+
+  /** Replaces the seed's draw, for a test of the threads that a certain machine gets. */
+  public ClusterLayout withProcessors(int count) {
+    machine = new NodeMachine(count, machine.java25());
     return this;
   }
 
@@ -166,14 +179,14 @@ public final class ClusterLayout {
       ports.addAll(FreePorts.find(Port.values().length));
     }
     if (!hasProcesses && moreFlags.stream().noneMatch(NodeProcess::isOfJvm)) {
-      return new JvmNode();
+      return new JvmNode(machine);
     }
     String name = "node-" + node + ".log";
     Path log =
         isMapped
             ? directory.resolve(name)
             : KEPT_LOGS.resolve(directory.getFileName() + "-" + name);
-    return new NodeProcess(address(node), log, builds.get(node));
+    return new NodeProcess(machine, address(node), log, builds.get(node));
   }
 
   /** The founding members, in the order of their numbers. */
@@ -239,14 +252,6 @@ public final class ClusterLayout {
     }
     flags.addAll(moreFlags);
     flags.addAll(ownFlags.apply(node));
-    String ioThreads = System.getProperty(IO_THREADS_PROPERTY);
-    if (ioThreads != null && !flags.contains("--io-threads")) {
-      flags.addAll(List.of("--io-threads", ioThreads));
-    }
-    // Batches in tests are seldom large enough for the readers of a node with many processors.
-    if (flags.contains("--io-threads") && !flags.contains("--parallel-reads")) {
-      flags.addAll(List.of("--parallel-reads", "always"));
-    }
     return flags;
   }
 

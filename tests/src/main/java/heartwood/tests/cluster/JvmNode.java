@@ -5,6 +5,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.clock.AdjustableClock;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.ServerConfig;
 import heartwood.testsupport.NodeLogs;
 import java.util.List;
 import java.util.Objects;
@@ -18,9 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class JvmNode implements ClusterNode {
   final AdjustableClock clock = new AdjustableClock();
   private final Queue<String> log = new ConcurrentLinkedQueue<>();
+  private final NodeMachine machine;
   private volatile @Nullable NodeControl running;
   private volatile @Nullable Integer exitCode;
   private volatile CompletableFuture<Boolean> resumed = CompletableFuture.completedFuture(true);
+
+  JvmNode(NodeMachine machine) {
+    this.machine = machine;
+  }
 
   @Override
   public void start(List<String> flags) {
@@ -29,9 +35,8 @@ final class JvmNode implements ClusterNode {
         log::add,
         () -> {
           try {
-            running =
-                new NodeControl(
-                    ServerNode.start(ConfigReader.read(flags), ConfigReader.fileOf(flags), clock));
+            ServerConfig config = ConfigReader.read(flags).withProcessors(machine.processors());
+            running = new NodeControl(ServerNode.start(config, ConfigReader.fileOf(flags), clock));
           } catch (ConfigException e) {
             throw new IllegalStateException(e);
           }

@@ -31,6 +31,14 @@ public final class NodeProcess implements ClusterNode {
               + " --add-opens java.base/java.nio=ALL-UNNAMED"
               + " --add-opens java.base/sun.nio.ch=ALL-UNNAMED");
 
+  /** The optimizing compiler runs, as it does in the image. */
+  private static final List<String> JAVA_25_FLAGS =
+      List.of(
+          "-XX:TieredStopAtLevel=4",
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow");
+
+  private final NodeMachine machine;
   private final MemberAddress address;
   private final Path logFile;
   private final @Nullable Path launcher;
@@ -40,7 +48,8 @@ public final class NodeProcess implements ClusterNode {
   /**
    * @param launcher the heartwood command of another build, which takes no requests; or null
    */
-  NodeProcess(MemberAddress address, Path logFile, @Nullable Path launcher) {
+  NodeProcess(NodeMachine machine, MemberAddress address, Path logFile, @Nullable Path launcher) {
+    this.machine = machine;
     this.address = address;
     this.logFile = logFile;
     this.launcher = launcher;
@@ -58,10 +67,17 @@ public final class NodeProcess implements ClusterNode {
     return builder.redirectErrorStream(true).redirectOutput(log);
   }
 
-  private static List<String> command(List<String> flags) {
+  private List<String> command(List<String> flags) {
     List<String> words = new ArrayList<>(java());
     words.add("-XX:+DisplayVMOutputToStderr");
-    words.addAll(ClassArchive.flags());
+    words.add("-XX:ActiveProcessorCount=" + machine.processors());
+    String java25 = machine.java25();
+    if (java25 == null) {
+      words.addAll(ClassArchive.flags());
+    } else {
+      words.set(0, java25);
+      words.addAll(JAVA_25_FLAGS);
+    }
     flags.stream().filter(NodeProcess::isOfJvm).forEach(words::add);
     words.addAll(List.of("-cp", ClassArchive.classPath(), NodeMain.class.getName()));
     flags.stream().filter(flag -> !isOfJvm(flag)).forEach(words::add);

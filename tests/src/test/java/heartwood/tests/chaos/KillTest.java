@@ -17,7 +17,6 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.history.HistoryChecker;
 import heartwood.tests.history.HistoryFile;
 import heartwood.tests.rig.DeepPipeline;
-import heartwood.tests.rig.IoThreadRuns;
 import heartwood.tests.rig.Ledger;
 import heartwood.testsupport.Seeds;
 import java.io.ByteArrayOutputStream;
@@ -27,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Order;
@@ -34,21 +34,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Processes are killed and paused while clients write. {@code -Dseed=…} repeats the commands. */
 @Tag("slow")
 @Tag("long")
+@Tag("disk")
 @Order(1)
 class KillTest {
   @TempDir private Path directory = Path.of("");
 
-  @ParameterizedTest
-  @MethodSource("heartwood.tests.rig.IoThreadRuns#counts")
-  void noAcknowledgedWriteIsLost(int ioThreads) throws IOException {
-    String[] flags = IoThreadRuns.flags(ioThreads, "--election-timeout-ms", "300");
-    try (LocalCluster cluster =
-        ClusterLayout.of(3, flags).asProcesses().withOwnElections().start()) {
+  @Test
+  void noAcknowledgedWriteIsLost() throws IOException {
+    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().withServerDefaults().start()) {
+      cluster.awaitVersion();
       FaultLoop.run(
           List.of(KILL_LEADER, KILL_LEADER, KILL_ALL),
           new Ledger(cluster, 6, Seeds.of("seed")),
@@ -59,7 +58,7 @@ class KillTest {
   @Test
   void deepPipelinesAreAnsweredInOrderWhileLeadersChange() throws IOException {
     long seed = Seeds.of("seed");
-    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().withOwnElections().start()) {
+    try (LocalCluster cluster = ClusterLayout.of(3).onJava25().withOwnElections().start()) {
       FaultLoop.run(
           List.of(PAUSE_LEADER, STOP_LEADER, KILL_LEADER),
           new DeepPipeline(cluster, cluster.awaitLeader(), false, 4000, seed),
@@ -69,8 +68,9 @@ class KillTest {
 
   /** A short run of {@code heartwood chaos}, with each kind of fault that needs no rights. */
   @ParameterizedTest
-  @MethodSource("heartwood.tests.rig.IoThreadRuns#counts")
-  void clientHistoryIsLinearizableUnderFaults(int ioThreads) throws Exception {
+  @CsvSource({"ROUNDS, auto", "FOLLOWER, always"})
+  void clientHistoryIsLinearizableUnderFaults(ReadSetup reads, String parallelReads)
+      throws Exception {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     ChaosOptions options =
         new ChaosOptions(
@@ -81,11 +81,11 @@ class KillTest {
             3,
             6,
             30,
-            ioThreads == 0 ? ReadSetup.ROUNDS : ReadSetup.FOLLOWER,
-            ioThreads,
+            reads,
+            0,
             true,
             true,
-            ClusterSetup.DEFAULT,
+            new ClusterSetup(0, Map.of("parallel-reads", parallelReads), Map.of()),
             Long.getLong("seed", 7)); // Its pause is PAUSE_WITH_READERS.
 
     boolean isOk = new ChaosRun(options, new PrintStream(said, true, UTF_8)).run();

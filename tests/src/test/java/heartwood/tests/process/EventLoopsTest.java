@@ -55,7 +55,7 @@ class EventLoopsTest {
     HostsFile hosts = new HostsFile(directory.resolve("hosts"));
     hosts.write("127.0.0.1 n1.test n2.test n3.test");
     List<String> flags = new ArrayList<>(BlockingGuard.jvmFlags());
-    flags.addAll(List.of("--io-threads", "2"));
+    flags.addAll(List.of("--io-threads", "2", "--parallel-reads", "always"));
     ClusterLayout layout =
         ClusterLayout.of(3, flags.toArray(String[]::new)).withHostNames(hosts.path());
     for (MemberAddress member : layout.members()) {

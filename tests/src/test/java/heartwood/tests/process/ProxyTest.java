@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
-import heartwood.tests.rig.AlsoWithIoThreads;
-import heartwood.tests.rig.IoThreadRuns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,15 +15,10 @@ import org.junit.jupiter.api.Test;
 /** What a client of a follower's proxy notices of elections. */
 @Tag("slow")
 @Tag("long")
-@AlsoWithIoThreads
 class ProxyTest {
   private static final int COMMANDS_AFTER_DEATH = 200;
 
-  @AutoClose private final LocalCluster cluster;
-
-  ProxyTest(int ioThreads) {
-    cluster = ClusterLayout.of(3, IoThreadRuns.flags(ioThreads)).withOwnElections().start();
-  }
+  @AutoClose private final LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start();
 
   @Test
   void aProxyHoldsRequestsUntilANewLeaderServes() throws IOException {

@@ -7,8 +7,6 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
-import heartwood.tests.rig.AlsoWithIoThreads;
-import heartwood.tests.rig.IoThreadRuns;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Unchecked;
 import java.io.IOException;
@@ -25,15 +23,11 @@ import org.junit.jupiter.api.Test;
 /** Messages between clients of different nodes. */
 @Tag("slow")
 @Tag("long")
-@AlsoWithIoThreads
 class PubSubTest {
   private static final int NODES = 3;
 
-  @AutoClose private final LocalCluster cluster;
-
-  PubSubTest(int ioThreads) {
-    cluster = ClusterLayout.of(NODES, IoThreadRuns.flags(ioThreads)).withOwnElections().start();
-  }
+  @AutoClose
+  private final LocalCluster cluster = ClusterLayout.of(NODES).withOwnElections().start();
 
   /**
    * A new cluster has pub/sub as soon as its nodes have told each other that they know it. A node

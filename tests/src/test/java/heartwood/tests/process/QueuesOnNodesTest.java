@@ -7,8 +7,6 @@ import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
-import heartwood.tests.rig.AlsoWithIoThreads;
-import heartwood.tests.rig.IoThreadRuns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,16 +27,11 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 @Tag("long")
-@AlsoWithIoThreads
 class QueuesOnNodesTest {
   private static final int JOBS = 400;
   private static final int WORKERS = 4;
 
-  @AutoClose private final LocalCluster cluster;
-
-  QueuesOnNodesTest(int ioThreads) {
-    cluster = ClusterLayout.of(3, IoThreadRuns.flags(ioThreads)).withOwnElections().start();
-  }
+  @AutoClose private final LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start();
 
   private final Set<String> pushed = new HashSet<>();
   private final Set<String> maybePushed = new HashSet<>();

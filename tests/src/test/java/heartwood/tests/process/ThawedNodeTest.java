@@ -18,7 +18,7 @@ class ThawedNodeTest {
 
   @Test
   void writesThatWaitedInSocketsOrForAcceptanceDoNotRun() throws IOException {
-    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().withOwnElections().start()) {
+    try (LocalCluster cluster = ClusterLayout.of(3).onJava25().withOwnElections().start()) {
       int leader = cluster.awaitLeader();
       int frozen = cluster.follower();
       try (RawConnection pooled = cluster.connect(frozen);

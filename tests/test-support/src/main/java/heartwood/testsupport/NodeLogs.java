@@ -156,14 +156,15 @@ public final class NodeLogs
             : shared;
     store.put(TestLog.class, log);
     TestLog former = TestLog.makeCurrent(log);
-    log.buffers.begin(nameOf(context));
+    log.begin(nameOf(context), context.getTags());
     log.isRunning = true;
     AutoCloseable end =
         () -> {
           log.isRunning = log == shared;
           TestLog.makeCurrent(former);
           TestLog.Report report = log.endTest();
-          log.buffers.begin(nameOf(context.getParent().orElse(context)));
+          ExtensionContext parent = context.getParent().orElse(context);
+          log.begin(nameOf(parent), parent.getTags());
           String leaks = log == shared ? "" : log.buffers.end();
           check(context, report);
           if (!leaks.isEmpty()) {

@@ -23,7 +23,9 @@ public enum RealServer {
       "with redis-py 7",
       "^7\\.",
       "-c",
-      "import redis; print(redis.__version__)");
+      "import redis; print(redis.__version__)"),
+  /** Not a server: the Java of the image. */
+  JAVA_25("java25/bin/java", "25", "version \"25[.\"]", "-version");
 
   private final String path;
   private final Versions versions;

@@ -16,16 +16,20 @@ public record ScratchDirectory(Path path) implements AutoCloseable {
   private static final long MIN_FREE_BYTES = 3L << 30;
 
   /**
-   * With {@code -Dtest.files=memory}, the directory is in memory if the machine allows that. A new
-   * node alone calls fsync over a hundred times.
+   * With {@code -Dtest.files=memory}, the directory is in memory if the machine allows that, unless
+   * the test has the tag "disk". A new node alone calls fsync over a hundred times.
    */
   public static ScratchDirectory create(String prefix) {
     return new ScratchDirectory(
         Unchecked.get(
             () ->
-                "memory".equals(System.getProperty("test.files")) && isMemoryUsable()
+                prefersMemory() && isMemoryUsable()
                     ? Files.createTempDirectory(MEMORY, prefix)
                     : Files.createTempDirectory(prefix)));
+  }
+
+  private static boolean prefersMemory() {
+    return "memory".equals(System.getProperty("test.files")) && !TestLog.current().hasTag("disk");
   }
 
   private static boolean isMemoryUsable() throws IOException {

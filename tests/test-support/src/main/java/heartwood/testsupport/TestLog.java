@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,9 @@ public final class TestLog {
 
   volatile boolean isRunning;
 
+  private volatile String testName = "";
+  private volatile Set<String> tags = Set.of();
+
   /**
    * The log of one test.
    *
@@ -74,6 +78,22 @@ public final class TestLog {
     TestLog former = CURRENT.get();
     CURRENT.set(log);
     return former;
+  }
+
+  /** Sets the class or test that runs now. */
+  void begin(String name, Set<String> itsTags) {
+    testName = name;
+    tags = itsTags;
+    buffers.begin(name);
+  }
+
+  /** The simple name of the running class, with that of its running test; otherwise empty. */
+  public String testName() {
+    return testName;
+  }
+
+  boolean hasTag(String tag) {
+    return tags.contains(tag);
   }
 
   /** Whether the class or test that owns this log has begun and not yet ended. */

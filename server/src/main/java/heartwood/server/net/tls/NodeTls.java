@@ -3,6 +3,7 @@ package heartwood.server.net.tls;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.Sizing;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.config.TlsMode;
 import heartwood.server.net.socket.Sockets;
@@ -70,7 +71,7 @@ public final class NodeTls implements AutoCloseable {
             1,
             new DefaultThreadFactory(node + "-tls", true),
             new ThreadPoolExecutor.DiscardPolicy());
-    int processors = Runtime.getRuntime().availableProcessors();
+    int processors = Sizing.of(config).processors();
     clientHandshakes =
         Sockets.idleThreads(
             node + "-handshakes", Math.max(1, processors / 2), RELOAD_SECONDS, Integer.MAX_VALUE);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 @Tag("long")
+@Tag("disk")
 class ClusterDefragTest {
   @Test
   void eachMemberMovesToANewFileWhileAClientWrites() {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Entries of a log that rot on a disk. */
 @Tag("slow")
 @Tag("long")
+@Tag("disk")
 class DamagedLogTest {
   private static final int NODES = 3;
   private static final int KEYS = 50;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("long")
+@Tag("disk")
 class LiveCopyTest {
   private final Random random = new Random(Long.getLong("test.seed", 1));
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What only a real process shows: exit codes, limits of the kernel, and settings of the JVM. */
 @Tag("slow")
 @Tag("long")
+@Tag("disk")
 @Order(1)
 class NodeProcessTest {
   private static final Reply OK = new Reply.SimpleString("OK");

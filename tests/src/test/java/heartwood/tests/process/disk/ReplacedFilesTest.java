@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and starts a node on each copy. Run as root, the folder belongs to another user.
  */
 @Tag("slow")
+@Tag("disk")
 class ReplacedFilesTest {
   private static final int OTHER_USER = 12345;
   private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 @Tag("long")
+@Tag("disk")
 class TruncatedFileTest {
   private static final int KEYS = 500;
 
