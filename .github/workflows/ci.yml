@@ -21,7 +21,7 @@ jobs:
       fail-fast: false
       matrix:
         java: [17, 25]
-        part: [lint, unit, packages, faults, cluster]
+        part: [analysis, lint, tests, packages, faults, share]
     # .ci/run installs Debian's packages, as root.
     container:
       image: debian:bookworm
