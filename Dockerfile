@@ -43,7 +43,7 @@ RUN HEARTWOOD_OPTS=-Xmx1g bash heartwood dist --only image --out /packages \
 # A Dockerfile cannot read settings from a file. These repeat those of OciImage, and PackagesTest compares them.
 FROM scratch AS server
 COPY --from=build /image/ /
-LABEL org.opencontainers.image.title=Heartwood org.opencontainers.image.version=0.12.0
+LABEL org.opencontainers.image.title=Heartwood org.opencontainers.image.version=0.13.0
 ENV PATH=/opt/heartwood/bin:/opt/java/bin:/usr/local/bin:/bin JAVA_HOME=/opt/java LANG=C.UTF-8
 WORKDIR /data
 VOLUME /data

@@ -6,7 +6,7 @@
 
   <groupId>heartwood</groupId>
   <artifactId>heartwood</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>pom</packaging>
   <name>Heartwood</name>
   <description>A Redis-protocol server that agrees on every write through Raft, and keeps a history to undo bad writes.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
   <artifactId>resp-codec</artifactId>
   <description>RESP2 and RESP3: values and their bytes.</description>

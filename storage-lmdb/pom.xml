@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
   <artifactId>storage-lmdb</artifactId>
   <description>The versioned store over ordered key-value transactions, and Raft's log, in LMDB.</description>

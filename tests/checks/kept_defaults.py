@@ -3,7 +3,6 @@ from pathlib import Path
 
 from rig import Rig, run
 from rig.builds import RELEASE_0_11, launcher_of
-from rig.cluster import three_members
 from rig.rollout import SHORT_LIVED
 from rig.servers import Node, Server
 
@@ -80,34 +79,9 @@ def new_drop_in(rig: Rig) -> None:
     rig.kill_all()
 
 
-def three_nodes(rig: Rig, release: list[str]) -> None:
-    new, file = [*SHORT_LIVED, *rig.heartwood, "server"], rig.directory / "cluster.acl"
-    file.write_text(APP + ROTATED + GONE)
-    nodes = three_members(rig, "--aclfile", file, program=[*SHORT_LIVED, *release, "server"]).start()
-    nodes[0].call("ACL", "SETUSER", "rotated", "resetpass", ">command")
-    nodes[0].call("ACL", "SETUSER", "made", "on", ">pw", "+ping")
-    users = nodes[0].call("ACL", "LIST")
-    for node in nodes[:2]:
-        restart(node, new)
-    file.write_text(APP + ROTATED)
-    for node in nodes[:2]:
-        restart(node, new)
-        nodes.until("a warning", lambda: "gone" in node.call("INFO", "server").get("warning_UserNotDeleted", ""))
-    nodes.make_leader(nodes[0])
-    nodes.pause(2)
-    assert all(node.call("ACL", "LIST") == users for node in nodes), "a user has changed beside a node of 0.11.0"
-    restart(nodes[2], new)
-    nodes.until("the deletion", lambda: not any(logs_in(node, "gone", "pw") for node in nodes))
-    nodes.await_equal_digests()
-    assert all(logs_in(node, "made", "pw") and logs_in(node, "rotated", "command") for node in nodes)
-    assert all(Server(rig, node.redirect_port).call("INFO", "server")["redis_mode"] == "cluster" for node in nodes)
-    print("ok: a removed user stays while a member runs 0.11.0, and goes when the last one has restarted")
-
-
 def kept_defaults(rig: Rig) -> None:
     rig.parse()
     release = launcher_of(RELEASE_0_11)
     alone(rig, release, "server", "cluster")
     alone(rig, release, "redis-server", "standalone")
     new_drop_in(rig)
-    three_nodes(rig, release)

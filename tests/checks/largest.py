@@ -17,7 +17,8 @@ from typing import NamedTuple
 import redis
 
 from rig import BOUND_SECONDS, HOST, Failed, Rig, require_linux
-from rig.builds import BUILD_HELP, LAST_RELEASE, RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, launcher_of
+from rig.builds import (BUILD_HELP, LAST_RELEASE, RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11,
+                        launcher_of)
 from rig.servers import Node, encode, start_server
 
 LIMIT_SECONDS = 10
@@ -217,7 +218,8 @@ def search(rig: Rig, releases: dict[str, list[str]], memory: str, shape: Shape) 
 
 
 def largest(rig: Rig) -> None:
-    rig.option("--releases", [RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, LAST_RELEASE], f"each {BUILD_HELP}")
+    rig.option("--releases", [RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11, LAST_RELEASE],
+               f"each {BUILD_HELP}")
     rig.option("--shapes", list(SHAPES), "the kinds of work", choices=SHAPES, metavar="SHAPE")
     rig.option("--memory", MEMORIES, "of the node", choices=MEMORIES)
     options = rig.parse()

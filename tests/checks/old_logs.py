@@ -6,7 +6,7 @@ node has. The rounds differ in which node comes late.
 import functools
 
 from rig import Rig
-from rig.builds import BUILD_HELP, RELEASE_0_1, RELEASE_0_5, RELEASE_0_10, launcher_of
+from rig.builds import BUILD_HELP, RELEASE_0_1, RELEASE_0_5, RELEASE_0_10, RELEASE_0_11, launcher_of
 from rig.cluster import Cluster, three_members
 from rig.kinds import require_every_kind
 from rig.rollout import SHORT_LIVED, TYPES, Data
@@ -106,7 +106,7 @@ def open_old_logs(rig: Rig, release: list[str], late_position: int, keys: int, w
 
 
 def old_logs(rig: Rig) -> None:
-    rig.option("--releases", [RELEASE_0_1, RELEASE_0_5, RELEASE_0_10], f"each {BUILD_HELP}")
+    rig.option("--releases", [RELEASE_0_1, RELEASE_0_5, RELEASE_0_10, RELEASE_0_11], f"each {BUILD_HELP}")
     rig.option("--rounds", len(ROLES), "for each release")
     rig.option("--keys", 200, "of each type, with history, before the load")
     rig.option("--writes", 600, "transactions before each follower dies", least=WRITERS)

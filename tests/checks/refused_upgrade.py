@@ -2,13 +2,13 @@
 
 In each part, the operator first goes back to the old release on the same directories, and then tries again.
 
-  step            0.10.0 goes through 0.11.0
-  stop            all nodes of 0.10.0 stop, and start with this build
-  ignored         the operator upgrades a second node of 0.10.0 in spite of the refusal, and then the third
-  held-leader     the leader of 0.11.0 has cluster-version-max 10
+  step            0.11.0 goes through 0.12.0
+  stop            all nodes of 0.11.0 stop, and start with this build
+  ignored         the operator upgrades a second node of 0.11.0 in spite of the refusal, and then the third
+  held-leader     the leader of 0.12.0 has cluster-version-max 11
   held-follower   a follower has it
   held-upgraded   the upgraded node has it
-  held-ignored    the last node of 0.11.0 has it, and the operator upgrades both others
+  held-ignored    the last node of 0.12.0 has it, and the operator upgrades both others
 """
 import hashlib
 import http.client
@@ -18,12 +18,12 @@ from collections.abc import Callable
 import redis
 
 from rig import BOUND_SECONDS, HOST, Rig
-from rig.builds import RELEASE_0_10, RELEASE_0_11, launcher_of
+from rig.builds import LAST_RELEASE, RELEASE_0_11, launcher_of
 from rig.kinds import require_every_kind
 from rig.rollout import PASSWORD, SHORT_LIVED, TYPES, Data, Rollout, status_of
 from rig.servers import Member, attempt
 
-FLOOR = 11
+FLOOR = 12
 HOLD = "--cluster-version-max", FLOOR - 1
 WAIT_SECONDS = 30
 REFUSED_SECONDS = 7  # A member counts as silent after five.
@@ -125,19 +125,19 @@ class RefusedUpgrade(Rollout):
 
 
 def step(rig: Rig, keys: int) -> None:
-    upgrade = RefusedUpgrade(rig, RELEASE_0_10, keys)
+    upgrade = RefusedUpgrade(rig, RELEASE_0_11, keys)
     first, *others = upgrade.nodes
     upgrade.refuse_and_go_back(1)
     upgrade.upgrade_in_vain(first)
     for node in upgrade.nodes:
-        upgrade.replace(node, [*SHORT_LIVED, *launcher_of(RELEASE_0_11), "server"])
+        upgrade.replace(node, [*SHORT_LIVED, *launcher_of(LAST_RELEASE), "server"])
     upgrade.await_floor()
     upgrade.replace(first, upgrade.new)
     upgrade.finish(*others)
 
 
 def stop(rig: Rig, keys: int) -> None:
-    upgrade = RefusedUpgrade(rig, RELEASE_0_10, keys)
+    upgrade = RefusedUpgrade(rig, RELEASE_0_11, keys)
     upgrade.refuse_and_go_back(1)
     upgrade.upgrade_in_vain(upgrade.nodes[0])
     for node in upgrade.nodes:
@@ -148,7 +148,7 @@ def stop(rig: Rig, keys: int) -> None:
 
 
 def ignored(rig: Rig, keys: int) -> None:
-    upgrade = RefusedUpgrade(rig, RELEASE_0_10, keys)
+    upgrade = RefusedUpgrade(rig, RELEASE_0_11, keys)
     upgrade.refuse_and_go_back(2)
     for node in upgrade.nodes[:2]:
         upgrade.upgrade_in_vain(node)
@@ -158,7 +158,7 @@ def ignored(rig: Rig, keys: int) -> None:
 
 def held(rig: Rig, keys: int, holder: int, count: int) -> None:
     """The upgraded nodes must serve without another restart, once the hold has ended."""
-    upgrade = RefusedUpgrade(rig, RELEASE_0_11, keys, holder)
+    upgrade = RefusedUpgrade(rig, LAST_RELEASE, keys, holder)
     upgrade.refuse_and_go_back(count)
     for node in upgrade.nodes[:count]:
         upgrade.upgrade_in_vain(node)
@@ -167,7 +167,7 @@ def held(rig: Rig, keys: int, holder: int, count: int) -> None:
 
 
 def held_upgraded(rig: Rig, keys: int) -> None:
-    upgrade = RefusedUpgrade(rig, RELEASE_0_11, keys, holder=1)
+    upgrade = RefusedUpgrade(rig, LAST_RELEASE, keys, holder=1)
     first, *others = upgrade.nodes
 
     def files() -> dict[str, str]:
@@ -201,8 +201,7 @@ def refused_upgrade(rig: Rig) -> None:
     rig.option("--parts", list(PARTS), "what to run", choices=PARTS)
     rig.option("--keys", 200, "of each type")
     options = rig.parse()
-    for release in RELEASE_0_10, RELEASE_0_11:  # A build must not run beside the nodes.
-        launcher_of(release)
+    launcher_of(LAST_RELEASE)  # The part step needs it while nodes run, and a build must not run beside them.
     for name in options.parts:
         print(f"{name}:")
         with rig.part(name) as part:

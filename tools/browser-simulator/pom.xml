@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>browser-simulator</artifactId>

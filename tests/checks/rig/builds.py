@@ -10,8 +10,8 @@ from typing import Optional
 
 from rig import ROOT, Failed, Rig, Skipped, checkout, require, run
 
-LAST_RELEASE = "9616230e7"  # 0.11.0
-RELEASE_0_11 = "9616230e7"  # It is the last one that serves below cluster version 11.
+LAST_RELEASE = "a960094d5"  # 0.12.0
+RELEASE_0_11 = "9616230e7"  # Its data has the old defaults of the mode and of +@all. It cannot share a cluster with this build.
 RELEASE_0_10 = "6979ece40"  # It stores a lone * after another pattern. Its history has no addresses.
 RELEASE_0_9 = "9d810e45"  # It has no cache, and its history keeps each version whole.
 RELEASE_0_8 = "643af762"  # Its image has JDK 17, and no AOT cache. It keeps no copy of vectors, and its recoveries share an id.

@@ -3,7 +3,6 @@ package heartwood.server;
 import static heartwood.server.FirstValuesTest.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.engine.version.ClusterVersion;
 import heartwood.server.auth.ConfiguredUsers;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.report.NodeReport.Warning;
@@ -163,19 +162,17 @@ class UserFileTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("long")
-  void decisionOfTheFirstStartHoldsForEditsAndLoads(boolean isOld) throws Exception {
-    isDropIn = true;
+  void decisionOfTheFirstStartHoldsForEditsAndLoads(boolean beganAsServer) throws Exception {
+    isDropIn = !beganAsServer;
     write(APP);
-    int version = isOld ? ClusterVersion.FLOOR : ClusterVersion.LATEST;
-    try (ServerNode node = start("--cluster-version-max", "" + version)) {
-      send(node, "SET code 4711", "DEL code");
-    }
+    run("SET code 4711", "DEL code");
 
+    isDropIn = true;
     write(APP + " -keys");
     try (ServerNode node = start()) {
-      assertThat(readsHistory(node, "app")).isEqualTo(isOld);
+      assertThat(readsHistory(node, "app")).isEqualTo(beganAsServer);
       assertThat(send(node, "ACL LOAD")).doesNotContain("-");
-      assertThat(readsHistory(node, "app")).isEqualTo(isOld);
+      assertThat(readsHistory(node, "app")).isEqualTo(beganAsServer);
     }
   }
 

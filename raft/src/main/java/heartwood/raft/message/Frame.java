@@ -40,7 +40,7 @@ public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer 
    * frames. Level 2 adds published messages and entries of cluster version 1. Each later level adds
    * the entries of the next cluster version.
    */
-  public static final int PROTOCOL = 13;
+  public static final int PROTOCOL = 14;
 
   private static final short MAGIC = 0x4857;
   private static final byte VERSION = 1;

@@ -5,7 +5,6 @@ import heartwood.engine.command.settings.SettingText;
 import heartwood.engine.command.settings.SharedSetting;
 import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.engine.keyspace.settings.PatternList;
-import heartwood.engine.version.Feature;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -94,8 +93,6 @@ public final class FirstValues {
     DataTraits known = config.traits();
     if (known != null) {
       return known;
-    } else if (!Feature.DATA_TRAITS.isIn(config.get(Directives.CLUSTER_VERSION_MAX))) {
-      return DataTraits.NONE;
     }
     return new DataTraits(
         ListenAddress.isStandalone(config) && !asksForClusterMode(config), config.isDropIn());

@@ -204,7 +204,7 @@ final class PeerServer {
       if (frame.kind() == PeerFrames.MESSAGE && forwarding == null) {
         onMessage.accept(frame.from(), MessageCodec.decode(frame.body()));
       } else if (frame.kind() == PeerFrames.NEWS && forwarding == null) {
-        onGossip.accept(frame.from(), PeerGossip.decode(frame.body()));
+        onGossip.accept(frame.from(), PeerGossip.decode(frame.body(), frame.protocol()));
       } else if (frame.kind() == PeerFrames.PUBSUB_REQUEST && forwarding == null) {
         onPubSubRequest(ctx, PubSubRequestFormat.decode(frame.body()));
       } else if (frame.kind() == PeerFrames.SUBSCRIBERS && forwarding == null) {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each node gossips the users that it agrees to delete: those whose lines it has lost, and those
  * that a peer names and for which it has no line. The leader deletes what all members name. A
  * fingerprint stands for a user with its rules, so a command that changes the user voids the
- * agreement. A node of release 0.11.0 agrees to nothing.
+ * agreement.
  */
 public final class UserRemoval {
   private static final Logger logger = LoggerFactory.getLogger(AuditLog.LOGGER_NAME);

@@ -7,7 +7,7 @@ package heartwood.server.replication;
  * @param term only the leader of this term may execute the command; 0: any leader
  */
 public record Ticket(long number, long term) {
-  /** For commands that were not forwarded, or that came without a ticket. */
+  /** For commands that were not forwarded, and for a fence. */
   public static final Ticket NONE = new Ticket(0, 0);
 
   public boolean isValidIn(long leaderTerm) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param atMillis the time of its first deletion
  * @param connection the first of its connections
- * @param commands those that deleted keys. A node of release 0.11 may report none
+ * @param commands those that deleted keys
  * @param hasOtherWrites whether its connections have also made other writes
  */
 public record MassDeletion(

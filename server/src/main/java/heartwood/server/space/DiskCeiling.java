@@ -72,7 +72,7 @@ record DiskCeiling(
     boolean isDue = wouldHelp && now.hasRefused() && (isRoomy || hasWaited(roomy, now));
     // An older release without this limit may have filled the disk, so the upgrade makes space at
     // once.
-    boolean canCut = now.keeping().control() != Measurement.Control.NONE;
+    boolean canCut = now.keeping().canCut();
     if (isDue || (wouldHelp && canCut && !couldCut)) {
       ceiling = Math.min(ceiling, acceptingBytes);
     }

@@ -1,7 +1,6 @@
 package heartwood.server.space;
 
 import heartwood.server.space.Cutter.Cut;
-import heartwood.server.space.Measurement.Control;
 import heartwood.server.space.Measurement.History;
 import heartwood.server.space.Measurement.Keeping;
 
@@ -98,26 +97,19 @@ record HistoryFit(
     boolean isOver = dueBytes > allowedBytes + toleratedBytes && !keeping.isSizeSet();
     Cut cut = Cut.NONE;
     if (isOver && !history.isSweeping()) {
+      // The pins of all users stop a cut for the quota, but not one for a full disk.
       Cutter cutter = new Cutter(now, dueBytes, leastBytes, toleratedBytes);
       cut =
           cutter
               .toFit(onDisk, keeping.heldRevision())
-              .deeper(cutter.toFit(inQuota, pinnedRevision(now)));
+              .deeper(cutter.toFit(inQuota, keeping.pinnedRevision()));
     }
 
     long keptBytes = history.pieces().spanAfter(Math.max(cut.revision(), history.horizon()));
-    long spanBytes = keptBytes;
-    if (cut.revision() == 0 || keeping.control() == Control.CUTS) {
-      // Writes may take half of the disk's margin before the next offer.
-      long expectedBytes = expectedBytes(now);
-      long headroomBytes = Math.max(0, onDisk - expectedBytes) + disk.marginBytes() / 2;
-      if (keeping.control() != Control.CUTS) {
-        // If the cluster can cut, the quota does not limit the span. A dead voter's last span stays
-        // in force, even after the quota is raised.
-        headroomBytes = Math.min(headroomBytes, Math.max(0, inQuota - expectedBytes) + quotaBytes);
-      }
-      spanBytes += Math.max(headroomBytes, keptBytes / VoterOffers.LEAST_CHANGE * 2);
-    }
+    // Writes may take half of the disk's margin before the next offer. The quota does not limit the
+    // span, because a dead voter's last span stays in force, even after the quota is raised.
+    long headroomBytes = Math.max(0, onDisk - expectedBytes(now)) + disk.marginBytes() / 2;
+    long spanBytes = keptBytes + Math.max(headroomBytes, keptBytes / VoterOffers.LEAST_CHANGE * 2);
     boolean isWaiting = isOver && history.isSweeping();
     long leastFreedBytes = isForCopy ? 0 : now.pageBytes() / LEAST_FREED;
     return new HistoryFit(
@@ -190,23 +182,7 @@ record HistoryFit(
     return (long) (now.historyBytes() * spanBytes / Math.max(1, history.spanBytes()));
   }
 
-  /**
-   * The highest horizon that the pins of all users allow. It applies to the quota, and not to a
-   * full disk. In a cluster version without cuts, the logged limit keeps moving the horizon until
-   * it is raised again, so this stays well before a user's pin.
-   */
-  private static long pinnedRevision(Measurement now) {
-    Keeping keeping = now.keeping();
-    long pinned = keeping.pinnedRevision();
-    if (keeping.control() == Control.CUTS || pinned == keeping.heldRevision()) {
-      return pinned;
-    }
-    HistoryPieces pieces = now.history().pieces();
-    long spanBytes = pieces.spanAfter(Math.max(pinned, now.history().horizon()));
-    return Math.min(pinned, pieces.revisionKeeping(spanBytes / 2 * 3));
-  }
-
   private static boolean isAtPin(Measurement now, Cut cut) {
-    return Math.max(cut.revision(), now.history().horizon()) >= pinnedRevision(now);
+    return Math.max(cut.revision(), now.history().horizon()) >= now.keeping().pinnedRevision();
   }
 }

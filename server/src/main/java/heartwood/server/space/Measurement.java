@@ -69,6 +69,7 @@ public record Measurement(
    * The settings, pins and holds that keep or limit history. A hold is the pin of an unfinished
    * undo.
    *
+   * @param canCut false for data of a cluster version that did not limit history for space
    * @param limitBytes the logged limit for space, in written bytes; Long.MAX_VALUE if there is none
    * @param settingBytes what history-max-bytes allows, in written bytes; 0 if there is no limit
    * @param isSizeSet whether an operator has chosen history-max-bytes
@@ -83,7 +84,7 @@ public record Measurement(
    * @param holds those of unfinished undos, the oldest moment first
    */
   public record Keeping(
-      Control control,
+      boolean canCut,
       long limitBytes,
       long settingBytes,
       boolean isSizeSet,
@@ -95,15 +96,6 @@ public record Measurement(
       long pinnedRevision,
       boolean isOnlyHeldByUndo,
       List<UndoHold> holds) {}
-
-  /** How the cluster version lets a leader shorten history. */
-  public enum Control {
-    NONE,
-    /** By a limit on the written bytes, which moves the horizon with each later write. */
-    LIMIT,
-    /** Also by a cut at a revision. */
-    CUTS
-  }
 
   /**
    * @param storedBytes the cache's counted size at the last checkpoint

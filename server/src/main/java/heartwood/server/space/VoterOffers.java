@@ -3,7 +3,6 @@ package heartwood.server.space;
 import heartwood.engine.cache.SpaceLimit;
 import heartwood.engine.history.DiskLimit;
 import heartwood.raft.message.NodeId;
-import heartwood.server.space.Measurement.Control;
 import heartwood.server.space.Measurement.Keeping;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -94,7 +93,7 @@ public final class VoterOffers {
     }
     if (isBlocked && keeping.isOnlyHeldByUndo()) {
       return List.of(DiskLimit.FULL);
-    } else if (keeping.isSizeSet() || keeping.control() == Control.NONE) {
+    } else if (keeping.isSizeSet() || !keeping.canCut()) {
       return List.of();
     }
     List<DiskLimit> entries = new ArrayList<>();
@@ -103,7 +102,7 @@ public final class VoterOffers {
     if (isNear && Math.abs(least - limit) > limit / LEAST_CHANGE) {
       entries.add(new DiskLimit(least));
     }
-    if (isCut && keeping.control() == Control.CUTS) {
+    if (isCut) {
       entries.add(DiskLimit.cutAt(cutRevision));
     }
     return entries;

@@ -152,8 +152,7 @@ function writtenKeysOf(info) {
 
 function hotKeysOf([fields]) {
   const mapOf = pairs => new Map(pairs.flatMap((name, i) => (i % 2 === 0 ? [[name, pairs[i + 1]]] : [])));
-  // A node of release 0.11 counts no calls.
-  const lists = ['by-cpu-time-us', 'by-calls', 'by-forwarded-calls'].map(name => mapOf(mapOf(fields).get(name) ?? []));
+  const lists = ['by-cpu-time-us', 'by-calls', 'by-forwarded-calls'].map(name => mapOf(mapOf(fields).get(name)));
   return [...new Set(lists.flatMap(keys => [...keys.keys()].slice(0, HOT_KEYS)))].map(key => {
     const [micros, calls, forwardedCalls] = lists.map(keys => (keys.get(key) ?? 0) / WINDOW_SECONDS);
     return { key, micros, calls, forwardedCalls };

@@ -5,7 +5,7 @@ import { byId, counted, timeOf } from './elements.js';
 import { hasSummaries, makeTable, readSummary } from './summary.js';
 
 export class ChangesPane {
-  /** False at cluster version 11, and for a user who lacks the right. */
+  /** False for a user who lacks the right. */
   isAvailable = false;
   #actions;
   #onAvailable;
@@ -20,7 +20,7 @@ export class ChangesPane {
     this.#onAvailable = onAvailable;
   }
 
-  /** Finds out whether there are summaries. An upgrade or a login may change that. */
+  /** Finds out whether the user may read summaries. A login may change that. */
   async probe() {
     const isAvailable = await hasSummaries();
     if (isAvailable !== this.isAvailable) {

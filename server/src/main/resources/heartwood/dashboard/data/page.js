@@ -82,8 +82,7 @@ const restore = new RestoreDialog({
     }
     refresh();
   },
-  addresses: () => clientAddresses,
-  hasVersion12: () => changes.isAvailable
+  addresses: () => clientAddresses
 });
 const deleter = new DeleteDialog({ onWritten: refresh, onUndo: plan => restore.open(plan), addresses: () => clientAddresses });
 

@@ -54,7 +54,6 @@ export class RestoreDialog {
    * @param {(plan: Plan | null) => void} listener.onPlan gets the plan that a reload should resume
    * @param {(isComplete: boolean) => void} listener.onWritten
    * @param {() => string} listener.addresses
-   * @param {() => boolean} listener.hasVersion12
    */
   constructor(listener) {
     this.#listener = listener;
@@ -242,7 +241,7 @@ export class RestoreDialog {
     say(byId('restore-interval'), '');
     byId('writers').replaceChildren();
     byId('restore-summary').replaceChildren();
-    drawForm(plan, this.#listener.hasVersion12());
+    drawForm(plan);
   }
 
   #draw(job, text) {

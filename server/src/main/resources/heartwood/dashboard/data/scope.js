@@ -15,11 +15,8 @@ const QUOTED_LISTS = ['excluded', 'fields', 'paths'];
 
 const input = name => byId(`restore-${name}`);
 
-/**
- * @param {Plan} plan
- * @param {boolean} hasVersion12 whether to offer its options. Those that the plan has are always shown
- */
-export function drawForm(plan, hasVersion12) {
+/** @param {Plan} plan */
+export function drawForm(plan) {
   const { key, pattern = '*', database, isOnlyRewound = false, isOnlyDeleted = false, requeues = false, onConflict = 'keep', onExpired = '' } = plan;
   const isOfParts = hasParts(plan);
   input('scope').hidden = key !== undefined;
@@ -32,9 +29,9 @@ export function drawForm(plan, hasVersion12) {
   PLAIN_LISTS.forEach(name => { input(name).value = (plan[name] ?? []).map(readable).join(' '); });
   QUOTED_LISTS.forEach(name => { input(name).value = (plan[name] ?? []).map(quoted).join(' '); });
 
-  input('parts').hidden = !isOfParts && (!hasVersion12 || isOnlyDeleted);
-  Object.assign(input('deleted'), { checked: isOnlyDeleted }).parentElement.hidden = !isOnlyDeleted && (!hasVersion12 || isOfParts || isOnlyRewound);
-  Object.assign(input('requeue'), { checked: requeues }).parentElement.hidden = !requeues && (!hasVersion12 || isOfParts || isOnlyRewound || onConflict === 'restore');
+  input('parts').hidden = !isOfParts && isOnlyDeleted;
+  Object.assign(input('deleted'), { checked: isOnlyDeleted }).parentElement.hidden = !isOnlyDeleted && (isOfParts || isOnlyRewound);
+  Object.assign(input('requeue'), { checked: requeues }).parentElement.hidden = !requeues && (isOfParts || isOnlyRewound || onConflict === 'restore');
   for (const option of input('conflicts').options) {
     option.hidden = option.disabled = (isOfParts && option.value === 'keep') || ((isOfParts || requeues) && option.value === 'restore');
   }

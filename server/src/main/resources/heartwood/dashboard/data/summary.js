@@ -22,7 +22,7 @@ const PARTS = { key: 'whole key', expiry: 'expiry', 'field-expiry': 'expiry of '
 
 /** @typedef {import('./plan.js').Plan} Plan */
 
-/** Whether the cluster has version 12, and the user may read summaries. */
+/** Whether the user may read summaries. */
 export const hasSummaries = () => callAll([['TIMELINE', 'SUMMARY', 'now', 'now']]).then(([{ error }]) => error === undefined, () => false);
 
 /**
@@ -44,7 +44,7 @@ export async function readSummary(words, database, onProgress, keys = []) {
 }
 
 /**
- * The table of what a plan would change now, with its notes. Empty if the cluster has no summaries.
+ * The table of what a plan would change now, with its notes. Empty if the user may not read summaries.
  *
  * @param {Plan} plan
  * @param {(keyCount: number) => boolean} onProgress

@@ -67,7 +67,7 @@ const KINDS = {
 export async function readWriters(range, takesAuthors = true, isWanted = () => true, maxPages = FIRST_PAGES) {
   let reply;
   try {
-    reply = fieldsOf(await callWithOptions(['TIMELINE', 'WRITERS', ...range.moments, 'MATCH', range.pattern, 'COUNT', MAX_ROWS]));
+    reply = fieldsOf(await call(['TIMELINE', 'WRITERS', ...range.moments, 'MATCH', range.pattern, 'COUNT', MAX_ROWS, 'WITHOPTIONS']));
   } catch (error) {
     if (!takesAuthors || !isDenied(error)) {
       throw error;
@@ -88,10 +88,6 @@ export async function readWriters(range, takesAuthors = true, isWanted = () => t
     ].filter(Boolean)
   };
 }
-
-/** During an upgrade, a node of release 0.11 refuses the option. Its undos need none of the further fields. */
-const callWithOptions = words =>
-  call([...words, 'WITHOPTIONS']).catch(error => (error.message.startsWith('ERR syntax') ? call(words) : Promise.reject(error)));
 
 /**
  * The rows of the flushes and mass deletions in a plan's interval.

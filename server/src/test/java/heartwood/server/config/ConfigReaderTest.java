@@ -356,8 +356,8 @@ class ConfigReaderTest {
 
   @Test
   void maximumBelowTheFloorIsRefusedWithItsRemedy() {
-    assertThatThrownBy(() -> ConfigReader.read(List.of("--cluster-version-max", "10")))
-        .hasMessageContainingAll("cluster-version-max", "raise it to 11", "downgrade to 0.11.0");
+    assertThatThrownBy(() -> ConfigReader.read(List.of("--cluster-version-max", "11")))
+        .hasMessageContainingAll("cluster-version-max", "raise it to 12", "downgrade to 0.12.0");
   }
 
   @Test

@@ -264,25 +264,6 @@ class FailoverTest {
   }
 
   @Test
-  void writesThatTheLastReleaseRefusesWithoutAMarkAreSentAgain() {
-    send("INCR n", "EVAL return(1) 0");
-
-    leader.replyUnmarked(NOT_EXECUTED, NOT_EXECUTED);
-
-    assertThat(client.heard).isEmpty();
-    assertThat(leader.received()).containsExactly("incr", "eval", "incr", "eval");
-  }
-
-  @Test
-  void otherRefusalWithoutAMarkReachesTheClient() {
-    send("INCR n");
-
-    leader.replyUnmarked("-LOADING not yet");
-
-    assertThat(client.heard).containsExactly("-LOADING not yet");
-  }
-
-  @Test
   void writeIsUncertainIfTheLogSaysNothingInTime() {
     send("INCR n");
     leader.breakLink();

@@ -87,7 +87,8 @@ public final class PlayedLeader implements ForwardTransport, ForwardTransport.Li
 
   /** Sends results of one line each to the client of the first command. */
   public void reply(String... lines) {
-    send(Kind.RESULTS, lines);
+    ByteBuffer bytes = StandardCharsets.UTF_8.encode(String.join("\r\n", lines) + "\r\n");
+    send(new ReplyRecord(received.get(0).client(), Kind.RESULTS, lines.length, bytes));
   }
 
   /** Sends a client the result of its oldest command. */
@@ -104,18 +105,8 @@ public final class PlayedLeader implements ForwardTransport, ForwardTransport.Li
     return large;
   }
 
-  /** Refuses as a node of release 0.11.0 does while it has applied no entry. */
-  public void replyUnmarked(String... lines) {
-    send(Kind.UNMARKED, lines);
-  }
-
   public void reply(NoResult why) {
     send(ReplyRecord.noResult(received.get(0).client(), 1, why));
-  }
-
-  private void send(Kind kind, String... lines) {
-    ByteBuffer bytes = StandardCharsets.UTF_8.encode(String.join("\r\n", lines) + "\r\n");
-    send(new ReplyRecord(received.get(0).client(), kind, lines.length, bytes));
   }
 
   private void send(ReplyRecord reply) {

@@ -349,10 +349,8 @@ class DiskLimitTest {
     assertThat(historyBytes() > DISK / 2).isEqualTo(!isRefusing);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {11, ClusterVersion.LATEST})
-  void aCutIntoADeletionFreesWhatIsNeededAndKeepsLaterMoments(int clusterVersion) {
-    version = clusterVersion;
+  @Test
+  void aCutIntoADeletionFreesWhatIsNeededAndKeepsLaterMoments() {
     maxBytes = 100 * DISK;
     write("SET small v");
     setQuota(DISK);

@@ -207,7 +207,7 @@ final class ModelStore implements HistoryPieces {
     long pinned = usersPin >= horizon ? Math.min(held, usersPin) : held;
     Measurement.Keeping keeping =
         new Measurement.Keeping(
-            Measurement.Control.CUTS,
+            true,
             limitBytes,
             0,
             false,

@@ -48,7 +48,7 @@ public final class VersionedStore implements Store {
   public static final long DEFAULT_OVERLAY_BYTES = 128L << 20;
 
   /** The newest version of the {@link #rules} that this program knows. */
-  public static final int LAST_RULES = 12;
+  public static final int LAST_RULES = 13;
 
   /** The name of the table with the newest version of each row. */
   public static final String CURRENT_TABLE = "current";

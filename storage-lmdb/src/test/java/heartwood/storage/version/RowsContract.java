@@ -102,7 +102,7 @@ abstract class RowsContract extends StoreContract {
 
     assertThatThrownBy(() -> VersionedStore.openStepped(tables, KINDS, LIMIT, () -> 0))
         .isInstanceOf(StorageException.class)
-        .hasMessageContaining("state: format version 1 (expected: 3 to 15)");
+        .hasMessageContaining("state: format version 1 (expected: 3 to 16)");
     tables.close();
   }
 

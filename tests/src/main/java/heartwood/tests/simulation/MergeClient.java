@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.engine.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
 import java.util.ArrayList;
@@ -35,7 +34,6 @@ final class MergeClient extends SimClient {
           + "redis.call(ARGV[2], KEYS[1], unpack(ARGV, 3)) end return 1";
 
   private final String name;
-  private final VersionPlan versions;
   private final RetryingSender writer;
   private final RetryingSender merger;
   private long writeCount;
@@ -44,7 +42,6 @@ final class MergeClient extends SimClient {
   MergeClient(Simulation simulation, KeyspaceWorkload workload, String name) {
     super(simulation);
     this.name = name;
-    versions = workload.versions();
     long patienceMicros = 100_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
     writer = new RetryingSender(simulation, workload, patienceMicros, this::isActive);
     merger = new RetryingSender(simulation, workload, patienceMicros, this::isActive);
@@ -83,8 +80,7 @@ final class MergeClient extends SimClient {
             case 1 -> List.of("HDEL", "f0", "f1", "f2");
             default -> List.of("HSET", "f0", BAD, "f1", BAD, "extra", BAD);
           };
-      namesFields =
-          hashCount % 2 == 0 && !words.get(0).equals("DEL") && versions.has(Feature.UNDO_PARTS);
+      namesFields = hashCount % 2 == 0 && !words.get(0).equals("DEL");
       List<String> later = List.of("HSET", ANCHOR, "new");
       if (random.chance(0.5)) {
         write(BAD, words, () -> now(until -> write(GOOD, later, () -> merge(to, until))));

@@ -6,7 +6,6 @@ import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.engine.command.acl.User;
 import heartwood.engine.keyspace.RevisionMeter;
-import heartwood.engine.version.Feature;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.NodeId;
@@ -39,9 +38,6 @@ final class VersionPlan {
   /** The version at which an old release has founded the cluster. */
   private int oldVersion = NEW_CLUSTER;
 
-  /** The highest that any node has applied. */
-  private int highestVersion;
-
   VersionPlan(Simulation simulation) {
     this.simulation = simulation;
   }
@@ -72,11 +68,6 @@ final class VersionPlan {
     if (version < FLOOR) {
       onceBelowFloor.add(node);
     }
-  }
-
-  /** Whether later entries have the feature. */
-  boolean has(Feature feature) {
-    return feature.isIn(highestVersion);
   }
 
   void release(NodeId node) {
@@ -111,7 +102,6 @@ final class VersionPlan {
    */
   void onApplied(NodeId node, LogEntry entry, int versionBefore, AppliedView applied) {
     int version = applied.clusterVersion();
-    highestVersion = Math.max(highestVersion, version);
     require(
         version <= Math.max(FLOOR, maxVersionOf(node)),
         () -> node + " is held back, but has got version " + version);

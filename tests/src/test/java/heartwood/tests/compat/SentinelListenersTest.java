@@ -33,8 +33,8 @@ class SentinelListenersTest {
   private static final String NAME = "mymaster";
   private static final Reply OK = new Reply.SimpleString("OK");
 
-  private static ClusterLayout layout(String... flags) {
-    return ClusterLayout.of(3, flags).withSentinelPorts();
+  private static ClusterLayout layout() {
+    return ClusterLayout.of(3).withSentinelPorts();
   }
 
   @Test
@@ -180,16 +180,6 @@ class SentinelListenersTest {
       awaitMaster(cluster, List.of(1));
 
       assertThat(RawConnection.errorOf(ask(cluster, 1, "FAILOVER"))).startsWith("NOGOODSLAVE");
-    }
-  }
-
-  /** A node of the last release would ignore the request. */
-  @Test
-  void failoverIsRefusedBeforeAllNodesKnowIt() {
-    try (LocalCluster cluster = layout("--cluster-version-max", "11").start()) {
-      awaitMaster(cluster, cluster.members());
-
-      assertThat(RawConnection.errorOf(ask(cluster, 1, "FAILOVER"))).contains("when all nodes");
     }
   }
 

@@ -326,32 +326,6 @@ class WhatChangedTest {
     assertThat(page.texts("#changes .part")).isEqualTo("price|stock");
   }
 
-  @Test
-  void clusterOfVersion11UndoesWithoutTheSummary() {
-    cluster = LocalCluster.withAdminPorts(1, "--cluster-version-max", "11");
-    cluster.awaitLeader();
-    cluster.awaitInfo(1, "raft", "raft_cluster_version", 11);
-    connect();
-    run("MSET a good b good", "RPUSH jobs a");
-    long before = now();
-    run("MSET a bad b bad", "DEL jobs");
-    long after = now();
-    run("RPUSH jobs x");
-    load("list=changes&at=@%d&compare=@%d".formatted(before, after));
-
-    page.click("#restore-changes");
-    browser.awaitText("#restore-status", "This would change 2 keys.");
-    assertThat(
-            browser.evaluate(
-                "[...document.querySelectorAll('#changes, #restore-summary, #restore-fields,"
-                    + " #restore-requeue, #conflicts-advice')].some(e => e.checkVisibility())"))
-        .isEqualTo("false");
-    page.click("#restore-run");
-
-    browser.awaitText("#restore-status", "Changed 2 keys.");
-    assertThat(shop.mget("a", "b")).containsExactly("good", "good");
-  }
-
   private void start() {
     cluster = LocalCluster.withAdminPorts(1);
     cluster.awaitVersion();

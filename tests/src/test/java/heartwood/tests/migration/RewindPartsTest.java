@@ -202,21 +202,6 @@ class RewindPartsTest extends UndoRig {
         .matches("node docs/examples/requeue.js redis://127.0.0.1:\\d+/0 mail \\d+ bull");
   }
 
-  @Test
-  void newOptionsAreRefusedAtClusterVersion11() throws IOException {
-    try (LocalCluster old = LocalCluster.of(1, "--cluster-version-max", "11");
-        Client client = new Client(old.address(1).proxyPort())) {
-      client.run("HSET h a 1", "TIMELINE PIN good now", "HSET h a 2");
-      String line = "heartwood rewind --yes --to #good --db 0 -p " + client.port + " ";
-
-      for (String option :
-          List.of("--field a", "--deleted", "--requeue", "--connection 3f09a61c2-1..2")) {
-        assertThat(run(line + option).expect(1)).contains("need cluster version 12");
-      }
-      assertThat(run(line).expect(0)).contains("to restore", "Changed 1 key");
-    }
-  }
-
   private void sell() {
     String time = "17990954" + now().substring(1);
     heartwood.run("MULTI", "HINCRBY product:1 stock -1", "HSET product:1 sold " + time, "EXEC");

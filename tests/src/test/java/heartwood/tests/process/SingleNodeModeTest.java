@@ -54,8 +54,7 @@ class SingleNodeModeTest {
       strings = {
         "--cluster-enabled yes",
         "--cluster-allow-cross-slot no",
-        "--cluster-primaries all",
-        "--cluster-version-max " + ClusterVersion.FLOOR
+        "--cluster-primaries all"
       })
   @Tag("long")
   void nodeThatBeganInClusterModeStaysInIt(String flag) throws Exception {
@@ -75,7 +74,7 @@ class SingleNodeModeTest {
 
   @Test
   @Tag("long")
-  void dataAndBackupOfTheLastReleaseStayInClusterMode() throws Exception {
+  void dataAndBackupFromBeforeVersion12StayInClusterMode() throws Exception {
     ReleasedFormat released = new ReleasedFormat(14);
     released.unpack(directory.resolve("upgraded"));
     run("restore", released.file("backup"), "--dir", directory.resolve("restored"));

@@ -63,7 +63,7 @@ class FeatureVersionsTest {
           DIRECT_EVICTION ROLLBACK_ON_ERROR
           """,
           """
-          DATA_TRAITS CONDITIONAL_DELUSER USER_TOTALS UNDO_PARTS HISTORY_CUTS RESTORED_HISTORY
+          CONDITIONAL_DELUSER USER_TOTALS UNDO_PARTS HISTORY_CUTS RESTORED_HISTORY
           """);
 
   /** The features of the next version. A new feature goes here. */

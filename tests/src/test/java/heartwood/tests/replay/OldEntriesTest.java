@@ -62,7 +62,7 @@ class OldEntriesTest {
   }
 
   static IntStream undoVersions() {
-    int first = Sizes.of("replay.firstUndoVersion", 11, 4);
+    int first = Sizes.of("replay.firstUndoVersion", 12, 4);
     return IntStream.of(4, 5, 6, 7, 11, 12).filter(version -> version >= first);
   }
 

@@ -66,7 +66,7 @@ class VersionSimulationTest {
           KeyspaceProcess leader = processOf(simulation.someLeader());
           assertThat(leader.engine().peerAdmission().refusals().values())
               .extracting(Refusal::reason)
-              .containsExactly("The cluster-version-max of n3 is below cluster version 12.");
+              .containsExactly("The cluster-version-max of n3 is below cluster version 13.");
 
           versions.release(THIRD);
           awaitVersions(LATEST, LATEST, LATEST);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param isBlocked whether a command keeps all others waiting
  * @param infoWarnings the warnings in its INFO; empty if it has sent a report
  * @param areInfoWarningsComplete false if INFO has only the standing ones
- * @param release the one that it runs, such as 0.11.0; empty if it has not replied
+ * @param release the one that it runs, such as 0.12.0; empty if it has not replied
  */
 record MemberStatus(
     String host,

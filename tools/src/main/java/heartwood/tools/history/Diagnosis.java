@@ -46,11 +46,7 @@ record Diagnosis(
   private static Diagnosis of(Rewind rewind, Rewind.Key key, Reply reply, boolean isBlind) {
     if (!(reply instanceof Reply.Array page)) {
       Diagnosis guess = byResult(rewind, key, isBlind);
-      // A node of release 0.11.0 does not know the option. Any other error may hide a group.
-      boolean mayHideGroup =
-          key.type().equals("stream")
-              && rewind.onConflict().merges()
-              && !String.valueOf(Words.error(reply)).startsWith("ERR syntax");
+      boolean mayHideGroup = key.type().equals("stream") && rewind.onConflict().merges();
       return guess.problem == null && mayHideGroup
           ? new Diagnosis(key, Problem.DOUBT, null, null, List.of())
           : guess;

@@ -30,10 +30,7 @@ public final class LossUndo {
   public static @Nullable LossUndo of(MassDeletion deletion, List<ClientOptions> nodes) {
     return ask(deletion.firstRevision(), deletion.revision(), nodes).stream()
         .filter(row -> row.database() == deletion.database() && !row.kind().equals("flush"))
-        .filter(
-            row ->
-                deletion.commands().isEmpty()
-                    || row.texts("commands").stream().anyMatch(deletion.commands()::contains))
+        .filter(row -> row.texts("commands").stream().anyMatch(deletion.commands()::contains))
         .min(
             Comparator.comparingLong(
                 row ->
@@ -49,7 +46,7 @@ public final class LossUndo {
         .anyMatch(row -> row.kind().equals("flush") && row.undoNumber("requeue") != 0);
   }
 
-  /** During an upgrade, an older node refuses the option, and another node may know it. */
+  /** If a node replies with an error, as while it is loading, the next one is asked. */
   private static List<WriterRow> ask(long first, long last, List<ClientOptions> nodes) {
     for (ClientOptions node : nodes) {
       try (RedisClient client = new RedisClient(node)) {

@@ -22,9 +22,8 @@ import java.util.regex.Pattern;
  *
  * @param connect the options that reach the cluster
  * @param address of one node, for programs that do not take those options
- * @param hasDiff whether the cluster has version 12, which {@code heartwood diff} needs
  */
-record Remedies(String connect, String address, boolean hasDiff) {
+record Remedies(String connect, String address) {
   /** The prefix and the name of a BullMQ queue, in the name of one of its lists. */
   private static final Pattern BULLMQ_LIST =
       Pattern.compile("([!-~]+):([!-~&&[^:]]+):(?:wait|paused|active)");
@@ -129,8 +128,7 @@ record Remedies(String connect, String address, boolean hasDiff) {
   List<String> ofAll(Rewind advised, Problem problem, Rewind.Key example) {
     return switch (problem) {
       case KEPT, INCREMENTED, QUEUE -> List.of(undo(advised));
-      case UNSELECTED, COMMANDS ->
-          List.of(hasDiff ? diff(advised, example.database()) : writers(advised));
+      case UNSELECTED, COMMANDS -> List.of(diff(advised, example.database()));
       case EXPIRED ->
           List.of(undo(advised.with(OnExpired.DELETE)), undo(advised.with(OnExpired.RENEW)));
       case NOT_RENEWED -> List.of(undo(advised.with(OnExpired.DELETE)));

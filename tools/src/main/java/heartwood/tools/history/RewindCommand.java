@@ -14,7 +14,6 @@ import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.help.Page;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -98,11 +97,9 @@ public final class RewindCommand implements Callable<Integer> {
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       cluster.waitWhileAlive(RetryingClient.TIMEOUT); // One large key may take minutes.
       cluster.returnQuotaErrors();
-      boolean hasVersion12 = !probe(cluster, Words.of("ONLYDELETED")).startsWith("ERR syntax");
-      requireVersion(hasVersion12);
       Rewind rewind = plan(cluster);
       RewindPin pin = new RewindPin(rewind, nodes.get(0).user());
-      Remedies remedies = new Remedies(connect.arguments(), nodes.get(0).address(), hasVersion12);
+      Remedies remedies = new Remedies(connect.arguments(), nodes.get(0).address());
       try {
         int exitCode = new RewindRun(rewind, options, remedies, pin, Stdio.outWriter()).run();
         pin.remove();
@@ -154,35 +151,17 @@ public final class RewindCommand implements Callable<Integer> {
         new UndoSpace(Stdio.outWriter()));
   }
 
-  private void requireVersion(boolean hasVersion12) {
-    if (!hasVersion12 && (selection.needsVersion12() || options.requeues)) {
-      throw Failure.failed(
-          "--field, --path, --deleted, --requeue, --keys and ranges of connections need cluster"
-              + " version 12, so nothing was done. Upgrade all nodes, and remove a lower"
-              + " cluster-version-max. See docs/operate/upgrading.md.");
-    }
-  }
-
-  /**
-   * Returns the error for some options of an undo, in an empty interval; empty if there is none.
-   */
-  private String probe(RetryingClient cluster, List<byte[]> words) {
-    // As the name of a key, the pattern is within the rights of a user who may undo its keys.
-    List<byte[]> command = Words.of("TIMELINE", "CONFLICTS", selection.pattern(), "now", "now");
-    command.addAll(words);
-    Reply reply = cluster.callAll(selection.databases().get(0), List.of(command)).get(0);
-    return requireNonNullElse(Words.error(reply), "");
-  }
-
   /** Only a node knows its commands, and the syntax of a path. */
   private void requireKnownSelectors(RetryingClient cluster) {
     if (!selection.hasLists() && !selection.hasParts()) {
       return;
     }
-    List<byte[]> words = new ArrayList<>();
-    selection.addAuthor(words);
-    selection.addParts(words);
-    String error = probe(cluster, words);
+    // As the name of a key, the pattern is within the rights of a user who may undo its keys.
+    List<byte[]> command = Words.of("TIMELINE", "CONFLICTS", selection.pattern(), "now", "now");
+    selection.addAuthor(command);
+    selection.addParts(command);
+    Reply reply = cluster.callAll(selection.databases().get(0), List.of(command)).get(0);
+    String error = requireNonNullElse(Words.error(reply), "");
     if (error.startsWith("ERR COMMAND ")) {
       throw Failure.usage(
           error.replace("ERR COMMAND", "--command").replace("ONLYREWOUND", "--only-rewound"));

@@ -220,7 +220,7 @@ final class RewindRun {
       }
       writes.notes(remedies.writers(rewind)).forEach(this::sayLine);
     }
-    if (writes.isBlind() && tally.hasFields() && remedies.hasDiff()) {
+    if (writes.isBlind() && tally.hasFields()) {
       say("This takes back every field. If only one is wrong, add --field, or --path for JSON.");
     }
     rewind.space().warnings().forEach(this::sayLine);
@@ -230,7 +230,7 @@ final class RewindRun {
 
   /** What the undo would change, by field, and a blank line. Empty if the cluster cannot say. */
   private String summary() {
-    if (!remedies.hasDiff() || rewind.selection().blockedIn != null) {
+    if (rewind.selection().blockedIn != null) {
       return ""; // A summary would also have the keys that --blocked-in leaves alone.
     }
     try {

@@ -204,14 +204,6 @@ final class Selection {
     return pattern != null || keyFile != null;
   }
 
-  /** Whether it uses an option that came with cluster version 12. */
-  boolean needsVersion12() {
-    return hasParts()
-        || hasKeyFile()
-        || isOnlyDeleted
-        || connections.stream().anyMatch(each -> each.contains(".."));
-  }
-
   List<Integer> databases() {
     if (database != null) {
       return List.of(database);

@@ -80,10 +80,6 @@ record SummaryPages(
     String error = String.valueOf(Words.error(reply));
     if (error.startsWith("ERR the first time is later")) {
       throw Failure.usage("--from is later than --to");
-    } else if (error.contains("unknown subcommand") || error.contains("run this release")) {
-      throw Failure.failed(
-          "a summary needs cluster version 12. Upgrade all nodes, and remove a lower"
-              + " cluster-version-max. See docs/operate/upgrading.md.");
     } else if (error.startsWith("ERR COMMAND ") || error.startsWith("ERR PATH ")) {
       throw Failure.usage(error.replace("ERR COMMAND", "--command").replace("ERR PATH", "--path"));
     }

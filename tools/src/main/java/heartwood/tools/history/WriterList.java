@@ -12,12 +12,8 @@ import java.util.Locale;
 record WriterList(Reply reply) {
   /** Returns the reply, which may be an error. */
   static Reply ask(RetryingClient cluster, String since, String until, byte[] match, int count) {
-    Reply reply =
-        cluster.call(
-            "TIMELINE", "WRITERS", since, until, "MATCH", match, "COUNT", count, "WITHOPTIONS");
-    return "ERR syntax error".equals(Words.error(reply)) // The node has release 0.11.
-        ? cluster.call("TIMELINE", "WRITERS", since, until, "MATCH", match, "COUNT", count)
-        : reply;
+    return cluster.call(
+        "TIMELINE", "WRITERS", since, until, "MATCH", match, "COUNT", count, "WITHOPTIONS");
   }
 
   List<WriterRow> rows() {

@@ -47,7 +47,7 @@ record WriterRow(Reply reply) {
     Reply undo = Words.field(reply, "undo");
     byte[] match = Words.bytes(Words.field(undo, "match"));
     List<byte[]> excluded = bytesOf(undo, "exclude");
-    List<byte[]> fields = hasOptions(undo) ? bytesOf(undo, "fields") : List.of();
+    List<byte[]> fields = bytesOf(undo, "fields");
     boolean isEscaped =
         !isPrintable(match)
             || !excluded.stream().allMatch(WriterRow::isPrintable)
@@ -82,15 +82,9 @@ record WriterRow(Reply reply) {
     return words;
   }
 
-  /** A node of release 0.11 has no WITHOPTIONS. */
-  private static boolean hasOptions(Reply undo) {
-    return Words.field(undo, "deleted") instanceof Reply.IntegerReply;
-  }
-
-  /** A number of WITHOPTIONS; 0 if the row lacks it. */
+  /** A number of the row's undo; 0 if it has no undo. */
   long undoNumber(String name) {
-    Reply undo = Words.field(reply, "undo");
-    return hasUndo() && hasOptions(undo) ? Words.number(Words.field(undo, name)) : 0;
+    return hasUndo() ? Words.number(Words.field(Words.field(reply, "undo"), name)) : 0;
   }
 
   /** What a reader must know before running the undo. */

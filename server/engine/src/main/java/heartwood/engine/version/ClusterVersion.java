@@ -23,7 +23,7 @@ public final class ClusterVersion {
   public static final int FLOOR = LATEST - 1;
 
   /** The first release that knows {@link #FLOOR}. */
-  public static final String FLOOR_RELEASE = "0.11.0";
+  public static final String FLOOR_RELEASE = "0.12.0";
 
   /**
    * The peer protocol that came with cluster version 1. Each later version raises the protocol by

@@ -312,8 +312,6 @@ public enum Feature {
 
   /** A failed script or transaction can write nothing. */
   ROLLBACK_ON_ERROR(11),
-  /** A cluster's first entry can fix defaults for its data. */
-  DATA_TRAITS(12),
   /** A deletion of users can depend on the revision of their last change. */
   CONDITIONAL_DELUSER(12),
   /** The state has the number and size of the users, so a change reads only those that it names. */

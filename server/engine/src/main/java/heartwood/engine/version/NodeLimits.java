@@ -5,8 +5,7 @@ package heartwood.engine.version;
  *
  * @param version the highest cluster version
  * @param budgetBytes the largest command budget that its heap and its operator allow
- * @param affordableBytes the largest command budget that its heap allows; {@code Long.MAX_VALUE} if
- *     its release does not report that
+ * @param affordableBytes the largest command budget that its heap allows
  */
 public record NodeLimits(int version, long budgetBytes, long affordableBytes, OldData oldData) {
   /** What a node does with data below {@link ClusterVersion#FLOOR}. */

@@ -6,7 +6,6 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.acl.User;
 import heartwood.engine.command.settings.SharedSetting;
 import heartwood.engine.keyspace.settings.DataTraits;
-import heartwood.engine.version.Feature;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.replication.ConfigEntry;
@@ -95,9 +94,8 @@ public final class ClusterUpgrade {
 
   private void found() {
     int version = Math.max(FLOOR, members.maxVersion());
-    DataTraits traits = Feature.DATA_TRAITS.isIn(version) ? firstTraits : DataTraits.NONE;
     ConfigEntry entry =
-        ConfigEntry.founding(User.RESCUE.number(), members.maxBudgetBytes(), traits);
+        ConfigEntry.founding(User.RESCUE.number(), members.maxBudgetBytes(), firstTraits);
     firstValues.forEach(
         (setting, text) -> entry.add(setting.commandIn(table), setting.request(text)));
     propose(entry, version);

@@ -92,7 +92,7 @@ final class ForwardedClient extends LoopClient {
       return true;
     }
     this.ticket = ticket;
-    isPromisedLone = (flags & ForwardFormat.LONE) != 0 && ticket.term() != 0;
+    isPromisedLone = (flags & ForwardFormat.LONE) != 0;
     state.version(ForwardFormat.version(flags));
     state.database(CommandHeader.database(command, 0));
     userNumber = CommandHeader.user(command, 0);
@@ -257,7 +257,7 @@ final class ForwardedClient extends LoopClient {
     return sender;
   }
 
-  /** That of the other node, if it has not introduced the client: see {@link ForwardFormat}. */
+  /** For a fence, which has no client, that of the other node. */
   @Override
   public String address() {
     String own = address;

@@ -26,9 +26,7 @@ import java.nio.charset.StandardCharsets;
  *          · 32 trace · 64 caller · 128 script
  * </pre>
  *
- * A caller's connection stands in the place of a ticket. A fence has no ticket. Until a node of
- * release 0.11.0 has applied the first entries of its log, it sends no callers, and tickets only
- * with blocking writes.
+ * A caller's connection stands in the place of a ticket. Only a fence has no ticket and no caller.
  */
 public final class ForwardFormat {
   static final int COMMAND_HEAD_BYTES = 4 + 8 + 1;

@@ -26,7 +26,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,17 +246,16 @@ final class ForwardingClient {
       throw new MalformedException("client " + client.id() + ": more replies than commands");
     }
     int[] ends = new int[count];
-    boolean hasBytes = kind == Kind.RESULTS || kind == Kind.UNMARKED;
-    boolean isPlain = silentCount == 0 && !hasFailed();
+    NoResult why = noResultOf(kind);
+    boolean isPlain = why == null && silentCount == 0 && !hasFailed();
     for (int i = 0, start = 0; i < count; start = ends[i++]) {
-      ends[i] = i == count - 1 || !hasBytes ? bytes.length : endOf(bytes, start);
-      isPlain &=
-          noResultOf(kind, bytes, start, ends[i]) == null && !isUncertain(bytes, start, ends[i]);
+      ends[i] = i == count - 1 || why != null ? bytes.length : endOf(bytes, start);
+      isPlain &= !isUncertain(bytes, start, ends[i]);
     }
     if (isPlain) {
       passOn(bytes, ends);
     } else {
-      takeApart(kind, bytes, ends);
+      takeApart(why, bytes, ends);
     }
   }
 
@@ -295,25 +293,14 @@ final class ForwardingClient {
     throw new MalformedException("forwarded reply is incomplete");
   }
 
-  /** Why the leader has no result for a command; null if the reply is its result. */
-  private static @Nullable NoResult noResultOf(Kind kind, byte[] bytes, int start, int end) {
+  /** Why the leader has no result for a record's commands; null if it has their results. */
+  private static @Nullable NoResult noResultOf(Kind kind) {
     return switch (kind) {
-      case RESULTS, PAUSED -> null;
+      case RESULTS -> null;
       case NOT_EXECUTED -> NoResult.NOT_EXECUTED;
       case UNCERTAIN -> NoResult.UNCERTAIN;
-      case UNMARKED -> noResultWithText(Arrays.copyOfRange(bytes, start, end));
+      case RESOLVED, PAUSED -> throw new MalformedException("reply kind with a count: " + kind);
     };
-  }
-
-  /**
-   * No script can have returned this text. This node forwards a script only after the entry that
-   * raised the version to the floor, and a leader that has applied that entry marks its replies.
-   */
-  private static @Nullable NoResult noResultWithText(byte[] reply) {
-    return Stream.of(NoResult.values())
-        .filter(why -> Arrays.equals(why.reply(), reply))
-        .findAny()
-        .orElse(null);
   }
 
   /** Of a message, this is how a deposed leader says that some nodes have dropped it. */
@@ -332,14 +319,13 @@ final class ForwardingClient {
     replies.add(bytes, ends, mustCatchUp);
   }
 
-  private void takeApart(Kind kind, byte[] bytes, int[] ends) {
+  private void takeApart(@Nullable NoResult why, byte[] bytes, int[] ends) {
     Iterator<ForwardedCommand> each = commands.iterator();
     for (int i = 0, start = 0; i < ends.length; start = ends[i++]) {
       ForwardedCommand command = each.next();
       while (command.state != State.SENT) {
         command = each.next();
       }
-      NoResult why = noResultOf(kind, bytes, start, ends[i]);
       if (why == null && command.isMessage() && isUncertain(bytes, start, ends[i])) {
         onMessageLost(command, Arrays.copyOfRange(bytes, start, ends[i]));
       } else if (why == null) {

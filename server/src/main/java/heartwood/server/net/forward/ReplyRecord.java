@@ -19,12 +19,8 @@ public record ReplyRecord(long clientId, Kind kind, int count, ByteBuffer bytes)
 
   /** What a record says. Invariant: the codes count up from 0. */
   public enum Kind {
-    /**
-     * With a count of 0, the bytes are the client's blocking read with ids for {@code $}. With
-     * another count they are refusals, and a {@link NoResult} is among them as its text. A node of
-     * release 0.11.0 sends those until it has applied the first entries of its log.
-     */
-    UNMARKED(0),
+    /** The client's blocking read with ids for {@code $}. No count. */
+    RESOLVED(0),
     /** Replies for the client, whatever they say. */
     RESULTS(1),
     /** {@link NoResult#NOT_EXECUTED}, without bytes. */
@@ -72,7 +68,7 @@ public record ReplyRecord(long clientId, Kind kind, int count, ByteBuffer bytes)
 
   /** Says in which form a blocking read must go to another leader. */
   public static ReplyRecord resolved(long clientId, byte[] command) {
-    return new ReplyRecord(clientId, Kind.UNMARKED, 0, ByteBuffer.wrap(command));
+    return new ReplyRecord(clientId, Kind.RESOLVED, 0, ByteBuffer.wrap(command));
   }
 
   public static ReplyRecord paused(long clientId) {

@@ -2,6 +2,7 @@ package heartwood.server.net.peer;
 
 import heartwood.engine.users.PasswordChange;
 import heartwood.engine.users.PasswordHash;
+import heartwood.engine.version.ClusterVersion;
 import heartwood.engine.version.NodeLimits;
 import heartwood.engine.version.NodeLimits.OldData;
 import heartwood.raft.message.MalformedException;
@@ -61,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  *   type 44 LISTENERS (empty)  a client of the sender listens for expiries; missing: none does
  *   type 47 HELD      (empty)  the hold of an undo keeps the sender's disk full; missing: none does
  *   type 45 CACHE     bytes(8)  the size of the cache that the sender's disk allows; missing: any
- *   type 48 LIMITS    affordableBytes(8) raises(1)  see {@link NodeLimits}; missing: release 0.11.0
+ *   type 48 LIMITS    affordableBytes(8) raises(1)  see {@link NodeLimits}
  *   type 49 FAILOVER  term(8) node(4)  like MASTER: a client of the sender wants it replaced
  *   type 50 CUT       revision(8)  the horizon that the sender needs; missing: the present one
  *   type 60 REMOVABLE fingerprint(8)...  see {@link UserProgress}; missing if there is none
@@ -247,9 +248,10 @@ public record PeerGossip(
   }
 
   /**
+   * @param protocol that of the sender's frame
    * @throws MalformedException when a fact is cut short, or a required one is missing
    */
-  public static PeerGossip decode(ByteBuffer body) {
+  public static PeerGossip decode(ByteBuffer body, int protocol) {
     Long clockMillis = null;
     long logMillis = 0;
     PasswordChange password = null;
@@ -266,8 +268,8 @@ public record PeerGossip(
     NamedMaster master = null;
     NamedMaster unwantedMaster = null;
     long budgetBytes = 0;
-    long affordableBytes = Long.MAX_VALUE;
-    OldData oldData = OldData.SERVES;
+    long affordableBytes = 0;
+    OldData oldData = null;
     long cacheBytes = 0;
     UserProgress users = UserProgress.NONE;
     Set<Long> removable = new HashSet<>();
@@ -326,14 +328,14 @@ public record PeerGossip(
           budgetBytes = value.getLong();
         } else if (type == LIMITS) {
           affordableBytes = value.getLong();
-          oldData = value.get() == 1 ? OldData.RAISES : OldData.WAITS;
+          oldData = decodeOldData(value, protocol);
         }
       }
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       throw new MalformedException("news: a fact is cut short");
     }
-    if (clockMillis == null || vitals == null || budgetBytes <= 0) {
-      throw new MalformedException("news without the sender's clock, vitals or budget");
+    if (clockMillis == null || vitals == null || budgetBytes <= 0 || oldData == null) {
+      throw new MalformedException("news without the sender's clock, vitals or limits");
     }
     return new PeerGossip(
         clockMillis,
@@ -354,6 +356,15 @@ public record PeerGossip(
         history,
         hasExpiryListeners,
         cacheBytes);
+  }
+
+  /** The previous release reports on its own floor, which is lower. It serves data below ours. */
+  private static OldData decodeOldData(ByteBuffer value, int protocol) {
+    boolean raises = value.get() == 1;
+    if (ClusterVersion.knownTo(protocol) < ClusterVersion.LATEST) {
+      return OldData.SERVES;
+    }
+    return raises ? OldData.RAISES : OldData.WAITS;
   }
 
   private static Set<NodeId> decodeNodes(ByteBuffer value) {

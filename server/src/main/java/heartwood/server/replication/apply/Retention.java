@@ -6,7 +6,6 @@ import heartwood.engine.history.UndoHold;
 import heartwood.engine.keyspace.job.Jobs;
 import heartwood.engine.keyspace.settings.HistorySettings;
 import heartwood.engine.version.Feature;
-import heartwood.server.space.Measurement.Control;
 import heartwood.server.space.Measurement.Keeping;
 import heartwood.storage.Past;
 import heartwood.storage.Store;
@@ -79,7 +78,7 @@ final class Retention {
     }
     long keptBytes = settings.maxBytes() == 0 ? Long.MAX_VALUE : settings.maxBytes();
     return new Keeping(
-        controlOf(version),
+        Feature.DISK_LIMIT.isIn(version),
         diskSpanBytes(),
         settingSpanBytes(settings),
         DiskLimit.read(store.read()).isForbidden(),
@@ -92,13 +91,6 @@ final class Retention {
         endOfEntry(past, pinned),
         isOnlyHeldByUndo(),
         UndoHold.allOf(store.read(), stampMillis));
-  }
-
-  private static Control controlOf(int version) {
-    if (Feature.HISTORY_CUTS.isIn(version)) {
-      return Control.CUTS;
-    }
-    return Feature.DISK_LIMIT.isIn(version) ? Control.LIMIT : Control.NONE;
   }
 
   /**

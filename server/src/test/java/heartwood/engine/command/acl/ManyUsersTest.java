@@ -2,8 +2,9 @@ package heartwood.engine.command.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.engine.version.ClusterVersion;
+import heartwood.engine.version.Feature;
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import java.util.List;
 import java.util.Random;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class ManyUsersTest {
   private static final String FULL = "-ERR there can be at most 10000 users";
 
-  private final DispatchRig rig = DispatchRig.atVersion(ClusterVersion.FLOOR);
+  private final OldCluster old = new OldCluster(Feature.USER_TOTALS.since() - 1);
+  private final DispatchRig rig = old.rig;
   private final ScriptedClient admin = rig.proxiedClient();
 
   private void create(int from, int to) {
@@ -33,8 +35,7 @@ class ManyUsersTest {
 
   @Test
   void changeScansNoMoreRowsAmongManyUsersThanAmongFew() {
-    rig.lead();
-    rig.upgrade();
+    old.upgrade();
     create(0, 10);
     long amongFew = rowsScannedByChanges();
 
@@ -46,10 +47,11 @@ class ManyUsersTest {
   @Test
   @Tag("long")
   void usersFromBeforeTheUpgradeCountForTheLimit() {
-    rig.lead();
-    create(0, 10);
+    for (int i = 0; i < 10; i++) {
+      assertThat(old.ask("ACL SETUSER user" + i)).endsWith("+OK");
+    }
     assertThat(UserRows.head(rig.state.store().read()).totals()).isNull();
-    rig.upgrade();
+    old.upgrade();
     create(10, 10_000);
 
     assertThat(admin.ask("ACL SETUSER alice")).startsWith(FULL);
@@ -61,8 +63,7 @@ class ManyUsersTest {
 
   @Test
   void tableAndTotalsAgreeWithTheRowsAfterEachChange() {
-    rig.lead();
-    rig.upgrade();
+    old.upgrade();
     create(0, 1);
     Random random = new Random(1);
     for (int i = 0; i < 300; i++) {
@@ -89,8 +90,7 @@ class ManyUsersTest {
 
   @Test
   void tableNamesOnlyTheUsersThatHaveChangedSinceAnEarlierOne() {
-    rig.lead();
-    rig.upgrade();
+    old.upgrade();
     create(0, 10);
     UserTable before = rig.engine.logins().users().table();
 

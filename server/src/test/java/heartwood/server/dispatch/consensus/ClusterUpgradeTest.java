@@ -112,7 +112,7 @@ class ClusterUpgradeTest {
     DispatchRig rig = leaderOfOldData();
     PeerAdmission peers = rig.engine.peerAdmission();
     assertThat(peers.refusalAtHandshake(RIVAL, FLOOR - 1))
-        .contains("before 0.11.0", "raft_cluster_version:11", "RAFT REMOVE n3");
+        .contains("before 0.12.0", "raft_cluster_version:12", "RAFT REMOVE n3");
     rig.monotonicNanos += TimeUnit.MINUTES.toNanos(1);
 
     report(rig, PEER, LATEST, 8 * MB, OldData.RAISES);
@@ -135,7 +135,7 @@ class ClusterUpgradeTest {
     assertThat(rig.sentCount(Message.TimeoutNow.class)).isPositive();
     assertThat(rig.engine.peerAdmission().obstacleToRaise())
         .asString()
-        .contains("CONFIG SET cluster-version-max 11 on n2");
+        .contains("CONFIG SET cluster-version-max 12 on n2");
   }
 
   /** It has a budget of 16 MB, has heard no peer's limits, and lets no command wait. */

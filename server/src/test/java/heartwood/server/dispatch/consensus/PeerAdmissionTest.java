@@ -38,7 +38,7 @@ class PeerAdmissionTest {
 
     report(FLOOR, 256 * MB);
     assertThat(peers.maySend(RIVAL, snapshot)).isFalse();
-    assertThat(peers.refusals().toString()).contains("CONFIG SET cluster-version-max 12 on n3");
+    assertThat(peers.refusals().toString()).contains("CONFIG SET cluster-version-max 13 on n3");
 
     report(LATEST, 256 * MB);
     assertThat(peers.maySend(RIVAL, snapshot)).isTrue();

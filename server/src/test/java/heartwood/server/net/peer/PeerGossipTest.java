@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.engine.users.PasswordChange;
 import heartwood.engine.version.NodeLimits;
 import heartwood.engine.version.NodeLimits.OldData;
+import heartwood.raft.message.Frame;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
 import heartwood.server.cluster.health.Problem;
@@ -61,7 +62,7 @@ class PeerGossipTest {
     PeerGossip waiting = ofFollower(null, new NodeLimits(11, 1 << 20, 1 << 21, OldData.WAITS));
 
     for (PeerGossip each : List.of(NEWS, withoutPassword, waiting)) {
-      assertThat(PeerGossip.decode(each.encode())).isEqualTo(each);
+      assertThat(PeerGossip.decode(each.encode(), Frame.PROTOCOL)).isEqualTo(each);
     }
   }
 
@@ -98,21 +99,14 @@ class PeerGossipTest {
               true,
               1L << 35);
 
-      assertThat(PeerGossip.decode(ofLeader.encode())).isEqualTo(ofLeader);
+      assertThat(PeerGossip.decode(ofLeader.encode(), Frame.PROTOCOL)).isEqualTo(ofLeader);
     }
   }
 
   @Test
-  void peerWithoutTheFactOfItsLimitsRunsThePreviousRelease() {
-    ByteBuffer told = NEWS.encode();
-    for (int start : startsOfFacts(told)) {
-      if (told.getShort(start) == 48) {
-        told.putShort(start, (short) 999);
-      }
-    }
-
-    assertThat(PeerGossip.decode(told).limits())
-        .isEqualTo(new NodeLimits(12, 64 << 20, Long.MAX_VALUE, OldData.SERVES));
+  void previousReleaseServesOldDataAlthoughItWouldRaiseThemToItsOwnFloor() {
+    assertThat(PeerGossip.decode(NEWS.encode(), Frame.PROTOCOL - 1).limits())
+        .isEqualTo(new NodeLimits(12, 64 << 20, 1L << 33, OldData.SERVES));
   }
 
   @Test
@@ -123,7 +117,7 @@ class PeerGossipTest {
     more.put(told);
     more.putShort((short) -1).putShort((short) 0).flip();
 
-    assertThat(PeerGossip.decode(more)).isEqualTo(NEWS);
+    assertThat(PeerGossip.decode(more, Frame.PROTOCOL)).isEqualTo(NEWS);
   }
 
   @Test
@@ -135,7 +129,8 @@ class PeerGossipTest {
       if (!complete.contains(length)) {
         ByteBuffer part = whole.slice(0, length);
 
-        assertThatThrownBy(() -> PeerGossip.decode(part)).isInstanceOf(MalformedException.class);
+        assertThatThrownBy(() -> PeerGossip.decode(part, Frame.PROTOCOL))
+            .isInstanceOf(MalformedException.class);
       }
     }
   }

@@ -41,8 +41,13 @@ final class ForwardMutants {
         forward(
             "reads the outcome from a script's error",
             CLIENT,
-            "case RESULTS, PAUSED -> null;",
-            "case RESULTS, PAUSED -> noResultWithText(Arrays.copyOfRange(bytes, start, end));"),
+            "NoResult why = noResultOf(kind);",
+            "if (kind == Kind.RESULTS && count > 1) { int end = endOf(bytes, 0);"
+                + " onReplies(kind, 1, Arrays.copyOf(bytes, end));"
+                + " onReplies(kind, count - 1, Arrays.copyOfRange(bytes, end, bytes.length));"
+                + " return; } NoResult why = Arrays.stream(NoResult.values())"
+                + ".filter(each -> Arrays.equals(each.reply(), bytes))"
+                + ".findAny().orElse(noResultOf(kind));"),
         forward(
             "does not wait for the log",
             CLIENT,

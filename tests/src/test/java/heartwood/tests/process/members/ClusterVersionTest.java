@@ -30,7 +30,7 @@ class ClusterVersionTest {
       cluster.awaitVersion();
 
       cluster.start(3, "--" + MAX, Integer.toString(FLOOR));
-      cluster.awaitLog(leader, "Run CONFIG SET cluster-version-max 12 on n3");
+      cluster.awaitLog(leader, "Run CONFIG SET cluster-version-max 13 on n3");
       assertThat(cluster.raft(3, "raft_cluster_version")).isZero();
 
       cluster.call(3, "CONFIG", "SET", MAX, Integer.toString(LATEST));

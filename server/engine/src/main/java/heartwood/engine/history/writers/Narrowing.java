@@ -104,7 +104,7 @@ final class Narrowing {
    */
   private long countOthers(Collection<Integer> commands) {
     long otherCount = 0;
-    long lookupsLeft = log.recordsCommands() ? MAX_LOOKUPS : 0;
+    long lookupsLeft = MAX_LOOKUPS;
     try (WriteLog.Scan write = scan()) {
       while (write.next()) {
         boolean isTaken = selector.takes(write) && write.isUndoable();

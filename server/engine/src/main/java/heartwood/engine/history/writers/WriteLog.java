@@ -15,7 +15,6 @@ import heartwood.engine.keyspace.Namespaces;
 import heartwood.engine.keyspace.author.Author;
 import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.engine.keyspace.name.GlobPattern;
-import heartwood.engine.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 import heartwood.storage.Sender;
@@ -70,8 +69,8 @@ public final class WriteLog {
   final GlobPattern match;
 
   /**
-   * Whether the client and the cluster both know the options of {@link Feature#UNDO_PARTS}, such as
-   * fields and ranges of connections.
+   * Whether the client understands all options of an undo, such as fields and ranges of
+   * connections. It says so by WITHOPTIONS or DELETIONS.
    */
   final boolean hasNewOptions;
 
@@ -83,17 +82,13 @@ public final class WriteLog {
   /** A Bloom filter of the keys that undos have written. It saves lookups. */
   private final BitSet rewound = new BitSet();
 
-  /**
-   * @param knowsNewOptions whether the client understands all options of an undo, as it says by
-   *     WITHOPTIONS or DELETIONS
-   */
   public WriteLog(
       Keyspace present,
       Operations operations,
       Access access,
       GlobPattern match,
-      boolean knowsNewOptions) {
-    hasNewOptions = knowsNewOptions && present.has(Feature.UNDO_PARTS);
+      boolean hasNewOptions) {
+    this.hasNewOptions = hasNewOptions;
     this.present = present;
     this.operations = operations;
     this.access = access;
@@ -108,11 +103,6 @@ public final class WriteLog {
 
   long lastRevision() {
     return present.history().lastRevision();
-  }
-
-  /** Whether history knows all commands that a transaction ran on a key. */
-  boolean recordsCommands() {
-    return present.has(Feature.UNDO_PARTS);
   }
 
   long keyCountAt(long revision, int database) {

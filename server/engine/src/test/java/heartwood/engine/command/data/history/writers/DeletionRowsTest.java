@@ -25,7 +25,7 @@ class DeletionRowsTest {
   private static final Sender APP = new Sender(1, HOST);
   private static final int FIRST_USER = 100_000;
 
-  private WritersRig rig = new WritersRig();
+  private final WritersRig rig = new WritersRig();
   private long millis;
   private long lastConnection = 10;
   private int nextUser = FIRST_USER;
@@ -163,17 +163,19 @@ class DeletionRowsTest {
   }
 
   @Test
-  void atVersion11AnUndoSaysWhatElseItTakes() {
-    rig = new WritersRig(11);
-    logIn();
+  void withoutOptionsAnUndoAlsoTakesTheGoodExpiries() {
     expireBesideGoodWrites();
 
-    Fields row = rig.writers(0, millis, "DELETIONS").rows().get(0);
-    rig.undo(row);
+    rig.undo(plainRowOfDeletion());
 
-    assertThat(row.undo().number("deleted")).isZero();
-    assertThat(row.undo().number("others")).isEqualTo(30);
     assertThat(existing(0, 3000, "item:") + existing(0, 30, "cart:")).isEqualTo(3030);
+  }
+
+  private Fields plainRowOfDeletion() {
+    return rig.plainWriters(0, millis, "").rows().stream()
+        .filter(row -> row.text("kind").equals("deletion"))
+        .findFirst()
+        .orElseThrow();
   }
 
   private void expireBesideGoodWrites() {
@@ -191,9 +193,7 @@ class DeletionRowsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 50})
-  void atVersion11AnUndoHasNoRanges(int batch) {
-    rig = new WritersRig(11);
-    logIn();
+  void withoutOptionsAnUndoHasNoRanges(int batch) {
     fill("sess:", 0, 1500);
     for (int first = 0; first < 1500; first += batch) {
       rig.write(millis += 3, open(), "DEL" + keys(first, first + batch, i -> "sess:" + i));
@@ -202,13 +202,11 @@ class DeletionRowsTest {
       }
     }
 
-    Fields row = rig.writers(0, millis, "DELETIONS").rows().get(0);
+    Fields row = plainRowOfDeletion();
     rig.undo(row);
 
     assertThat(row.undo().texts("connections")).hasSize(batch == 1 ? 0 : 30);
-    assertThat(row.undo().number("others"))
-        .isEqualTo(batch == 1 ? 3 : 0)
-        .isEqualTo(existing(FIRST_USER, nextUser, "sess:"));
+    assertThat(existing(FIRST_USER, nextUser, "sess:")).isEqualTo(batch == 1 ? 3 : 0);
     assertThat(existing(0, 1500, "sess:")).isEqualTo(1500);
   }
 

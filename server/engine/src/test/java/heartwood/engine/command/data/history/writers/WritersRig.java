@@ -31,11 +31,7 @@ final class WritersRig {
   private final long startMillis;
 
   WritersRig() {
-    this(VersionedStore.LAST_RULES);
-  }
-
-  WritersRig(int clusterVersion) {
-    store = StrictStore.stepped(1 << 28, clusterVersion);
+    store = StrictStore.stepped(1 << 28, VersionedStore.LAST_RULES);
     server = new DataServer(store);
     CommandTable table = server.table;
     finder = new DeletionFinder(id -> requireNonNull(table.byId(id)).isIn(AclCategory.KEYSPACE));
@@ -51,6 +47,10 @@ final class WritersRig {
         }
       }
       throw new AssertionError("no field " + name + " in " + pairs);
+    }
+
+    boolean has(String name) {
+      return pairs.stream().map(WritersRig::unquoted).anyMatch(name::equals);
     }
 
     long number(String name) {
@@ -119,14 +119,15 @@ final class WritersRig {
 
   /** The writers from one time to another. The clock moves on to the second. */
   Fields writers(long fromMillis, long untilMillis, String options) {
+    return plainWriters(
+        fromMillis, untilMillis, (options.contains("DELETIONS") ? "" : "WITHOPTIONS ") + options);
+  }
+
+  /** The same, but it does not add WITHOPTIONS. */
+  Fields plainWriters(long fromMillis, long untilMillis, String options) {
     server.stampMillis = Math.max(server.stampMillis, startMillis + untilMillis);
     write(untilMillis, Sender.UNKNOWN, "DEL nothing");
-    String line =
-        "TIMELINE WRITERS "
-            + (startMillis + fromMillis)
-            + " now "
-            + (options.contains("DELETIONS") ? "" : "WITHOPTIONS ")
-            + options;
+    String line = "TIMELINE WRITERS " + (startMillis + fromMillis) + " now " + options;
     return new Fields(Replies.list(server.ask(line.strip())));
   }
 
@@ -142,10 +143,12 @@ final class WritersRig {
     undo.texts("addresses").forEach(each -> line.append(" ADDRESS " + each));
     undo.texts("connections").forEach(each -> line.append(" CONNECTION " + each));
     undo.texts("commands").forEach(each -> line.append(" COMMAND " + each));
-    undo.texts("fields").forEach(each -> line.append(" FIELD " + each));
-    line.append(undo.number("deleted") == 0 ? "" : " ONLYDELETED");
-    line.append(undo.number("requeue") == 0 ? "" : " REQUEUE");
-    line.append(undo.number("subtract") == 0 ? "" : " ONCONFLICT SUBTRACT");
+    if (undo.has("fields")) {
+      undo.texts("fields").forEach(each -> line.append(" FIELD " + each));
+      line.append(undo.number("deleted") == 0 ? "" : " ONLYDELETED");
+      line.append(undo.number("requeue") == 0 ? "" : " REQUEUE");
+      line.append(undo.number("subtract") == 0 ? "" : " ONCONFLICT SUBTRACT");
+    }
 
     server.database = (int) row.number("db");
     server.author = UNNAMED;
