@@ -16,8 +16,6 @@ from rig.writer import Writer
 
 PAUSE_SECONDS, TIMEOUT_SECONDS = 0.15, 0.1
 ROUND_TRIP_MILLIS = 3
-# An election ends the promise, and a busy machine must not add one to the pause.
-ELECTION_TIMEOUT_MILLIS = 1500
 # The command that times out, and the later write of another client.
 PAIRS = (("RPOP",), ("LPUSH", "job")), (("DEL",), ("SET", "mine", "NX"))
 AFTER_TIMEOUT = "closes", "reads", "polls again"
@@ -37,27 +35,37 @@ except redis.RedisError as error:
 
 
 def late_no_ops(rig: Rig) -> None:
+    """The nodes have their defaults. An election ends the promise, so a round with one is not judged."""
     rig.option("--rounds", 1000, "pauses of the leader", least=len(PAIRS) * len(AFTER_TIMEOUT))
+    rig.option("--processors", 2, "that each node sees; its number of event loops depends on them")
     options = rig.parse()
-    nodes = distant_members(rig)
+    nodes = distant_members(rig, options.processors)
     leader = nodes.leader()
-    term = leader.info("raft_term")
     readers = leader.client()
     for _ in range(2):  # Their rounds delay that of a no-op.
         Writer(rig, lambda _: readers.get("other"))
-    lost = []
-    with leader.sockets(1)[0] as owner:
-        for number, (pair, after) in zip(range(options.rounds), itertools.cycle(itertools.product(PAIRS, AFTER_TIMEOUT))):
-            if not survives(leader, owner, f"key{number}", pair, after):
-                lost.append(f"{pair[0][0]}, then {after}")
-    print(f"{len(lost)} jobs or locks lost in {options.rounds} rounds")
-    assert leader.info("raft_term") == term, "the leader has changed"
-    assert not lost, f"lost after: {sorted(set(lost))}"
+    lost, judged = [], 0
+    for number, (pair, after) in zip(range(options.rounds), itertools.cycle(itertools.product(PAIRS, AFTER_TIMEOUT))):
+        nodes.make_leader(leader)
+        term = leader.info("raft_term")
+        try:
+            has_survived = survives(leader, f"key{number}", pair, after)
+        except (AssertionError, ConnectionError):
+            if nodes.leader().info("raft_term") == term:
+                raise
+            continue
+        if nodes.leader().info("raft_term") == term:
+            judged += 1
+            lost += [f"{pair[0][0]}, then {after}"] * (not has_survived)
+    print(f"{len(lost)} jobs or locks lost in {judged} rounds, and {options.rounds - judged} more rounds had an election")
+    rig.verdict.expect(not lost, f"lost after: {sorted(set(lost))}")
+    if judged < options.rounds / 2:
+        rig.verdict.doubts.append("most rounds had an election")
 
 
-def distant_members(rig: Rig) -> Cluster[Member]:
-    """One event loop reads its connections in the order of their input. Between several loops, there is no such order."""
-    nodes = three_members(rig, "--election-timeout-ms", ELECTION_TIMEOUT_MILLIS, "--io-threads", 1)
+def distant_members(rig: Rig, processors: int) -> Cluster[Member]:
+    flags = f"{os.environ.get('HEARTWOOD_OPTS', '')} -XX:ActiveProcessorCount={processors}"
+    nodes = three_members(rig, program=["env", f"HEARTWOOD_OPTS={flags}", *rig.heartwood, "server"])
     routes = {node.peer_port: next(rig.ports) for node in nodes}
     for node in nodes:
         node.flags += ["--cluster-port", routes[node.peer_port]]
@@ -67,10 +75,11 @@ def distant_members(rig: Rig) -> Cluster[Member]:
     return nodes
 
 
-def survives(leader: Member, owner: socket.socket, key: str, pair: tuple[tuple[str, ...], ...], after: str) -> bool:
+def survives(leader: Member, key: str, pair: tuple[tuple[str, ...], ...], after: str) -> bool:
     """Whether the write is still there when the leader has ended all commands of the client that timed out."""
     (no_op,), (write, *arguments) = pair
-    with leader.send("PING") as poller:
+    # Consecutive connections get different event loops, if the node has several.
+    with idle_connection(leader) as owner, leader.send("PING") as poller:
         poller.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # As the libraries do. A second poll must leave at once.
         poller.recv(100)
         with paused(leader):
@@ -90,11 +99,18 @@ def survives(leader: Member, owner: socket.socket, key: str, pair: tuple[tuple[s
         with contextlib.suppress(OSError):
             poller.shutdown(socket.SHUT_WR)
         replies = b"".join(iter(lambda: poller.recv(100), b""))
-    owner.sendall(encode(["EXISTS", key]))
-    exists = owner.recv(100) == b":1\r\n"
+        owner.sendall(encode(["EXISTS", key]))
+        exists = owner.recv(100) == b":1\r\n"
     if not exists:
         print(f"{key} is lost; the client that timed out {after}, and is sent {replies!r}")
     return exists
+
+
+def idle_connection(node: Member) -> socket.socket:
+    """Until a loop polls again, epoll keeps a connection that it has just read at the head of its list, ahead of older input."""
+    connection = node.send("PING")
+    connection.recv(100)
+    return connection
 
 
 @contextlib.contextmanager
