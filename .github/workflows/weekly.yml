@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        check: [upgrade, seeds, mutants, disks, network, limits, clients, soak, cost, packages, builds, reports]
+        check: [upgrade, disks, history, network, limits, clients, old-releases, seeds, mutants, soak, packages, builds, cost, reports]
     container:
       image: debian:bookworm
       # The control plane for the Helm chart listens on ::1. release.yml explains --cgroupns.

@@ -15,7 +15,6 @@ from pathlib import Path
 import redis
 
 from rig import Rig, require, require_linux, run
-from rig.builds import LAST_RELEASE, RELEASE_0_7, launcher_of
 from rig.cluster import three_members
 from rig.servers import Node, retry
 
@@ -26,7 +25,7 @@ CURRENT = "files for Redis are current"
 
 
 def aged_disk(rig: Rig) -> None:
-    cases = {"aged": aged, "upgraded": upgraded, "tiny": tiny, "members": members, "cold-stop": cold_stop, "counter": counter}
+    cases = {"aged": aged, "tiny": tiny, "members": members, "cold-stop": cold_stop, "counter": counter}
     rig.option("--cases", list(cases), "what to run", choices=list(cases))
     rig.option("--megabytes", 2048, "the size of the disk, and of the history before a cold stop. The keys take a twentieth")
     rig.option("--traffic", 5120, "the megabytes of overwrites")
@@ -40,26 +39,16 @@ def aged_disk(rig: Rig) -> None:
 
 
 def aged(rig: Rig, options: argparse.Namespace) -> None:
-    age_and_repair(drop_in(rig, "aged", "--appendonly", "yes"), options, [])
-
-
-def upgraded(rig: Rig, options: argparse.Namespace) -> None:
-    age_and_repair(drop_in(rig, "upgraded", "--appendonly", "yes"), options, [*launcher_of(RELEASE_0_7), "redis-server"])
-
-
-def age_and_repair(node: Node, options: argparse.Namespace, first_program: list[str]) -> None:
+    node = drop_in(rig, "aged", "--appendonly", "yes")
     image, count = new_image(node, options.megabytes), options.megabytes * MB // 20 // VALUE_BYTES
     with mounted(node, image):
-        node.start(program=first_program)
+        node.start()
         node.await_reply("SET", "user:42", SECRET)
         write(node, count, count * VALUE_BYTES, "live")
-        write(node, 20, options.traffic * MB, may_wait=bool(first_program))
+        write(node, 20, options.traffic * MB)
         assert node.info("history_limited_by") == "disk"
         span, values = settled_span(node), node.call("MGET", "live:0", f"live:{count - 1}", "key:0")
         node.process.stop()
-        if first_program:  # The release has left no space for its own last export.
-            node.process.log.rename(node.process.log.with_name("release.log"))
-            node.rig.allow_errors("files for Redis are outdated", of="release")
 
     def start(what: str) -> None:
         if node.process.poll() is not None:
@@ -73,10 +62,7 @@ def age_and_repair(node: Node, options: argparse.Namespace, first_program: list[
         start("before SAVE")
         node.await_version()
         assert (kept := settled_span(node)) >= span * 0.99, f"the start has left {kept} of {span} bytes of history"
-        if failure := try_save(node):
-            assert first_program and "History takes" in failure, failure
-            follow(node, failure, "-p", node.port)
-            assert not try_save(node)
+        assert not try_save(node)
         node.process.stop()
         dump = shutil.copy(node.directory / "dump.rdb", image.with_suffix(".rdb"))
     with mounted(node, copy_of(image)):
@@ -223,26 +209,23 @@ def cold_stop(rig: Rig, options: argparse.Namespace) -> None:
 
 
 def counter(rig: Rig, options: argparse.Namespace) -> None:
-    ours, released = (drop_in(rig, name, "--appendonly", "yes") for name in ("counter", "released"))
-    released.program = [*launcher_of(LAST_RELEASE), "redis-server"]
-    for node in ours, released:
-        node.directory.mkdir(mode=0o700)
-        node.start()
-        node.await_reply()
-        for first in range(0, options.keys, 1000):
-            node.call("MSET", *(word for key in range(first, first + 1000) for word in (f"key:{key}", os.urandom(100))))
-        node.call("SAVE")
-    before = [exported_bytes(node) for node in (ours, released)]
+    """Each export writes the data once."""
+    node = drop_in(rig, "counter", "--appendonly", "yes")
+    node.directory.mkdir(mode=0o700)
+    node.start()
+    node.await_reply()
+    for first in range(0, options.keys, 1000):
+        node.call("MSET", *(word for key in range(first, first + 1000) for word in (f"key:{key}", os.urandom(100))))
+    node.call("SAVE")
+    before = exported_bytes(node)
     for _ in range(options.seconds):
-        ours.call("INCR", "counter")
-        released.call("INCR", "counter")
+        node.call("INCR", "counter")
         time.sleep(1)
-    new, old = (exported_bytes(node) - first for node, first in zip((ours, released), before))
-    print(f"counter: exports wrote {new // MB} MB in {options.seconds} s, and those of the last release {old // MB} MB: {new / old:.0%}")
+    written, exports = exported_bytes(node) - before, node.info("aof_rewrites")
+    print(f"counter: {exports} exports wrote {written // MB} MB in {options.seconds} s")
     # The fifth minute has a save point, which writes both files.
-    assert ours.info("aof_rewrites") >= options.seconds // 66 and new <= 1.25 * ours.info("aof_rewrites") * (ours.directory / "dump.rdb").stat().st_size
-    ours.process.stop()
-    released.process.stop()
+    assert exports >= options.seconds // 66 and written <= 1.25 * exports * (node.directory / "dump.rdb").stat().st_size
+    node.process.stop()
 
 
 def exported_bytes(node: Node) -> int:
@@ -257,17 +240,14 @@ def drop_in(rig: Rig, name: str, *flags: object) -> Node:
     return node
 
 
-def write(node: Node, count: int, total_bytes: int, prefix: str = "key", rate: int = 20, may_wait: bool = False) -> None:
-    """Writes a number of keys in turn, at so many megabytes a second. None may be refused, except by a release."""
+def write(node: Node, count: int, total_bytes: int, prefix: str = "key", rate: int = 20) -> None:
+    """Writes a number of keys in turn, at so many megabytes a second. None may be refused."""
     began = time.monotonic()
     with node.client() as client:
         for number in range(total_bytes // VALUE_BYTES // 10 + 1):
             time.sleep(max(0.0, began + number * 10 * VALUE_BYTES / (rate * MB) - time.monotonic()))
             values: dict[str | bytes, bytes] = {f"{prefix}:{(10 * number + i) % count}": os.urandom(VALUE_BYTES) for i in range(10)}
-            if may_wait:
-                retry(node.rig, "a write", lambda: client.mset(values))
-            else:
-                client.mset(values)
+            client.mset(values)
 
 
 def new_image(node: Node, megabytes: int) -> Path:

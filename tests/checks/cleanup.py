@@ -2,19 +2,19 @@
 
 The delay is the CPU time that the node uses while the other client waits for one reply, without the JIT compiler.
 The check then reads the old state from history, restores it with REWIND, and lets the sweeps delete the rows.
-The module erasure has the other parts.
+The module erasure has the other part.
 """
 import argparse
 import os
 import time
 from collections.abc import Callable
 
-from erasure import erase_many, open_old_purges
+from erasure import erase_many
 from rig import Rig, require_linux
 from rig.costs import Bystander
 from rig.servers import Node, start_server
 
-PARTS = ["erase", "old-purges", "stream"]
+PARTS = ["erase", "stream"]
 MAX_WAIT_MS = 100
 BATCH = 5000
 ROWS_A_SWEEP = 2048
@@ -60,8 +60,6 @@ def cleanup(rig: Rig) -> None:
     require_linux()
     if "erase" in options.parts:
         erase_many(rig, options.erased)
-    if "old-purges" in options.parts:
-        open_old_purges(rig)
     if "stream" in options.parts:
         clean_stream(rig, options)
 

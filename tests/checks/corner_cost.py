@@ -12,8 +12,8 @@ import time
 from collections.abc import Callable, Sequence
 
 from rig import Rig, peer, require_linux
-from rig.builds import BUILD_HELP, RELEASE_0_11, launcher_of
-from rig.costs import MIN_ROUNDS
+from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.costs import MAX_RATIO, MIN_ROUNDS
 from rig.servers import Node, encode, force_checkpoint, revision, send_all, start_server
 
 FEW_USERS, MANY_USERS, CHANGES = 10, 10_000, 20
@@ -106,7 +106,7 @@ class Corners:
 
 def corner_cost(rig: Rig) -> None:
     rig.option("--parts", list(PARTS), "the loads", choices=PARTS)
-    rig.option("--against", RELEASE_0_11, f"for ZINCRBY: {BUILD_HELP}")
+    rig.option("--against", LAST_RELEASE, f"for ZINCRBY: {BUILD_HELP}")
     rig.option("--rounds", 5, f"of each load; fewer than {MIN_ROUNDS} judge nothing")
     rig.option("--appendonly", "yes", "with no, Redis does not log the calls of a script, and keeps nothing", choices=("yes", "no"))
     options = rig.parse()
@@ -123,6 +123,6 @@ def corner_cost(rig: Rig) -> None:
     if "zincrby" in options.parts:
         old = corners.start("old", program=[*launcher_of(options.against), "server"])
         old.await_version()
-        corners.script("a script of 200,000 ZINCRBY; in the other build", old, ZSET_SCRIPT, 200_000, 1)
+        corners.script("a script of 200,000 ZINCRBY; in the other build", old, ZSET_SCRIPT, 200_000, MAX_RATIO)
     if "summary" in options.parts:
         corners.summary()

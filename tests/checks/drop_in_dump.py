@@ -16,7 +16,6 @@ from pathlib import Path
 from typing import Any
 
 from rig import Process, Rig, peer, run
-from rig.builds import RELEASE_0_6, launcher_of
 from rig.cgroup import Cgroup
 from rig.disks import mount_ext4
 from rig.image import PASSWORD, Form, Host, new_volume, run_parts
@@ -224,7 +223,8 @@ def check_kills(rig: Rig, host: Host) -> None:
         assert client.dbsize() == 20_001 and PUT_BACK not in service.process.log.read_text()
 
 
-def measure(rig: Rig, host: Host, count: int) -> float:
+def check_speed(rig: Rig, host: Host) -> None:
+    count = 300_000
     service = Service(rig, host, f"keys{count}", "")
     service.fill(count)
     began = time.monotonic()
@@ -239,24 +239,6 @@ def measure(rig: Rig, host: Host, count: int) -> float:
     assert service.has("dump.rdb", b"before-the-stop")
     print(f"stop: {seconds:.1f} s, {sum(os.times()[2:4]) - before:.1f} s of CPU time;"
           f" at that rate, {count * DOCKER_STOP_SECONDS / seconds:,.0f} keys in {DOCKER_STOP_SECONDS} s")
-    return cpu
-
-
-def check_speed(rig: Rig, host: Host) -> None:
-    cpu = measure(rig, host, 300_000)
-    service = Service(rig, host, "released", "")
-    service.fill(300_000)
-    # As in the image of 0.6.0, which has no archive of Heartwood's classes.
-    with service.in_redis("env", "HEARTWOOD_START_ARCHIVE=no", "HEARTWOOD_MEMORY=512m", *launcher_of(RELEASE_0_6), "redis-server") as client:
-        released = service.redis.process.cpu_seconds()
-        client.save()
-    print(f"0.6.0: {released:.1f} s of CPU time; this build takes {cpu / released:.0%} of that")
-    rig.verdict.target(cpu <= released / 3, "the first start takes more than a third of the CPU time of 0.6.0")
-    saved = (service.path / "dump.rdb").read_bytes()
-    with service.in_image() as client:
-        client.set("k", "upgraded")
-    assert service.has("dump.rdb", b"upgraded") and service.has("dump.rdb.kept", saved)
-    print("ok: the upgrade has kept the dump of 0.6.0")
 
 
 @contextlib.contextmanager
@@ -351,5 +333,4 @@ def check_ask(rig: Rig, host: Host) -> None:
 def drop_in_dump(rig: Rig) -> None:
     run_parts(rig, {
         "way-back": check_way_back, "backups": check_backups, "kills": check_kills, "speed": check_speed,
-        "ask": check_ask, "return": check_return, "limits": check_limits, "large": lambda rig, host: measure(rig, host, 3_000_000)},
-        {"speed": [RELEASE_0_6]})
+        "ask": check_ask, "return": check_return, "limits": check_limits}, {})

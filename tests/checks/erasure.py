@@ -1,34 +1,30 @@
-"""The parts of tests/check cleanup that erase many keys. A node's memory must not grow with their number."""
-from collections.abc import Sequence
-
+"""The part of tests/check cleanup that erases many keys. A node's memory must not grow with their number."""
 from rig import HOST, Rig, run
-from rig.builds import RELEASE_0_6, launcher_of
 from rig.servers import Node, send_all, start_server
 
 BATCH = 1000
 MARKER = "ada.lovelace@example.com"
-OLD_PURGES = 150_000  # 0.6.0 needs more heap for them than a node of 384 MB has.
 FILL = "for n = ARGV[1], ARGV[2] do redis.call('HSET', string.format('session:%032d', n), 'mail', ARGV[3]) end"
 DELETE = "for n = ARGV[1], ARGV[2] do redis.call('DEL', string.format('session:%032d', n)) end"
 
 
-def server_of(memory: str, launcher: Sequence[str]) -> list[str]:
-    return ["env", f"HEARTWOOD_MEMORY={memory}", *launcher, "server"]
+def server_of(rig: Rig) -> list[str]:
+    return ["env", "HEARTWOOD_MEMORY=512m", *rig.heartwood, "server"]
 
 
-def restart_and_write(node: Node, memory: str, count: int) -> None:
+def restart_and_write(node: Node, count: int) -> None:
     node.process.kill()
-    node.start(program=server_of(memory, node.rig.heartwood))
+    node.start(program=server_of(node.rig))
     node.await_reply()
     before = node.call("DBSIZE")
     send_all(node, (["SET", f"new:{n}", n] for n in range(count)))
     assert node.call("DBSIZE") == before + count
-    print(f"after kill -9, a node of {memory} took {count:,} writes in {node.cpu_micros() / 1e6:.0f} s of CPU time")
+    print(f"after kill -9, the node took {count:,} writes in {node.cpu_micros() / 1e6:.0f} s of CPU time")
     node.process.stop()
 
 
 def erase_many(rig: Rig, count: int) -> None:
-    node = start_server(rig, "erased", program=server_of("512m", rig.heartwood))
+    node = start_server(rig, "erased", program=server_of(rig))
     node.call("SET", "other", "x" * 5000)  # A large value makes the search for orphans read all keys.
     send_all(node, (["EVAL", script, 0, first, min(first + BATCH, count) - 1, MARKER]
                     for script in (FILL, DELETE) for first in range(0, count, BATCH)))
@@ -39,13 +35,4 @@ def erase_many(rig: Rig, count: int) -> None:
     print(f"a node of 512m erased {count:,} keys in {(node.cpu_micros() - before) / 1e6:.0f} s of CPU time")
     node.process.kill()
     assert not [file for file in node.directory.rglob("*") if file.is_file() and MARKER.encode() in file.read_bytes()]
-    restart_and_write(node, "512m", count)
-
-
-def open_old_purges(rig: Rig) -> None:
-    node = start_server(rig, "old", program=server_of("2g", launcher_of(RELEASE_0_6)))
-    node.await_version()
-    send_all(node, (["HSET", f"{n:0385}", "mail", MARKER] for n in range(OLD_PURGES)))
-    send_all(node, (["TIMELINE", "PURGE", f"{n:0385}"] for n in range(OLD_PURGES)))
-    print(f"0.6.0 has purged {OLD_PURGES:,} keys with long names")
-    restart_and_write(node, "384m", OLD_PURGES)
+    restart_and_write(node, count)

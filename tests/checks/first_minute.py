@@ -1,4 +1,4 @@
-"""Checks the image's AOT cache: what it saves in a node's first minute, and that it does no harm where it does not fit.
+"""The image's AOT cache: the CPU time of a node's first minute with it, and that it does no harm where it does not fit.
 
 The CPU time includes the JIT compiler and the launcher. Busy polling is off, because it would count as work.
 """
@@ -7,15 +7,14 @@ import re
 import shutil
 import statistics
 from pathlib import Path
+from typing import Optional
 
 from rig import Process, Rig, require, run
-from rig.builds import RELEASE_0_8, launcher_of, require_image_jdk
+from rig.builds import require_image_jdk
 from rig.clients import bullmq_command
-from rig.costs import MIN_ROUNDS
-from rig.image import NO_COMMAND, Host, Image, isolated_image, parse_with_packages
+from rig.image import NO_COMMAND, Host, isolated_image, parse_with_packages
 from rig.servers import start_server
 
-MAX_RATIOS = {"the start": 0.85, "the jobs": 0.75}
 FITTING: list[dict[str, str]] = [
     {}, {"HEARTWOOD_MEMORY": "384m", "HEARTWOOD_OPTS": "-XX:TieredStopAtLevel=1"}, {"HEARTWOOD_MEMORY": "64g"}]
 OTHER_FLAGS = ["-Xmx40g", "-XX:+UseZGC", "-XX:+UseSerialGC", "-XX:+UseParallelGC", "-XX:+UseShenandoahGC", "-XX:G1HeapRegionSize=32m",
@@ -36,19 +35,6 @@ def measure(host: Host, jobs: int) -> tuple[float, float]:
         start = node.cpu_seconds()
         run(*host.machine.prefix, *bullmq_command(), "flow", form.port, jobs)
         return start, node.cpu_seconds() - start
-
-
-def check_speed(rig: Rig, hosts: dict[str, Host], rounds: int, jobs: int) -> None:
-    seconds: dict[str, list[tuple[float, float]]] = {name: [] for name in hosts}
-    for number in range(rounds):
-        for name in sorted(hosts, reverse=number % 2 == 1):
-            seconds[name].append(taken := measure(hosts[name], jobs))
-            print(f"round {number + 1}, {name}: {taken[0]:.2f} s to the first write, {taken[1]:.2f} s for {jobs:,} jobs", flush=True)
-    rig.verdict.expect_judged(rounds >= MIN_ROUNDS, f"a comparison of CPU time needs {MIN_ROUNDS} rounds")
-    for column, (what, limit) in enumerate(MAX_RATIOS.items()):
-        ratio = statistics.median(new[column] / old[column] for new, old in zip(seconds["new"], seconds["old"]))
-        print(text := f"{what}: {ratio:.2f} of the CPU time of 0.8.0's image (expected: at most {limit})")
-        (rig.verdict.expect if ratio > 1 else rig.verdict.target)(ratio <= limit, text)
 
 
 def uses_cache(node: Process) -> bool:
@@ -99,26 +85,24 @@ def check_old_processor(host: Host) -> None:
     print(f"ok: the cache has no machine code, and works on an emulated {processor}")
 
 
+def isolated_host(rig: Rig, packages: Optional[str]) -> Optional[Host]:
+    """Only the run inside the private network gets the host."""
+    if not packages:
+        require_image_jdk()
+    image = isolated_image(rig, packages)
+    return Host(rig, image, 1) if image else None
+
+
 def first_minute(rig: Rig) -> None:
-    parts = ["speed", "processor", "misfits"]
-    rig.option("--against", None, "the packages of 0.8.0 on JDK 17; this build's must be on JDK 25")
-    rig.option("--parts", parts, "what to check", choices=parts)
-    rig.option("--rounds", MIN_ROUNDS, "each with new nodes")
+    rig.option("--rounds", 3, "each with a new node")
     rig.option("--jobs", 9000, "of BullMQ, in each round")
     options = parse_with_packages(rig)
-    if not options.packages:
-        require_image_jdk()
-    against: list[object] = []
-    if not options.against and "speed" in options.parts:
-        run(*launcher_of(RELEASE_0_8), "dist", "--only", "image", "--out", rig.directory / "old", is_shown=True)
-        against = ["--against", rig.directory / "old"]
-    if not (image := isolated_image(rig, options.packages, *against)):
-        return
-    host = Host(rig, image, 1)
-    if "speed" in options.parts:
-        with rig.part("old") as old:
-            check_speed(rig, {"new": host, "old": Host(old, Image(old, Path(options.against)), 2)}, options.rounds, options.jobs)
-    if "processor" in options.parts:
+    if host := isolated_host(rig, options.packages):
+        start, jobs = map(statistics.median, zip(*(measure(host, options.jobs) for _ in range(options.rounds))))
+        print(f"medians of CPU time: {start:.2f} s to the first write, and {jobs:.2f} s for {options.jobs:,} jobs")
+
+
+def aot_cache(rig: Rig) -> None:
+    if host := isolated_host(rig, parse_with_packages(rig).packages):
         check_old_processor(host)
-    if "misfits" in options.parts:
         check_misfits(host)

@@ -1,4 +1,4 @@
-"""History must last as long as its disk space allows, and its reported size must be true.
+"""History must stay near its limit, and its reported size must be true.
 
 What history takes is measured apart from history_bytes: the pages that LMDB uses, less those that it used for the data alone.
 """
@@ -16,12 +16,11 @@ from rig.servers import Node, start_server
 MB = 1 << 20
 BITMAP_BYTES = 2 * MB
 ROW_BYTES = 4032
-EDITS_A_SECOND, EDITS_A_BATCH = 1000, 50
-MIN_GAIN, MAX_SHARE, MAX_ERROR = 5, 1.5, 0.2
+EDITS_A_BATCH = 50
+MAX_SHARE, MAX_ERROR = 1.5, 0.2
 
 Command = Callable[[random.Random], list[Any]]
 SETBIT: Command = lambda draw: ["SETBIT", "busy", draw.randrange(8 * BITMAP_BYTES), 1]
-APPEND: Command = lambda draw: ["APPEND", "busy", draw.randbytes(10).hex()]
 FLIP: Command = lambda draw: ["SETBIT", "dense", draw.randrange(8 * BITMAP_BYTES), draw.randrange(2)]
 REPLACE: Command = lambda draw: ["SET", "dense", draw.randbytes(BITMAP_BYTES // 4)]
 
@@ -38,21 +37,6 @@ def at_rest(node: Node) -> dict[str, Any]:
     node.await_checkpoint()
     time.sleep(2)
     return dict(node.call("INFO", "history"))
-
-
-def reach(node: Node, options: argparse.Namespace, command: Command) -> tuple[str, bool]:
-    """Edits one key at a fixed rate. Version 6 keeps as many written bytes as the limit, which gives its reach."""
-    draw, began = random.Random(1), time.time()
-    with node.client() as client:
-        for batch in range(options.seconds * EDITS_A_SECOND // EDITS_A_BATCH):
-            time.sleep(max(0.0, began + batch * EDITS_A_BATCH / EDITS_A_SECOND - time.time()))
-            send(client, command, draw, EDITS_A_BATCH)
-    ended = time.time()
-    info = at_rest(node)
-    seconds = ended - max(began, info["history_horizon_time_ms"] / 1000)
-    gain = info["history_written_bytes"] / (options.limit * MB)
-    return (f"history reaches back {seconds:.0f} of {ended - began:.0f} s, {gain:.1f} times the {seconds / gain:.0f} s of"
-            f" version 6, and takes {info['history_bytes'] / MB:.0f} MB"), gain >= MIN_GAIN
 
 
 def size(node: Node, options: argparse.Namespace, command: Command, command_bytes: int, earlier_edits: int = 0) -> tuple[str, bool]:
@@ -82,8 +66,6 @@ def size(node: Node, options: argparse.Namespace, command: Command, command_byte
 
 
 CASES: dict[str, Callable[[Node, argparse.Namespace], tuple[str, bool]]] = {
-    "setbit": lambda node, options: reach(node, options, SETBIT),
-    "append": lambda node, options: reach(node, options, APPEND),
     "dense": lambda node, options: size(node, options, FLIP, ROW_BYTES),
     "large": lambda node, options: size(node, options, REPLACE, BITMAP_BYTES // 4),
     "change": lambda node, options: size(node, options, REPLACE, BITMAP_BYTES // 4, 6 * options.limit * MB // ROW_BYTES),
@@ -93,9 +75,8 @@ CASES: dict[str, Callable[[Node, argparse.Namespace], tuple[str, bool]]] = {
 def history_size(rig: Rig) -> None:
     rig.option("--cases", list(CASES), "they run at the same time, each on a node of its own", choices=list(CASES))
     rig.option("--limit", 64, "history-max-bytes in MB")
-    rig.option("--seconds", 300, "of setbit and append; a shorter run needs a smaller limit in proportion")
-    rig.option("--times", 10, "the limit that dense, large and change write, at least 3", least=3)
-    rig.option("--rate", 8, "the MB that they write in a second")
+    rig.option("--times", 10, "the limit that each case writes, at least 3", least=3)
+    rig.option("--rate", 8, "the MB that it writes in a second")
     options = rig.parse()
     nodes = [start_server(rig, name, "--checkpoint-idle-seconds", 1) for name in options.cases]
     for node in nodes:

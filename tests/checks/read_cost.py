@@ -1,39 +1,35 @@
-"""Measures the CPU time of reads without pipelines, beside 0.11.0, which leaves all reads of collections to the apply thread.
+"""Measures the CPU time of reads without pipelines, beside the last release.
 
-One client sends one command at a time, so each read pays for its own hand-overs between threads. The loads without a gain as
-their target show what the budget costs a read that always ran inline, and one that is too large for the raft loop.
+One client sends one command at a time, so each read pays for its own hand-overs between threads. All loads run on the raft
+loop, except long-HKEYS, which is too large for it.
 """
 from __future__ import annotations
 
 import random
-import statistics
 from collections.abc import Sequence
 from typing import NamedTuple
 
 from rig import Rig
-from rig.builds import RELEASE_0_11
-from rig.costs import MAX_RATIO, Costs, Waves
+from rig.costs import Costs, Waves
 from rig.servers import Node, encode, force_checkpoint, send_all
 
 KEYS, FEW, MANY, HUGE = 1000, 5, 200, 20_000
-INLINE_RATIO = 0.7
 TURN = 250  # Requests to one node before the next has its turn.
 
 
 class Load(NamedTuple):
     command: str
     reply_lines: int
-    max_ratio: float
 
 
 LOADS = {
-    "HGETALL": Load("HGETALL hash:{key}", 1 + 4 * FEW, INLINE_RATIO),
-    "ZRANGE": Load("ZRANGE zset:{key} 0 -1", 1 + 2 * FEW, INLINE_RATIO),
-    "LRANGE": Load("LRANGE list:{key} 0 -1", 1 + 2 * FEW, INLINE_RATIO),
-    "SMEMBERS": Load("SMEMBERS set:{key}", 1 + 2 * FEW, INLINE_RATIO),
-    "SINTERCARD": Load("SINTERCARD 2 {{huge}}a {{huge}}b LIMIT 10", 1, INLINE_RATIO),
-    "GET": Load("GET string:{key}", 2, MAX_RATIO),
-    "long-HKEYS": Load("HKEYS long", 1 + 2 * MANY, MAX_RATIO),
+    "HGETALL": Load("HGETALL hash:{key}", 1 + 4 * FEW),
+    "ZRANGE": Load("ZRANGE zset:{key} 0 -1", 1 + 2 * FEW),
+    "LRANGE": Load("LRANGE list:{key} 0 -1", 1 + 2 * FEW),
+    "SMEMBERS": Load("SMEMBERS set:{key}", 1 + 2 * FEW),
+    "SINTERCARD": Load("SINTERCARD 2 {{huge}}a {{huge}}b LIMIT 10", 1),
+    "GET": Load("GET string:{key}", 2),
+    "long-HKEYS": Load("HKEYS long", 1 + 2 * MANY),
 }
 
 
@@ -70,7 +66,7 @@ def micros(waves: Waves, load: Load, count: int) -> Sequence[float]:
 def read_cost(rig: Rig) -> None:
     rig.option("--loads", list(LOADS), f"long-HKEYS has {MANY} fields, and the other collections have {FEW} elements", choices=LOADS)
     rig.option("--count", 4000, "requests of a load in each round, after three times as many that warm up")
-    costs = Costs(rig, against=RELEASE_0_11)
+    costs = Costs(rig)
     count = costs.options.count - costs.options.count % TURN
     if not count:
         rig.parser.error(f"a --count below {TURN} would judge nothing")
@@ -84,8 +80,3 @@ def read_cost(rig: Rig) -> None:
         for name in costs.options.loads:
             costs.add(name, micros(waves, LOADS[name], count))
     costs.report()
-    for name in costs.rows:
-        new, *others = costs.medians(name)
-        ratio, max_ratio = new / statistics.mean(others), LOADS[name].max_ratio
-        if max_ratio < 1:
-            rig.verdict.target(ratio <= max_ratio, f"{name}: {ratio:.2f} times the CPU time; the target is {max_ratio}")

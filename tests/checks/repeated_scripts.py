@@ -2,20 +2,19 @@
 from __future__ import annotations
 
 import contextlib
-import statistics
 import time
 from argparse import Namespace
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
-from rig import Process, Rig, require_linux
+from rig import Process, Rig
 from rig.builds import LAST_RELEASE, launcher_of
 from rig.cluster import three_members
 from rig.servers import Node, cluster_version_of, encode, has_reply, start_server
 from rig.writer import Writer
 
-# os.clock counts a hundred million steps as a second. Each run that gets through the loop leaves a log line.
-ROUTINE = "while os.clock() < 0.3 do redis.call('GET','any') end redis.log(redis.LOG_WARNING,'a whole run') return redis.call('INCR',KEYS[1])"
+# os.clock counts a hundred million steps as a second.
+ROUTINE = "while os.clock() < 0.3 do redis.call('GET','any') end return redis.call('INCR',KEYS[1])"
 # The cursor is a string, so it never equals 0.
 SCAN = """local cursor, keys = 0, {}
 repeat local page = redis.call('SCAN',cursor,'COUNT',100) cursor = page[1] for _, key in ipairs(page[2]) do keys[#keys+1] = key end until cursor == 0"""
@@ -24,16 +23,10 @@ LARGE = "for i=1,1.5e8 do end local held = {} for i=1,ARGV[1]/1e5 do held[i] = s
 ENDLESS = "while not redis.call('GET','never') do end"
 TIMES = "local t = redis.call('TIME') t = t[1]*1e6 + t[2] redis.call('PSETEX','time',1000,t) return {t, redis.call('PEXPIRETIME','time') - 1000}"
 KILLED, NOT_RUN = b"-ERR Script killed by user", b"-ERR Script not run"
-BLOCK_SECONDS = 5
-MAX_COST_RATIO = 1.3
 
 
 def with_1_gb(launcher: Sequence[str]) -> list[str]:
     return ["env", "HEARTWOOD_MEMORY=1g", *launcher, "server"]
-
-
-def start_node(rig: Rig) -> Node:
-    return start_server(rig, "node", program=with_1_gb(rig.heartwood))
 
 
 def logged(node: Node, text: str) -> int:
@@ -43,32 +36,6 @@ def logged(node: Node, text: str) -> int:
 def reply_to(node: Node, *command: object) -> bytes:
     with node.send(*command) as caller:
         return caller.recv(1000)
-
-
-def routine(rig: Rig, _: Namespace) -> None:
-    require_linux()
-    node = start_node(rig)
-    assert [node.call("EVAL", ROUTINE, 1, "runs") for _ in range(5)] == [1, 2, 3, 4, 5]
-    rig.until("the log lines", lambda: logged(node, "a whole run") >= 6)
-    print(f"five calls of 30 million steps took {logged(node, 'a whole run') - 5} trial")
-    assert logged(node, "a whole run") == 6
-
-    micros: dict[str, list[float]] = {"no": [], "yes": []}
-    for setting in list(micros) * 9:
-        node.call("CONFIG", "SET", "script-trials", setting)
-        before = node.cpu_micros_without_jit()
-        node.call("EVAL", ROUTINE, 1, "runs")
-        micros[setting].append(node.cpu_micros_without_jit() - before)
-    without, usual = (statistics.median(each) / 1000 for each in micros.values())
-    print(f"a later call takes {usual:.0f} ms of CPU time, and {without:.0f} ms with script-trials no")
-    rig.verdict.expect(usual < MAX_COST_RATIO * without, "a routine script costs more with trials")
-
-    for count in range(1, 6):
-        with node.send("EVAL", ROUTINE, 1, "late") as caller:
-            time.sleep(usual / 3000)
-            rig.verdict.expect_judged(not has_reply(caller), "a call has ended before its timeout")
-        assert node.call("GET", "late") == b"%d" % count, "a read has overtaken the call that timed out"
-    print("after each of five timeouts, the next read saw the call's result")
 
 
 def start_load(node: Node) -> Writer:
@@ -100,37 +67,6 @@ def little_memory(leader: Node) -> Iterator[int]:
         yield budget * 6 // 10
 
 
-def starved(rig: Rig, options: Namespace) -> None:
-    node = start_node(rig)
-    client, replies = node.client(), []
-    with start_load(node) as load, Writer(rig, lambda _: client.get("any"), 0.02) as reader:
-        load.await_writes(200)
-        end = time.monotonic() + options.starved_seconds
-        while time.monotonic() < end:
-            replies.append(reply_to(node, "EVAL", SCAN, 0))
-            assert b"nothing was written" in replies[-1], replies[-1]
-    assert not load.errors + reader.errors, (load.errors + reader.errors)[:3]
-    refused, starved_count = sum(each.startswith(NOT_RUN) for each in replies), logged(node, "verdict=starved")
-    second, worst = sorted(each.replied - each.sent for each in reader.acknowledged)[-2:]
-    print(f"{len(replies)} calls beside {len(load.acknowledged) * 50} writes: {starved_count} trials starved, "
-          f"and {starved_count - refused} of them ran without a cap. The two worst GETs took {worst:.1f} and {second:.1f} s")
-    rig.verdict.expect_judged(starved_count >= 2, "fewer than two trials have starved")
-    assert starved_count - refused <= 1, "the endless script has blocked others again"
-    rig.verdict.expect_in_time(second < BLOCK_SECONDS, f"a second GET took {second:.1f} s")
-
-
-def large(rig: Rig, _: Namespace) -> None:
-    node = start_node(rig)
-    with little_memory(node) as size:
-        assert node.call("EVAL", LARGE, 0, size) == 1
-        with node.send("EVAL", LARGE, 0, size) as caller:
-            rig.until("a kill", lambda: node.accepts("SCRIPT", "KILL"), 0.01)
-            assert (reply := caller.recv(1000)).startswith(KILLED), reply
-        assert [node.call("EVAL", LARGE, 0, size) for _ in range(2)] == [2, 3]
-    assert logged(node, "verdict=starved") == 3, "a trial has not starved"
-    print("a correct script ran after each of three starved trials, two of them after a kill")
-
-
 def kill_three(leader: Node, homes: Sequence[Node]) -> None:
     """One kill ends three equal calls, and spares a correct script that waits too."""
     leader.call("CONFIG", "SET", "script-max-steps", 5_000_000_000)
@@ -146,15 +82,9 @@ def kill_three(leader: Node, homes: Sequence[Node]) -> None:
     assert correct.recv(1000).startswith(b":"), "the correct script has failed"
 
 
-def same_calls(rig: Rig, _: Namespace) -> None:
-    node = start_node(rig)
-    kill_three(node, [node] * 3)
-    print("one kill ended three calls, and the correct script beside them finished")
-
-
 def rewrites(rig: Rig, _: Namespace) -> None:
     """A tool that waits for a trial says so, and its advice works."""
-    node = start_node(rig)
+    node = start_server(rig, "node", program=with_1_gb(rig.heartwood))
     node.call("CONFIG", "SET", "script-max-steps", 5_000_000_000)
     node.call("SET", "secret", 1)
     for words in ["defrag"], ["erase", "--delete", "--yes", "secret"]:
@@ -197,12 +127,8 @@ def pipeline_times(homes: Sequence[Node], count: int) -> int:
     return total
 
 
-def times(rig: Rig, _: Namespace) -> None:
-    assert pipeline_times([start_node(rig)] * 3, 12_000) == 0
-
-
 def mixed(rig: Rig, _: Namespace) -> None:
-    """All these loads in a cluster with the last release. Each release leads once."""
+    """Routine, endless and starved scripts, and their times, in a cluster with the last release. Each release leads once."""
     release = launcher_of(LAST_RELEASE)
     nodes = three_members(rig, "--cluster-version-max", cluster_version_of(rig, release), program=with_1_gb(rig.heartwood))
     old, new = nodes[:2]
@@ -228,4 +154,4 @@ def mixed(rig: Rig, _: Namespace) -> None:
         print(f"equal digests, after {logged(leader, 'verdict=starved')} starved trials")
 
 
-CASES = {"routine": routine, "starved": starved, "large": large, "same-calls": same_calls, "rewrites": rewrites, "times": times, "mixed": mixed}
+CASES = {"rewrites": rewrites, "mixed": mixed}

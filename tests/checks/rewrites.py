@@ -14,12 +14,11 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple, Union
 
 from rig import HOST, Rig, peer, run
-from rig.builds import RELEASE_0_9, launcher_of
 from rig.costs import Costs
 from rig.servers import Node, force_checkpoint, start_server
 
 MB = 1 << 20
-MAX_BYTES, MAX_CPU_RATIO, MIN_REACH_GAIN, MAX_FILE_GROWTH = 400, 1.1, 5, 1.1
+MAX_BYTES, MAX_CPU_RATIO, MAX_FILE_GROWTH = 400, 1.1, 1.1
 PAGE_NOISE = 1.01  # Two nodes with the same rows differ by some pages.
 BATCH_BYTES, CHECKPOINT_BYTES = MB // 4, 8 * MB
 WRITES_A_KEY = 30
@@ -185,41 +184,10 @@ def cost(rig: Rig, costs: Costs) -> None:
     costs.report(MAX_CPU_RATIO, "a Redis that syncs" if redis else "")
 
 
-def start_limited(rig: Rig, name: str, limit_mb: int, program: Sequence[str] = ()) -> Node:
-    node = start_server(rig, name, program=program)
-    node.call("CONFIG", "SET", "history-max-bytes", limit_mb * MB)
-    return node
-
-
-def reach(rig: Rig, options: argparse.Namespace) -> None:
-    """Counts the writes since the horizon, beside 0.9.0, and undoes them. At a fixed rate, their number is a time."""
-    old = [*launcher_of(RELEASE_0_9), "server"]
-    nodes = [start_limited(rig, "reach-new", options.limit), start_limited(rig, "reach-old", options.limit, old)]
-    load, writers = LOADS["2.1KB"](), Writers(nodes)
-    keys = list(range(200))
-    moments = []
-    for _ in range(3 * MIN_REACH_GAIN * options.limit * MB // load.value_bytes // len(keys)):
-        writers.write(load, keys)
-        moments.append([(node.call("TIMELINE", "NOW")[0], node.call("GET", "session:2100:0")) for node in nodes])
-        time.sleep(0.05)  # The leader raises the factor in small steps.
-    reached = []
-    for node, own in zip(nodes, zip(*moments)):
-        at_rest([node])
-        info = node.call("INFO", "history")
-        kept = [moment for moment in own if moment[0] >= info["history_horizon_revision"]]
-        revision, value = kept[0]
-        node.call("REWIND", "session:2100:0", "TO", f"@{revision}")
-        assert node.call("GET", "session:2100:0") == value
-        reached.append(len(kept) * len(keys))
-        print(f"{node.name}: an undo reaches back {reached[-1]:,} of {len(own) * len(keys):,} writes;"
-              f" history takes {info['history_bytes'] / MB:.1f} MB")
-        node.process.kill()
-    rig.verdict.expect(reached[0] >= MIN_REACH_GAIN * reached[1], f"an undo reaches only {reached[0] / reached[1]:.1f} times as far")
-
-
 def level(rig: Rig, options: argparse.Namespace) -> None:
     """Blocks of several pages need adjacent free ones. A file that has only scattered ones would keep growing."""
-    node = start_limited(rig, "level", options.level_limit)
+    node = start_server(rig, "level")
+    node.call("CONFIG", "SET", "history-max-bytes", options.level_limit * MB)
     writers = Writers([node])
     loads = [make() for make in LOADS.values()] + [Load(300, noise(300))]
     sizes = []
@@ -237,8 +205,9 @@ def level(rig: Rig, options: argparse.Namespace) -> None:
     node.process.kill()
 
 
-def erase(rig: Rig) -> None:
+def erased_versions(rig: Rig) -> None:
     """Each version has a secret of its own. It is random, so a delta cannot refer to other bytes for much of it."""
+    rig.parse()
     node = start_server(rig, "erase")
     secrets = []
 
@@ -278,22 +247,17 @@ def erase(rig: Rig) -> None:
 
 
 def rewrites(rig: Rig) -> None:
-    parts = ["cost", "reach", "level", "erase"]
+    parts = ["cost", "level"]
     rig.option("--parts", parts, "what to check", choices=parts)
     rig.option("--loads", list(LOADS), "of cost", choices=list(LOADS))
     rig.option("--checkpoints", 8, "of each load of cost; eight cause a merge")
     rig.option("--checkpoint-megabytes", CHECKPOINT_BYTES // MB, "written before each; with more, the waits for them count less")
     rig.option("--redis", False, "cost also measures a Redis that syncs each write; 3KB-json needs its JSON module")
-    rig.option("--limit", 16, "history-max-bytes of reach, in MB")
     rig.option("--megabytes", 5120, "that level writes")
     rig.option("--level-limit", 256, "history-max-bytes of level, in MB")
     costs = Costs(rig)
     options = costs.options
-    if "erase" in options.parts:
-        erase(rig)
     if "cost" in options.parts:
         cost(rig, costs)
-    if "reach" in options.parts:
-        reach(rig, options)
     if "level" in options.parts:
         level(rig, options)

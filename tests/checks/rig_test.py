@@ -17,6 +17,8 @@ from unittest import mock
 import redis
 
 import check
+import shares
+from cases import BENCHMARKS, CASES, GROUPS, KINDS, SYSTEM_CHECKS, Case, Form
 from rig import BOUND_SECONDS, ROOT, Process, Rig, Skipped, checkout, network, run
 from rig.costs import Costs, compare
 from rig.servers import start_server
@@ -26,6 +28,7 @@ from sweep.cases import Size, data_variants, large_variants, read_cases
 from sweep.target import Target
 
 PLANTED = "2026-12-25 23:21:59.420 ERROR [apply] planted fault"
+PART_OPTIONS = "part", "parts", "cases", "only", "phases", "steps", "faults", "shapes", "sources", "modes", "through", "pages"
 
 
 def log(rig: Rig, line: str = PLANTED) -> Rig:
@@ -132,11 +135,11 @@ class RigTest(unittest.TestCase):
             with mock.patch.dict(os.environ, env, CI=""), mock.patch("check.function_of", return_value=mock.Mock(side_effect=Skipped("no nft"))):
                 self.assertEqual(check.main(["guide"]), 0)
 
-        with mock.patch("rig.network.run", inner_run):
+        with mock.patch("rig.network.run", inner_run), mock.patch.dict(os.environ, CI=""):
             self.assertEqual((self.verdict_of(network.run_isolated), self.reasons), ("skipped", ["no nft"]))
 
     def test_each_case_has_a_function_and_can_be_named(self) -> None:
-        for name, cases in check.CHECKS.items():
+        for name, cases in GROUPS.items():
             self.assertEqual(check.cases_of(name), list(cases))
             for case in cases:
                 self.assertTrue(callable(check.function_of(case)))
@@ -153,9 +156,9 @@ class RigTest(unittest.TestCase):
 
         self.assertEqual((self.verdict_of(pair), sorted(unpaired)), ("passed", []))
 
-    def test_each_check_and_each_part_of_ci_is_in_a_workflow_that_keeps_the_logs(self) -> None:
+    def test_each_group_and_each_part_of_ci_is_in_a_workflow_that_keeps_the_logs(self) -> None:
         [parts] = re.findall(r"(?m)^parts=\((.*)\)", (ROOT / ".ci/run").read_text())
-        for file, key, names in ("weekly.yml", "check", list(check.CHECKS)), ("ci.yml", "part", parts.split()):
+        for file, key, names in ("weekly.yml", "check", list(GROUPS)), ("ci.yml", "part", parts.split()):
             workflow = (ROOT / ".github/workflows" / file).read_text()
             self.assertIn(f" {key}: [{', '.join(names)}]\n", workflow)
             self.assertRegex(workflow, rf"run: \.ci/run .*matrix\.{key} (?s:.*)if: always\(\)\s+uses: actions/upload(?s:.*)target/check-logs")
@@ -169,7 +172,7 @@ class LayoutTest(unittest.TestCase):
     def setUp(self) -> None:
         self.scripts = set(self.FOLDER.rglob("*.py"))
         self.rig = set(self.FOLDER.glob("rig/*.py"))
-        self.modules = {self.script_of(case.module) for case in check.CASES.values()}
+        self.modules = {self.script_of(case.module) for case in CASES.values()}
 
     def script_of(self, module: str) -> Path:
         path = self.FOLDER.joinpath(*module.split("."))
@@ -209,10 +212,10 @@ class LayoutTest(unittest.TestCase):
 
     def test_each_case_is_declared_once(self) -> None:
         """A dictionary would hide a repeated name, so this reads the source."""
-        self.assertEqual(re.findall(r'"([\w-]+)": Case\(', self.script_of("check").read_text("utf-8")), list(check.CASES))
+        self.assertEqual(re.findall(r'"([\w-]+)": Case\(', self.script_of("cases").read_text("utf-8")), list(CASES))
 
-    def test_only_a_case_that_needs_a_file_from_outside_is_in_no_check(self) -> None:
-        self.assertEqual(set(check.CASES).difference(*check.CHECKS.values()), {"search-answers"})
+    def test_only_a_case_that_needs_a_file_from_outside_is_in_no_group(self) -> None:
+        self.assertEqual(set(CASES).difference(*GROUPS.values()), {"search-answers"})
 
     def test_pages_and_workflows_name_only_checks_and_cases_that_exist(self) -> None:
         pages = [page for page in ROOT.glob("docs/**/*.md") if "node_modules" not in page.parts]
@@ -237,12 +240,23 @@ class OptionsTest(unittest.TestCase):
     def refuse(self, message: str) -> None:
         raise ValueError(message)
 
-    def test_each_case_knows_the_options_of_its_short_form_and_of_its_verdict(self) -> None:
-        for case, (_, _, options) in check.CASES.items():
-            with self.subTest(case):
+    def test_each_case_knows_the_options_of_its_short_forms_and_of_its_verdict(self) -> None:
+        for case, options in (Form(name, options) for name, case in CASES.items() for options in case.forms()):
+            with self.subTest(f"{case} {options}"):
                 self.assertNotIn("--", shlex.split(options), "no parser checks the words after --, so give the case an option")
                 rig = self.parsed(case, options)
                 self.assertEqual(self.parsed(case, rig.sizes().removeprefix("fixed")).options, rig.options)
+
+    def test_forms_of_each_check_together_run_all_its_parts(self) -> None:
+        """The options of seeded-tests and shuffled choose among JUnit tests, which all run in CI."""
+        for case in {*check.cases_of("system-checks"), *check.cases_of("release-checks")} - {"seeded-tests", "shuffled"}:
+            rigs = [self.parsed(case, options) for options in CASES[case].forms()]
+            for action in rigs[0].declared:
+                if action.dest in PART_OPTIONS and action.choices:
+                    given = [getattr(rig.options, action.dest) or list(action.choices) for rig in rigs]
+                    chosen = {part for parts in given for part in ([parts] if isinstance(parts, str) else parts)}
+                    with self.subTest(case):
+                        self.assertEqual(set(action.choices) - chosen, set())
 
     def test_java_knows_the_properties_and_the_mutants_that_cases_name(self) -> None:
         files = [file for module in ("*", "*/*") for file in ROOT.glob(f"{module}/src/*/java/**/*.java")]
@@ -250,7 +264,7 @@ class OptionsTest(unittest.TestCase):
         given = {name for file in Path(__file__).parent.glob("*.py")
                  for name in re.findall(r"-D(?!java\.|jdk\.|junit\.|mdep\.|surefire\.)([\w.]+)=", file.read_text("utf-8"))}
         mutants = "".join(file.read_text("utf-8") for file in files if file.stem.endswith("Mutants"))
-        self.assertEqual([name for name in shlex.split(check.CASES["mutants"].short)[1:] if f'"{name}"' not in mutants], [])
+        self.assertEqual([name for name in shlex.split(CASES["mutants"].short[0])[1:] if f'"{name}"' not in mutants], [])
         self.assertEqual(given - known, set())
 
     def test_sizes_that_would_judge_nothing_are_refused(self) -> None:
@@ -260,18 +274,53 @@ class OptionsTest(unittest.TestCase):
                 self.parsed(*line.split(" ", 1))
 
 
-class ShortRunTest(unittest.TestCase):
+class SharesTest(unittest.TestCase):
+    EVERY_RUN = {"upgrade", "damage", "no-unsafe"}
+
+    def test_each_rotating_form_of_a_system_check_is_in_exactly_one_share(self) -> None:
+        dealt = [form for number in range(len(shares.all_shares())) for form in check.forms_of(["--share", str(number + 1)])]
+        self.assertCountEqual(dealt, [Form(name, options) for name, case in CASES.items() for options in case.rotating])
+        self.assertEqual({form.case for form in dealt}, {name for group in SYSTEM_CHECKS.values() for name in group} - self.EVERY_RUN)
+
+    def test_ci_names_the_system_checks_that_are_in_no_share(self) -> None:
+        named = re.findall(r"tests/check (?:\w+/)?([\w-]+)", (ROOT / ".ci/run").read_text())
+        self.assertEqual(self.EVERY_RUN - set(named), set())
+
+    def test_shares_are_even_and_no_more_than_their_limit_needs(self) -> None:
+        dealt = shares.deal({Form("case", str(number)): seconds for number, seconds in enumerate([50, 200, 100, 150, 60, 30])})
+        self.assertEqual([sum(share.values()) for share in dealt], [290, 300])
+
+    def test_short_run_has_all_forms_of_the_checks_and_benchmarks_only_by_name(self) -> None:
+        forms = check.forms_of(["--short"])
+        self.assertEqual({form for share in shares.all_shares() for form in share} - set(forms), set())
+        self.assertEqual(set(CASES) - {form.case for form in forms}, {"search-answers"}.union(*BENCHMARKS.values()))
+        self.assertEqual([form.case for form in check.forms_of(["--short", "zones"])], ["zones"])
+
+    def test_each_name_has_one_kind(self) -> None:
+        self.assertEqual(len(GROUPS), sum(map(len, KINDS.values())))
+        self.assertEqual(set(KINDS) & {*GROUPS, *CASES}, set())
+
+    def test_needs_are_those_of_the_chosen_cases(self) -> None:
+        for line, expected in (("--packages hosts shared-faults uploads", "gcc\nlibc6-dev\n"), ("--packages uploads", ""),
+                               ("--servers --short", "kubernetes\n"), ("--servers speed --write", "etcd\n")):
+            with contextlib.redirect_stdout(io.StringIO()) as output:
+                self.assertEqual(check.main(line.split()), 0)
+            self.assertEqual(output.getvalue(), expected)
+
+
+class RunnerTest(unittest.TestCase):
     """Runs stand-ins for two cases, in a checkout of one file."""
 
     def setUp(self) -> None:
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         self.root = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        self.source, self.rows = self.root / "source", {"damage": check.Case("", "", "--keys 5"), "life": check.Case("", "", "")}
+        self.source, self.rows = self.root / "source", {"damage": Case("", "", ["--keys 5"]), "life": Case("", "")}
         self.source.write_text("first")
         (self.root / ".gitignore").write_text("target/\n")
         stack.enter_context(mock.patch.dict(os.environ, CI="", GITHUB_ACTIONS=""))
-        stack.enter_context(mock.patch.multiple(check, ROOT=self.root, KEPT_VERDICTS=self.root / "target", CASES=self.rows))
+        stack.enter_context(mock.patch.multiple(check, ROOT=self.root, KEPT_VERDICTS=self.root / "target", CASES=self.rows,
+                                                KINDS={"system-checks": {"group": self.rows}, "release-checks": {}}))
 
     def commit(self) -> None:
         for line in "init -q", "add .", "-c user.name=test -c user.email=test@test -c commit.gpgsign=false commit -q --allow-empty -m test":
@@ -308,8 +357,8 @@ class ShortRunTest(unittest.TestCase):
             list, lambda: self.source.write_text("without git"), self.commit, self.commit,
             lambda: self.source.write_text("dirty"), lambda: self.source.write_text("other"), self.source.unlink,
             (self.root / "new").touch, lambda: (self.root / "new").write_text("untracked"),
-            lambda: self.rows.update(life=check.Case("", "", "--keys 6")), lambda: os.environ.update(HEARTWOOD_OPTS="-Xint"),
-            lambda: (self.root / "target/life.json").write_text("{")]
+            lambda: self.rows.update(life=Case("", "", ["--keys 6"])), lambda: os.environ.update(HEARTWOOD_OPTS="-Xint"),
+            lambda: check.file_of(Form("life", "--keys 6")).write_text("{")]
         for number, change in enumerate(changes):
             change()
             self.assertEqual((self.cases_run("--short life"), self.cases_run("--short life")), (["life"], []), number)
@@ -325,6 +374,47 @@ class ShortRunTest(unittest.TestCase):
         self.assertRaises(SystemExit, self.cases_run, "--short --fresh", mock.Mock(side_effect=SystemExit("interrupted")))
         self.assertEqual(self.cases_run(), ["life"])
         self.assertIn("[2/2] life", self.output)
+
+    def test_each_form_keeps_its_own_verdict(self) -> None:
+        self.rows["life"] = Case("", "", ["--parts a"], {"--parts b": 1})
+        self.assertEqual(self.cases_run("--short life", lambda rig: rig.verdict.expect("a" in rig.arguments, "wrong")), ["life"] * 2)
+        self.assertEqual(self.cases_run("--short life"), ["life"])
+        self.assertIn("[2/2] life --parts b", self.output)
+
+    def test_consecutive_commits_run_all_shares(self) -> None:
+        ran = []
+        with mock.patch("shares.all_shares", return_value=[{Form("damage", ""): 1}, {Form("life", ""): 1}]):
+            for _ in range(3):
+                self.commit()
+                ran += self.cases_run("--share")
+            self.assertEqual(ran, ["life", "damage", "life"])
+            self.assertEqual(self.cases_run("--share 1"), ["damage"])
+            for wrong in "0", "3", "life", "1 2":
+                self.assertEqual((self.cases_run(f"--share {wrong}"), self.code), ([], 2))
+
+    def test_sources_draw_the_share_of_a_checkout_without_history(self) -> None:
+        unpacked, shallow = set(), set()
+        for number in range(12):
+            self.source.write_text(str(number))
+            unpacked.add(shares.number_for(self.root, 1000))
+        self.commit()
+        self.commit()
+        run("git", "clone", "-q", "--depth", 1, self.root.as_uri(), clone := self.root / "target/clone")
+        for number in range(12):
+            (clone / "source").write_text(str(number))
+            shallow.add(shares.number_for(clone, 1000))
+        self.assertGreater(min(len(unpacked), len(shallow)), 1)
+
+    def test_share_fails_for_behaviour_and_for_a_missing_tool_in_ci_but_not_for_time(self) -> None:
+        ends: list[tuple[str, int, str, Callable[[Rig], object]]] = [
+            ("true", 1, "FAILED", lambda rig: rig.verdict.expect(False, "wrong")),
+            ("true", 0, "inconclusive", lambda rig: rig.verdict.expect_in_time(False, "stall")),
+            ("true", 1, "FAILED", mock.Mock(side_effect=Skipped("no tool"))), ("", 0, "skipped", mock.Mock(side_effect=Skipped("no tool"))),
+            ("true", 1, "FAILED", lambda rig: rig.verdict.lacks.append("no tool for one part"))]
+        with mock.patch("shares.all_shares", return_value=[{Form("life", ""): 1}]), mock.patch("os.getloadavg", return_value=[0]):
+            for os.environ["CI"], code, word, end in ends:
+                self.assertEqual((self.cases_run("--share", end), self.code), (["life"], code))
+                self.assertIn(f"life: {word}", self.output)
 
     def test_pass_during_an_edit_is_not_reused(self) -> None:
         self.cases_run(life=lambda _: self.source.write_text("second"))

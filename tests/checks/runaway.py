@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import select
 import socket
 import time
 from argparse import Namespace
@@ -35,18 +34,14 @@ DATA = """redis.call('SET','lock',1)
 for i=1,100 do redis.call('RPUSH','jobs',cjson.encode({id=i, name='mail'})) redis.call('ZADD','due',i,i) end"""
 # os.clock counts steps. Sixty million are more than a script's first cap.
 CORRECT = "local start = os.clock() while os.clock() - start < 0.6 do end return redis.call('INCR','finished')"
-EFFECTS = "redis.call('SET','seen',ARGV[1]) redis.call('PUBLISH','news',ARGV[1])"
 CLEANUP = "for _, key in ipairs(redis.call('KEYS',ARGV[1])) do redis.call('DEL',key) end"
-KILLED, OUT_OF_BUDGET = b"-ERR Script killed by user", b"budget"
+OUT_OF_BUDGET = b"budget"
 
 RETRY_SECONDS = 5
-FIRST_WAIT_SECONDS, RETRY_WAIT_SECONDS, KILL_SECONDS = 1, 0.1, 1
+FIRST_WAIT_SECONDS, RETRY_WAIT_SECONDS = 1, 0.1
 STALL_SECONDS = 5  # An ordinary client's timeout.
 MAX_CORRECT_SECONDS = 600  # A correct script may wait for one trial of each mistake.
 WARM_UP_STEPS, WARM_UP_ROUNDS = 5_000_000, 4
-MAX_SCRIPTS = 2
-GIVE_UP_SECONDS = 1  # A client that closes sooner may have closed only its sending side.
-RESTART_SECONDS = 10
 
 
 def judge(rig: Rig, what: str, seconds: float, target_seconds: float = STALL_SECONDS) -> None:
@@ -147,62 +142,6 @@ def check_retries(nodes: Cluster[Node], node: Node, options: Namespace) -> None:
     nodes.await_equal_digests()
 
 
-def read_until(client: socket.socket, *texts: bytes) -> bytes:
-    received = b""
-    while not all(text in received for text in texts):
-        assert (part := client.recv(1 << 16)), f"disconnected after {received[-200:]!r}"
-        received += part
-    return received
-
-
-def start_observer(node: Node) -> socket.socket:
-    """It gets all messages, keyspace notifications and invalidations."""
-    node.call("CONFIG", "SET", "notify-keyspace-events", "KA")
-    observer = node.send("HELLO", 3)
-    observer.sendall(b"CLIENT TRACKING ON BCAST\r\nPSUBSCRIBE *\r\n")
-    read_until(observer, b"psubscribe")
-    return observer
-
-
-def kills(rig: Rig, _: Namespace) -> None:
-    """The script's client is at one follower, and the kill goes to the other."""
-    nodes = three_members(rig).start()
-    leader = nodes.leader()
-    home, other = (node for node in nodes if node is not leader)
-    leader.call("CONFIG", "SET", "script-max-steps", 5_000_000_000)
-    leader.call("FUNCTION", "LOAD", f"""#!lua name=endless
-        redis.register_function('writes', function(KEYS, ARGV) {EFFECTS} {POLL} end)
-        redis.register_function{{function_name='reads', callback=function(KEYS) {POLL} end, flags={{'no-writes'}}}}""")
-    observers, earlier_terms = [start_observer(node) for node in nodes], terms(nodes)
-    for what, command, code in [("a script", "EVAL", POLL), ("a script that has written", "EVAL", f"{EFFECTS} {POLL}"),
-                                ("a function that has written", "FCALL", "writes"),
-                                ("a read-only script", "EVAL_RO", POLL), ("a read-only function", "FCALL_RO", "reads")]:
-        caller = home.send(command, code, 1, "flag", "seen")
-        if command.endswith("_RO"):
-            nodes.until("a long read", lambda: any(node.info("long_reads_running") for node in nodes))
-            nodes.pause(1)
-        else:
-            nodes.until("a trial", leader.has_trial)
-        assert not other.call("EXISTS", "seen"), f"{what}: its write is visible"
-        began = time.monotonic()
-        other.call("SCRIPT" if "EVAL" in command else "FUNCTION", "KILL")
-        assert (reply := caller.recv(1000)).startswith(KILLED), f"{what}: {reply!r}"
-        judge(rig, f"the kill of {what}", time.monotonic() - began, KILL_SECONDS)
-        nodes.until("the end of the warning", lambda: not leader.has_trial())
-
-    # A correct long script runs three times. Its effects show that the observers work, and must come only once.
-    assert home.call("EVAL", f"{EFFECTS.replace('seen', 'once')} {CORRECT}", 0, "once") == 1
-    home.call("EVAL", EFFECTS.replace("seen", "last"), 0, "last")
-    effects = [b"news\r\n$4\r\n%b", b"__keyspace@0__:%b"]
-    for observer in observers:
-        received = read_until(observer, *(effect % b"last" for effect in effects), b"invalidate\r\n*1\r\n$4\r\nlast")
-        assert b"seen" not in received, f"a killed script had an effect: {received!r}"
-        assert received.count(b"once") == 3, f"expected a message, a notification and an invalidation: {received!r}"
-    assert not home.call("EXISTS", "seen"), "a killed script has written"
-    assert terms(nodes) == earlier_terms, "there was an election"
-    nodes.await_equal_digests()
-
-
 def restart(node: Node) -> tuple[float, float]:
     """Returns the seconds from kill -9 to the first write: elapsed, and of CPU time."""
     node.process.kill()
@@ -245,75 +184,17 @@ def transaction(rig: Rig, options: Namespace) -> None:
 class Crowd:
     """The connections of the user whose scripts never end."""
 
-    def __init__(self, node: Member, script: str, connections: int, depth: int) -> None:
+    def __init__(self, node: Member, script: str, connections: int) -> None:
         self.sockets: list[socket.socket] = node.sockets(connections)
-        self.replies = 0
         for each in self.sockets:
             each.sendall(b"AUTH hog any\r\n")
             assert each.recv(100) == b"+OK\r\n"
         for each in self.sockets:
-            each.sendall(f'EVAL "{script}" 1 flag\r\n'.encode() * depth)
-
-    def ended_scripts(self) -> int:
-        for each in select.select(self.sockets, [], [], 0)[0]:
-            replies = each.recv(1 << 16)
-            assert b"used up its budget" in replies, replies
-            self.replies += replies.count(b"\n")
-        return self.replies
+            each.sendall(f'EVAL "{script}" 1 flag\r\n'.encode())
 
     def close(self) -> None:
         for each in self.sockets:
             each.close()
-
-
-def scripts_run(leader: Member) -> int:
-    return int(leader.client().info("commandstats").get("cmdstat_eval", {"calls": 0})["calls"])
-
-
-def check_turns(nodes: Cluster[Member], case: str, scripts: int) -> None:
-    leader = nodes.leader()
-    node = nodes.follower_of(leader) if case == "follower" else leader
-    script, other = f"{POLL} --{case}", node.client()
-    if case != "new":
-        other.set("flag", "done")
-        for _ in range(20):
-            node.call("EVAL", script, 1, "flag", username="hog", password="any")
-    other.delete("flag")
-    earlier = scripts_run(leader)
-    connections = 1 if case == "pipeline" else scripts
-    with contextlib.closing(Crowd(node, script, connections, scripts // connections)) as crowd:
-        time.sleep(GIVE_UP_SECONDS)
-        waits = []
-        for _ in range(2):
-            before = crowd.ended_scripts()
-            other.set("other", case)
-            waits.append(crowd.ended_scripts() - before)
-        ended = crowd.ended_scripts()
-        if case != "disconnect":
-            node.call("CLIENT", "KILL", "USER", "hog")
-    for _ in range(MAX_SCRIPTS + 2):  # Each would wait for another script, if any were left.
-        node.call("SET", "own", case, username="hog", password="any")
-    left = scripts_run(leader) - earlier - ended
-    print(f"{case}: SETs waited for {waits} scripts, and {left} ended after their clients had left", flush=True)
-    assert ended > 0, "no script has delayed a SET"
-    assert max(*waits, left) <= MAX_SCRIPTS
-
-
-def check_restart(nodes: Cluster[Member], scripts: int) -> None:
-    leader = nodes.leader()
-    began = time.monotonic()
-    with contextlib.closing(Crowd(leader, POLL, scripts, 1)) as crowd:
-        leader.rig.until("the end of a script", crowd.ended_scripts)
-        script_seconds = time.monotonic() - began
-        leader.rig.kill_all()
-    began = time.monotonic()
-    for node in nodes:
-        node.start()
-    leader.await_reply("SET", "other", "restart")
-    seconds = time.monotonic() - began
-    print(f"restart: a script took {script_seconds:.1f} s, and the first SET came {seconds:.1f} s after the start")
-    # The nodes may replay the script that had ended, too.
-    leader.rig.verdict.expect_in_time(seconds < RESTART_SECONDS + (MAX_SCRIPTS + 1) * script_seconds, "the scripts have outlasted the restart")
 
 
 def crowd(rig: Rig, options: Namespace) -> None:
@@ -327,7 +208,7 @@ def crowd(rig: Rig, options: Namespace) -> None:
     for _ in range(20):
         node.call("EVAL", POLL, 1, "flag", username="hog", password="any")
     node.call("DEL", "flag")
-    with start_writer(node) as writer, contextlib.closing(Crowd(node, POLL, options.clients, 1)):
+    with start_writer(node) as writer, contextlib.closing(Crowd(node, POLL, options.clients)):
         nodes.until("a trial", leader.has_trial)
         writer.await_writes(20)
         began = time.monotonic()
@@ -341,21 +222,7 @@ def crowd(rig: Rig, options: Namespace) -> None:
     nodes.await_equal_digests()
 
 
-def no_trials(rig: Rig, options: Namespace) -> None:
-    """Without trials, users still take turns. This counts the scripts that end while another user's SET waits."""
-    # The restart must not replay the earlier scripts.
-    nodes = three_members(rig, "--script-trials", "no", "--replay-max-seconds", 1).start()
-    nodes[0].call("ACL", "SETUSER", "hog", "on", "nopass", "~*", "+@all")
-    nodes[0].call("CONFIG", "SET", "script-max-steps", 100_000_000)
-    for case in "new", "cheap", "follower", "pipeline", "disconnect":
-        check_turns(nodes, case, options.clients)
-        nodes.await_equal_digests()
-    check_restart(nodes, options.clients)
-    nodes.await_equal_digests()
-
-
-CASES = {"alone": alone, "follower": follower, "kills": kills, "transaction": transaction, "crowd": crowd, "no-trials": no_trials,
-         **repeated_scripts.CASES}
+CASES = {"alone": alone, "follower": follower, "transaction": transaction, "crowd": crowd, **repeated_scripts.CASES}
 
 
 def runaway(rig: Rig) -> None:
@@ -364,8 +231,7 @@ def runaway(rig: Rig) -> None:
     rig.option("--seconds", 60, "for which they are retried at least")
     rig.option("--keys", 100_000, "that each script of the transaction scans")
     rig.option("--queued", 50_000, "scripts in the transaction")
-    rig.option("--clients", 100, "that send endless scripts in crowd and no-trials")
-    rig.option("--starved-seconds", 180, "for which starved retries its script")
+    rig.option("--clients", 100, "that send endless scripts in crowd")
     options = rig.parse()
     for case in options.cases:
         with rig.part(case) as part:

@@ -9,7 +9,6 @@ import time
 import redis
 
 from rig import Rig, require_linux, run
-from rig.builds import RELEASE_0_6, launcher_of
 from rig.cluster import three_members
 from rig.servers import Node
 
@@ -19,10 +18,10 @@ BATCH_BYTES = 50_000
 
 
 def small_disk(rig: Rig) -> None:
-    cases = {"alone": alone, "cluster": cluster, "upgrade": upgrade, "growth": growth}
+    cases = {"alone": alone, "cluster": cluster, "growth": growth}
     rig.option("--cases", list(cases), "what to run", choices=list(cases))
     rig.option("--megabytes", 1024, "the size of the small disk, which is in memory")
-    rig.option("--traffic", 10240, "the megabytes for one node; a cluster gets three tenths, and an upgraded node one tenth")
+    rig.option("--traffic", 10240, "the megabytes for one node; a cluster gets three tenths")
     rig.option("--rate", 5, "megabytes a second")
     rig.option("--value-bytes", 50_000, "the size of a value")
     rig.option("--seconds", 60, "how long another program fills the disk")
@@ -57,31 +56,13 @@ def cluster(rig: Rig, options: argparse.Namespace) -> None:
         node.process.stop()
 
 
-def upgrade(rig: Rig, options: argparse.Namespace) -> None:
-    node = mounted(Node(rig, "upgrade"), options)
-    node.start(program=[*launcher_of(RELEASE_0_6), "server"])
-    node.await_reply()
-    fill(node, options, LIVE_BYTES)
-    node.process.stop()
-    # Neither the last checkpoint nor a smaller log may end the refusal: on a large disk, only a shorter history does.
-    (node.directory / "other").write_bytes(bytes(max(0, shutil.disk_usage(node.directory).free - 220 * MB)))
-    node.start("--log-max-bytes", "256mb")
-    node.await_reply("SET", "probe", 1)
-    show(node, "upgraded")
-    node.process.stop()
-    node.start()
-    node.await_reply("SET", "probe", 1)
-    write(node, node, options, options.traffic // 10)
-    node.process.stop()
-
-
 def growth(rig: Rig, options: argparse.Namespace) -> None:
     """Current data displaces history. When that data is deleted, it gives way too."""
     node = mounted(Node(rig, "growth"), options)
     node.start()
     node.await_reply()
     write(node, node, options, options.megabytes)
-    fill(node, options, options.megabytes * MB)
+    fill(node, options)
     assert node.info("history_bytes") < options.megabytes * MB // 20, "writes were refused before history gave way"
     node.call("FLUSHALL")
     node.await_reply("SET", "probe", 1)
@@ -115,18 +96,14 @@ def write(node: Node, small: Node, options: argparse.Namespace, megabytes: int, 
     show(small, f"all {megabytes} MB in {time.monotonic() - began:.0f} s")
 
 
-def fill(node: Node, options: argparse.Namespace, live_bytes: int) -> None:
-    """Writes until the refusal lasts. The first one may end with a checkpoint."""
-    for _ in range(20):
-        try:
-            write(node, node, options, 2 * options.megabytes, live_bytes)
-        except redis.ResponseError as error:
-            assert "MISCONF" in str(error), error
-        time.sleep(5)
-        if live_bytes > LIVE_BYTES or not node.accepts("SET", "probe", 1):
-            show(node, "full")
-            return
-    raise AssertionError("the disk did not fill")
+def fill(node: Node, options: argparse.Namespace) -> None:
+    """Writes more current data than the disk can hold."""
+    try:
+        write(node, node, options, 2 * options.megabytes, options.megabytes * MB)
+    except redis.ResponseError as error:
+        assert "MISCONF" in str(error), error
+    time.sleep(5)
+    show(node, "full")
 
 
 def intrude(node: Node, small: Node, options: argparse.Namespace) -> None:

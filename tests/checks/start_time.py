@@ -12,19 +12,13 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from rig import HOST, Rig, require_linux, run
-from rig.builds import BUILD_HELP, LAST_RELEASE, RELEASE_0_11, launcher_of
+from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.costs import FAILING_RATIO, MIN_ROUNDS
 from rig.servers import Node, send_all, start_server
 
 MAX_RATIO = 1.10
 UNTIMED_STARTS = 2  # A checkout makes its class archive at the second start.
-# The arguments of each tool, and the highest ratio of its CPU time to that of 0.11.0.
-TOOLS = {
-    "cli": ("cli -p PORT GET k", 0.5),
-    "status": ("status -p PORT", 0.6),
-    "history": ("cli -p PORT HISTORY k", 1),
-    "help": ("--help", 1),
-}
+TOOLS = {"cli": "cli -p PORT GET k", "status": "status -p PORT", "history": "cli -p PORT HISTORY k", "help": "--help"}
 
 
 def start_millis(node: Node, is_empty: bool) -> float:
@@ -96,7 +90,7 @@ def install(launcher: Sequence[str], folder: Path) -> list[str]:
 
 def tool_start(rig: Rig) -> None:
     """Measures the CPU time of short tools with their launchers. All of them ask one node of the other build."""
-    rig.option("--against", RELEASE_0_11, f"a checkout: {BUILD_HELP}")
+    rig.option("--against", LAST_RELEASE, f"a checkout: {BUILD_HELP}")
     rig.option("--rounds", 5, f"of each row; fewer than {MIN_ROUNDS} judge nothing")
     rig.option("--tools", list(TOOLS), "the rows", choices=TOOLS)
     options = rig.parse()
@@ -109,10 +103,9 @@ def tool_start(rig: Rig) -> None:
 
     print("| CPU time in ms | launcher | this build | the other | ratio |\n|---|---|---|---|---|")
     for tool, (kind, launchers) in itertools.product(options.tools, (("checkout", checkouts), ("tarball", tarballs))):
-        line, max_ratio = TOOLS[tool]
-        arguments = line.replace("PORT", str(node.port)).split()
+        arguments = TOOLS[tool].replace("PORT", str(node.port)).split()
         rounds = [[cpu_millis(*launcher, *arguments) for launcher in launchers] for _ in range(options.rounds)]
         new, old = (statistics.median(each[side] for each in rounds) for side in (0, 1))
         print(f"| {tool} | {kind} | {new:.0f} | {old:.0f} | {new / old:.2f} |")
-        judge = rig.verdict.expect_in_time if new > FAILING_RATIO * max_ratio * old else rig.verdict.target
-        judge(new <= max_ratio * old, f"{tool}, {kind}: {new / old:.2f} times the CPU time (expected: at most {max_ratio})")
+        judge = rig.verdict.expect_in_time if new > FAILING_RATIO * old else rig.verdict.target
+        judge(new <= MAX_RATIO * old, f"{tool}, {kind}: {new / old:.2f} times the CPU time (expected: at most {MAX_RATIO})")

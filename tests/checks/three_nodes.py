@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from rig import Rig, peer, require_linux, run, table_rows
 from rig.bench import bench
-from rig.builds import BUILD_HELP, RELEASE_0_11, launcher_of
+from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 
 MAX_DATA_BYTES = 100_000_000  # A load with large values has fewer keys.
 NOISE = 0.05  # Two equal clusters differ by about this much.
@@ -50,7 +50,7 @@ def three_nodes(rig: Rig) -> None:
     declare_sizes(rig, list(LOADS))
     rig.option("--redisraft", None, "the path to its module, which has no package; without it, its column stays empty")
     rig.option("--redisraft-server", None, "the Redis 7.2 that loads that module")
-    rig.option("--against", RELEASE_0_11, BUILD_HELP)
+    rig.option("--against", LAST_RELEASE, BUILD_HELP)
     options = rig.parse()
     if bool(options.redisraft) != bool(options.redisraft_server):
         rig.parser.error("--redisraft and --redisraft-server need each other")
@@ -59,7 +59,7 @@ def three_nodes(rig: Rig) -> None:
     others = ["--against", f"{launcher_of(options.against)[0]},redis"]
     if options.redisraft:
         others += ["--against", options.redisraft, "--redisraft-server", options.redisraft_server]
-    lines = ["| load | clients | replies a second | rate ÷ RedisRaft's rate | rate ÷ 0.11.0's rate | rate ÷ one Redis' rate |", "|---" * 6 + "|"]
+    lines = ["| load | clients | replies a second | rate ÷ RedisRaft's rate | rate ÷ the other build's rate | rate ÷ one Redis' rate |", "|---" * 6 + "|"]
     for load in map(LOADS.__getitem__, options.loads):
         command = command_of(rig, options, load, list(load.targets))
         print(table := run(*command, *others, env=os.environ | {"PATH": path}))

@@ -1,4 +1,4 @@
-"""Measures the CPU time and the history of a write, beside 0.11.0, which has no record of several commands on one key.
+"""Measures the CPU time and the history of a write, beside the last release.
 
 A write may cost 3 % more CPU time, and a single command no more history. No timer causes a checkpoint, because a merge of
 history on only one node would outweigh the difference.
@@ -14,7 +14,6 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from rig import Rig
-from rig.builds import RELEASE_0_11
 from rig.costs import CLIENTS, Costs, Waves
 from rig.servers import Node, encode, force_checkpoint, send_all
 
@@ -69,7 +68,7 @@ def write_cost(rig: Rig) -> None:
     rig.option("--loads", list(LOADS), "MULTI and script run two commands on one key", choices=LOADS)
     rig.option("--pipeline", 16, "requests in flight for each client")
     rig.option("--count", 200_000, "requests of a load in each round, after as many that warm up")
-    costs = Costs(rig, against=RELEASE_0_11)
+    costs = Costs(rig)
     depth = costs.options.pipeline
     count = costs.options.count - costs.options.count % (CLIENTS * depth)
     if not count:

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 from collections.abc import Iterable, Iterator
 from pathlib import Path
+from typing import Optional
 
 from rig import Skipped, run
 
@@ -23,18 +24,28 @@ def copy(root: Path, target: Path) -> None:
 
 def describe(root: Path) -> str:
     """Other sources get another name."""
-    def git(*words: str) -> str:
-        # With --git-dir, git does not search the folders above an unpacked archive.
-        return os.fsdecode(subprocess.run(["git", "--git-dir=.git", *words], cwd=root, capture_output=True, check=True).stdout)
-
     try:
-        commit = git("rev-parse", "HEAD")[:DIGITS]
-        changed = git("diff", "HEAD", "--name-only", "--no-renames", "-z") + git("ls-files", "--others", "--exclude-standard", "-z")
+        commit = _git(root, "rev-parse", "HEAD")[:DIGITS]
+        changed = _git(root, "diff", "HEAD", "--name-only", "--no-renames", "-z") + _git(root, "ls-files", "--others", "--exclude-standard", "-z")
     except (OSError, subprocess.CalledProcessError):
         ignored = (root / ".gitignore").read_text().splitlines() if (root / ".gitignore").exists() else []
         return f"unknown, files {_digest(root, _files_in(root, ['.git', 'target', *ignored]))}"
     files = [root / name for name in changed.split("\0") if name]
     return f"{commit}, dirty {_digest(root, files)}" if files else commit
+
+
+def commit_count(root: Path) -> Optional[int]:
+    """Returns None if the checkout lacks its history."""
+    try:
+        is_shallow = _git(root, "rev-parse", "--is-shallow-repository").strip() == "true"
+        return None if is_shallow else int(_git(root, "rev-list", "--count", "HEAD"))
+    except (OSError, subprocess.CalledProcessError):
+        return None
+
+
+def _git(root: Path, *words: str) -> str:
+    # With --git-dir, git does not search the folders above an unpacked archive.
+    return os.fsdecode(subprocess.run(["git", "--git-dir=.git", *words], cwd=root, capture_output=True, check=True).stdout)
 
 
 def _files_in(folder: Path, ignored: list[str]) -> Iterator[Path]:

@@ -26,8 +26,8 @@ MIN_ROUNDS = 3  # Fewer say too little about the noise.
 class Costs:
     """Adds its options to those of the case, and parses them."""
 
-    def __init__(self, rig: Rig, rounds: int = 5, against: str = LAST_RELEASE) -> None:
-        rig.option("--against", against, BUILD_HELP)
+    def __init__(self, rig: Rig, rounds: int = 5) -> None:
+        rig.option("--against", LAST_RELEASE, BUILD_HELP)
         rig.option("--rounds", rounds, f"of each load; fewer than {MIN_ROUNDS} judge nothing")
         self.rig, self.options = rig, rig.parse()
         require_linux()

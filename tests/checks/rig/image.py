@@ -172,7 +172,7 @@ def parse_with_packages(rig: Rig) -> argparse.Namespace:
     return options
 
 
-def isolated_image(rig: Rig, packages: str | None, *more_arguments: object) -> Image | None:
+def isolated_image(rig: Rig, packages: str | None) -> Image | None:
     """Runs the case again in a private network, and then returns None. Only that inner run gets the image."""
     if network.is_isolated():
         assert packages
@@ -181,7 +181,7 @@ def isolated_image(rig: Rig, packages: str | None, *more_arguments: object) -> I
         return Image(rig, Path(packages))
     if not packages:
         build_image(rig)
-    network.run_isolated(rig, rig.name, *[rig.directory] * (not packages), *rig.arguments, *more_arguments)
+    network.run_isolated(rig, rig.name, *[rig.directory] * (not packages), *rig.arguments)
     return None
 
 

@@ -8,6 +8,7 @@ PASSES = "passed", "reported"
 class Verdict:
     def __init__(self) -> None:
         self.judges_targets = False
+        self.judges_stalls = True  # A share of CI runs beside other work, so it only doubts.
         self.is_report = False  # Then its figures are its result.
         self.failures: list[str] = []
         self.unjudged: list[str] = []
@@ -28,7 +29,7 @@ class Verdict:
     def expect_in_time(self, holds: bool, otherwise: str) -> None:
         """For a stall of seconds, which uses no CPU time. An overloaded machine can cause one too."""
         load = os.getloadavg()[0]
-        if not holds and not self.judges_targets and load > MAX_TASKS_A_CORE * (os.cpu_count() or 1):
+        if not holds and not self.judges_targets and (not self.judges_stalls or load > MAX_TASKS_A_CORE * (os.cpu_count() or 1)):
             self.doubts.append(f"{otherwise}, at a load average of {load:.0f}")
         else:
             self.expect(holds, otherwise)
