@@ -12,11 +12,11 @@ from rig import ROOT, Failed, Rig, Skipped, checkout, require, run
 
 LAST_RELEASE = "a960094d5"  # 0.12.0
 RELEASE_0_11 = "9616230e7"  # Its data has the old defaults of the mode and of +@all. It cannot share a cluster with this build.
-RELEASE_0_10 = "6979ece40"  # It stores a lone * after another pattern. Its history has no addresses.
-RELEASE_0_9 = "9d810e45"  # It has no cache, and its history keeps each version whole.
-RELEASE_0_8 = "643af762"  # Its image has JDK 17, and no AOT cache. It keeps no copy of vectors, and its recoveries share an id.
-RELEASE_0_7 = "6bc00cbd"  # It has cluster version 8 and state format 11, and its history leaves no space for an export.
-RELEASE_0_6 = "cd3cf22c"  # Its history ignores the disk, and its drop-in keeps no files for Redis.
+RELEASE_0_10 = "6979ece40"  # It stores a lone * after another pattern.
+RELEASE_0_9 = "9d810e45"  # It has no cache.
+RELEASE_0_8 = "643af762"  # It keeps no copy of vectors.
+RELEASE_0_7 = "6bc00cbd"  # It has cluster version 8 and state format 11.
+RELEASE_0_6 = "cd3cf22c"
 RELEASE_0_5 = "48bccfa8"
 RELEASE_0_1 = "4cef067a"
 BUILD_HELP = "a commit, or the path of a heartwood command"

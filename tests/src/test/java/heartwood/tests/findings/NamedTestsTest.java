@@ -58,7 +58,7 @@ class NamedTestsTest {
   void everyGuaranteeNamesTestsThatExist() throws IOException {
     String page = Files.readString(ROOT.resolve("docs/reference/guarantee-details.md"));
     String promises = Files.readString(ROOT.resolve("docs/start/guarantees.md"));
-    String checks = Files.readString(Path.of("checks/check.py"));
+    String checks = Files.readString(Path.of("checks/cases.py"));
     List<String> files = new ArrayList<>();
     for (Path module : Modules.folders()) {
       try (Stream<Path> paths = Files.walk(module.resolve("src"))) {
