@@ -82,7 +82,7 @@ final class CachingClient extends SimClient implements SimPeer {
           }
           long count = countAt(process);
           // The loop first sends the invalidations that the node has made by now.
-          process.clientLoop().execute(() -> requireAtLeast(reading, count));
+          reading.loop().execute(() -> requireAtLeast(reading, count));
           events.schedule(MAX_SPREAD_MICROS, () -> moveOn(reading, writing));
         });
   }

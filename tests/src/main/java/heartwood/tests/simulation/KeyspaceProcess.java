@@ -67,12 +67,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -89,8 +85,6 @@ final class KeyspaceProcess {
   /** One in this many connections uses the proxy port. */
   private static final int PROXIED = 2;
 
-  private static final long TURN_MICROS = 300;
-
   /** How long a master may be silent by default. */
   private static final long STANDSTILL_NANOS = 900_000_000;
 
@@ -103,7 +97,7 @@ final class KeyspaceProcess {
   private final Simulation simulation;
   private final SimNode node;
   private final SimThreads threads;
-  private final SimLoop clientLoop;
+  private final SimLoops loops;
   private final CommandTable table = new CommandTable();
   private final LiveConfig config = new LiveConfig(ServerConfig.defaults(), null);
   private final Clock clock;
@@ -115,13 +109,8 @@ final class KeyspaceProcess {
   private final long maxStalenessMillis;
   private final List<SimConnection> connections = new ArrayList<>();
 
-  /** The events of the sockets during a pause. */
-  private final NavigableMap<SimConnection, List<Runnable>> backlog =
-      new TreeMap<>(Comparator.comparingLong(SimConnection::id));
-
   /** The parts that need the Raft node, which the simulator creates after the process. */
-  private record Attached(
-      RaftNode raft, CommandEngine engine, LoopContext context, Connections clients) {}
+  private record Attached(RaftNode raft, CommandEngine engine, Connections clients) {}
 
   private final Relay<Attached> attached = new Relay<>();
   private double readerChance;
@@ -154,7 +143,7 @@ final class KeyspaceProcess {
     this.node = node;
     this.seed = seed;
     this.threads = threads;
-    this.clientLoop = new SimLoop(threads.clients(), this::afterBacklog, node, simulation.events());
+    this.loops = new SimLoops(simulation, node, threads);
     clock =
         ((InstantSource) () -> Instant.ofEpochMilli(node.monotonicNanos() / 1_000_000))
             .withZone(ZoneOffset.UTC);
@@ -306,8 +295,8 @@ final class KeyspaceProcess {
     Connections clients =
         new Connections(
             shared, service, config, clock, new TrafficCounters(), new ClientQuota(1L << 30, seed));
-    attached.connect(
-        new Attached(raft, engine, new LoopContext(shared, clientLoop, links, seed), clients));
+    loops.attach(shared, links::transportOf, seed);
+    attached.connect(new Attached(raft, engine, clients));
   }
 
   private void registerCommands(CommandEngine engine) {
@@ -399,10 +388,6 @@ final class KeyspaceProcess {
     return links;
   }
 
-  LoopContext context() {
-    return attached.get().context();
-  }
-
   CommandEngine engine() {
     return attached.get().engine();
   }
@@ -411,8 +396,8 @@ final class KeyspaceProcess {
     return local.keyspace();
   }
 
-  Executor clientLoop() {
-    return clientLoop;
+  SimLoops loops() {
+    return loops;
   }
 
   String name() {
@@ -441,57 +426,8 @@ final class KeyspaceProcess {
     return id % PROXIED == 0 ? accept(id, peer) : acceptProxied(ids, peer);
   }
 
-  DispatchedClient connect(MemorySocket socket, PortKind portKind) {
-    return socket.connect(attached.get().clients(), context(), portKind);
-  }
-
-  /** Runs an event of a connection's socket on the client loop. */
-  void onSocketEvent(SimConnection connection, Runnable event) {
-    if (!node.isPaused() && backlog.isEmpty()) {
-      clientLoop.execute(
-          () -> {
-            if (backlog.containsKey(connection)) {
-              connection.socket().withoutReading(event); // A pause has begun meanwhile.
-            } else {
-              event.run();
-            }
-          });
-      return;
-    }
-    if (backlog.isEmpty()) {
-      clientLoop.execute(this::readBacklog);
-    }
-    backlog.computeIfAbsent(connection, absent -> new ArrayList<>()).add(event);
-  }
-
-  /** After a pause, each connection gets a batch of its own, as if it had its own event loop. */
-  private void readBacklog() {
-    List<Map.Entry<SimConnection, List<Runnable>>> turn = new ArrayList<>();
-    turn.add(backlog.pollFirstEntry());
-    // A connection whose client has left takes no turn, so that the others do not wait for it.
-    while (!backlog.isEmpty() && backlog.firstKey().isGone()) {
-      turn.add(backlog.pollFirstEntry());
-    }
-    if (!backlog.isEmpty()) {
-      simulation.events().schedule(TURN_MICROS, () -> clientLoop.execute(this::readBacklog));
-    }
-    for (Map.Entry<SimConnection, List<Runnable>> each : turn) {
-      MemorySocket socket = each.getKey().socket();
-      each.getValue().forEach(socket::withoutReading);
-      socket.read();
-    }
-  }
-
-  /** A real loop reads all its sockets in the first turn after a pause, and then runs timers. */
-  private void afterBacklog(Runnable timer) {
-    clientLoop.execute(
-        () -> {
-          if (backlog.isEmpty()) {
-            timer.run();
-          } else {
-            simulation.events().schedule(TURN_MICROS, () -> afterBacklog(timer));
-          }
-        });
+  DispatchedClient connect(MemorySocket socket, SimLoop loop, PortKind portKind) {
+    return socket.connect(attached.get().clients(), loop.context(), portKind);
   }
 
   long tickCount() {
@@ -532,9 +468,7 @@ final class KeyspaceProcess {
       }
       isAnyWaiting = true;
     }
-    return isAnyWaiting || context().dispatcher().isIdle()
-        ? null
-        : "account of clients that are answered or gone";
+    return isAnyWaiting || loops.isIdle() ? null : "account of clients that are answered or gone";
   }
 
   /** Whether a client waits rightly: for an element that no queue has, or for a job that runs. */
@@ -572,7 +506,7 @@ final class KeyspaceProcess {
     }
     ticks += count;
     if (loopTicks.advance(count)) {
-      clientLoop.execute(context()::tick);
+      loops.tick();
     }
     if (samples.advance(count)) {
       engine().sample();
@@ -584,7 +518,6 @@ final class KeyspaceProcess {
   }
 
   int idleTicks() {
-    return Math.min(
-        engine().idleTicks(), (context().needsTicks() ? loopTicks : samples).idleTicks());
+    return Math.min(engine().idleTicks(), (loops.needsTicks() ? loopTicks : samples).idleTicks());
   }
 }

@@ -102,20 +102,22 @@ final class LongCaller extends SimClient {
       connection.reset();
       if (!isAnswered && atLeader != null && departed.size() < MAX_RETRIES) {
         departed.add(atLeader);
-        retryAfterClose(atLeader);
+        retryAfterClose(
+            atLeader,
+            node == leader.process() ? connection.loop() : leader.process().loops().raftLoop());
       }
     }
 
     private @Nullable DispatchedClient atLeader(SimConnection connection) {
       return node == leader.process()
           ? connection.atNode()
-          : leader.process().links().clientOf(node.id(), connection.atNode().id());
+          : leader.process().links().clientOf(connection);
     }
 
-    private void retryAfterClose(DispatchedClient atLeader) {
+    private void retryAfterClose(DispatchedClient atLeader, SimLoop itsLoop) {
       if (!atLeader.hasLeft()) {
         if (events.nowMicros() < endMicros) {
-          events.schedule(1000, () -> retryAfterClose(atLeader));
+          events.schedule(1000, () -> retryAfterClose(atLeader, itsLoop));
         }
         return;
       }
@@ -126,7 +128,7 @@ final class LongCaller extends SimClient {
               events.schedule(random.skewedUpTo(50_000), this::attempt);
             }
           };
-      leader.process().clientLoop().execute(maybeRetry);
+      itsLoop.execute(maybeRetry);
     }
 
     private void onReply(String reply) {

@@ -1,5 +1,6 @@
 package heartwood.tests.simulation;
 
+import heartwood.engine.command.script.ScriptThread;
 import heartwood.server.threads.Daemons;
 import heartwood.simulation.Coverage;
 import heartwood.simulation.SeededRun;
@@ -72,9 +73,9 @@ final class SeedRuns {
   void run(int threadCount) throws InterruptedException {
     List<Thread> threads = new ArrayList<>();
     for (int number = 1; number < threadCount; number++) {
-      threads.add(Daemons.start("seeds-" + number, this::work));
+      threads.add(Daemons.start("seeds-" + number, () -> ScriptThread.run(this::work)));
     }
-    work();
+    ScriptThread.run(this::work);
     for (Thread thread : threads) {
       thread.join();
     }

@@ -59,6 +59,7 @@ final class SimConnection implements MemorySocket.Peer {
   private final SimRandom random;
   private final boolean hasFaults;
   private final KeyspaceProcess process;
+  private final SimLoop loop;
   private final long id;
   private final long openedNanos;
   private final SimPeer peer;
@@ -89,16 +90,17 @@ final class SimConnection implements MemorySocket.Peer {
     this.random = simulation.random();
     this.hasFaults = simulation.plan().hasFaults();
     this.process = process;
+    this.loop = process.loops().nextForClient();
     this.id = id;
-    this.openedNanos = process.context().loop().nowNanos();
+    this.openedNanos = loop.nowNanos();
     this.peer = peer;
     socket =
         new MemorySocket(
-            process.clientLoop(),
+            loop,
             new ClientSocket.Addresses("client:" + id, process.name() + ":6379", false),
             hasFaults && random.chance(0.2) ? SMALL_HIGH_WATER_BYTES : USUAL_HIGH_WATER_BYTES,
             this);
-    atNode = process.connect(socket, portKind);
+    atNode = process.connect(socket, loop, portKind);
     state().name(id % 3 == 0 ? "" : "client-" + id); // The digests then cover the names in the log.
   }
 
@@ -198,7 +200,7 @@ final class SimConnection implements MemorySocket.Peer {
   private void transmit(Runnable event, boolean isHarmless) {
     long quietMicros = isHarmless ? 0 : process.quietMicros();
     if (quietMicros == 0 && delayed.isEmpty()) {
-      process.onSocketEvent(this, event);
+      loop.onSocketEvent(this, event);
       return;
     }
     if (delayed.isEmpty()) {
@@ -208,7 +210,7 @@ final class SimConnection implements MemorySocket.Peer {
   }
 
   private void transmitDelayed() {
-    delayed.forEach(event -> process.onSocketEvent(this, event));
+    delayed.forEach(event -> loop.onSocketEvent(this, event));
     delayed.clear();
   }
 
@@ -244,7 +246,7 @@ final class SimConnection implements MemorySocket.Peer {
   /** Simulates CLIENT UNBLOCK from another client. */
   void unblock(boolean withError) {
     if (!isGone) {
-      process.clientLoop().execute(() -> atNode.connection().tryUnblock(withError));
+      loop.execute(() -> atNode.connection().tryUnblock(withError));
     }
   }
 
@@ -273,10 +275,8 @@ final class SimConnection implements MemorySocket.Peer {
           socket.setWindow(windowBytes);
         };
     windowBytes = 0;
-    process.clientLoop().execute(() -> socket.setWindow(0));
-    simulation
-        .events()
-        .schedule(random.skewedUpTo(20_000), () -> process.clientLoop().execute(read));
+    loop.execute(() -> socket.setWindow(0));
+    simulation.events().schedule(random.skewedUpTo(20_000), () -> loop.execute(read));
   }
 
   private void onLine(String line) {
@@ -360,6 +360,11 @@ final class SimConnection implements MemorySocket.Peer {
 
   KeyspaceProcess process() {
     return process;
+  }
+
+  /** The event loop that serves it. */
+  SimLoop loop() {
+    return loop;
   }
 
   SimPeer peer() {

@@ -8,6 +8,8 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.net.forward.ForwardTransport;
+import heartwood.server.net.forward.ForwardTransport.Link;
+import heartwood.server.net.forward.ForwardTransport.Listener;
 import heartwood.server.trace.Span;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
@@ -24,13 +26,16 @@ import org.jspecify.annotations.Nullable;
  * The forwarding links of one process, in both roles. It also checks that its clients get UNCERTAIN
  * only where the docs allow it. Confined to the simulation.
  */
-final class SimLinks implements ForwardTransport {
+final class SimLinks {
   /**
    * What the process knew when a client sent a command.
    *
    * @param lastLeaderTerm the last term in which the process had led; -1 if it was leading
    */
   record Moment(long micros, int snapshotCount, long lastLeaderTerm) {}
+
+  /** One loop of a follower, whichever of its processes runs it. */
+  private record Source(NodeId follower, int loopNumber) {}
 
   private static final long RETRY_MICROS = 50_000;
   private static final double[] BREAK_CHANCES = {0, 0.02, 0.2};
@@ -46,8 +51,8 @@ final class SimLinks implements ForwardTransport {
 
   private final List<SimLink> opened = new ArrayList<>();
 
-  /** The newest connection of each follower. */
-  private final Map<NodeId, SimWire> accepted = new LinkedHashMap<>();
+  /** The newest connection of each loop of each follower. */
+  private final Map<Source, SimWire> accepted = new LinkedHashMap<>();
 
   private int snapshotCount;
   private boolean isReadingReplies;
@@ -68,22 +73,27 @@ final class SimLinks implements ForwardTransport {
     this.breakChance = BREAK_CHANCES[random.below(BREAK_CHANCES.length)];
   }
 
-  @Override
-  public Link open(Member leader, Listener listener) {
-    require(!leader.id().equals(process.id()), () -> process.id() + " forwards to itself");
-    SimLink link = new SimLink(leader.id(), listener);
-    opened.add(link);
-    link.connectAfter(random.between(50, 2_000));
-    return link;
+  /** The links over which one of the process's loops forwards commands. */
+  ForwardTransport transportOf(SimLoop loop) {
+    return new ForwardTransport() {
+      @Override
+      public Link open(Member leader, Listener listener) {
+        require(!leader.id().equals(process.id()), () -> process.id() + " forwards to itself");
+        SimLink link = new SimLink(loop, leader.id(), listener);
+        opened.add(link);
+        link.connectAfter(random.between(50, 2_000));
+        return link;
+      }
+
+      @Override
+      public void finish(Span span) {
+        throw new SimulationFailure("no simulated client is traced");
+      }
+    };
   }
 
-  @Override
-  public void finish(Span span) {
-    throw new SimulationFailure("no simulated client is traced");
-  }
-
-  private void accept(NodeId follower, SimWire wire) {
-    SimWire older = accepted.put(follower, wire);
+  private void accept(Source source, SimWire wire) {
+    SimWire older = accepted.put(source, wire);
     if (older != null && older.isOpen()) {
       simulation.coverage().hit("forward: connection replaced");
       older.close();
@@ -96,9 +106,9 @@ final class SimLinks implements ForwardTransport {
   }
 
   /** A follower's client as this leader sees it; null if it has forwarded nothing yet. */
-  @Nullable DispatchedClient clientOf(NodeId follower, long id) {
-    SimWire wire = accepted.get(follower);
-    return wire == null ? null : wire.client(id);
+  @Nullable DispatchedClient clientOf(SimConnection connection) {
+    SimWire wire = accepted.get(new Source(connection.process().id(), connection.loop().number()));
+    return wire == null ? null : wire.client(connection.atNode().id());
   }
 
   /** Breaks the links on which other nodes forward to this one. */
@@ -152,19 +162,21 @@ final class SimLinks implements ForwardTransport {
   }
 
   private final class SimLink implements Link {
+    private final SimLoop loop;
     private final NodeId leader;
     private final Listener listener;
     private @Nullable SimWire wire;
     private boolean isWelcomed;
     private boolean isClosed;
 
-    SimLink(NodeId leader, Listener listener) {
+    SimLink(SimLoop loop, NodeId leader, Listener listener) {
+      this.loop = loop;
       this.leader = leader;
       this.listener = listener;
     }
 
     void connectAfter(long delayMicros) {
-      simulation.events().schedule(delayMicros, () -> process.clientLoop().execute(this::connect));
+      simulation.events().schedule(delayMicros, () -> loop.execute(this::connect));
     }
 
     private void connect() {
@@ -177,9 +189,9 @@ final class SimLinks implements ForwardTransport {
         listener.onBroken();
         return;
       }
-      SimWire made = new SimWire(simulation, process, peer, this::onReplies, this::onBroken);
+      SimWire made = new SimWire(simulation, process, loop, peer, this::onReplies, this::onBroken);
       wire = made;
-      peer.links().accept(process.id(), made);
+      peer.links().accept(new Source(process.id(), loop.number()), made);
       made.welcome(
           () -> {
             isWelcomed = true;

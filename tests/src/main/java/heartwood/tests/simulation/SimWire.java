@@ -25,7 +25,8 @@ final class SimWire implements ReplyLink {
   private final Simulation simulation;
   private final SimRandom random;
   private final KeyspaceProcess follower;
-  private final KeyspaceProcess leader;
+  private final SimLoop followerLoop;
+  private final SimLoop leaderLoop;
   private final Consumer<ByteBuffer> onReplies;
   private final Consumer<SimWire> onBroken;
   private final Direction commands;
@@ -35,22 +36,25 @@ final class SimWire implements ReplyLink {
   private boolean isOpenAtLeader = true;
   private boolean isOpenAtFollower = true;
 
-  /** The callbacks run on the follower's client loop. */
+  /** The callbacks run on the follower's loop. The leader's end is on its raft loop. */
   SimWire(
       Simulation simulation,
       KeyspaceProcess follower,
+      SimLoop followerLoop,
       KeyspaceProcess leader,
       Consumer<ByteBuffer> onReplies,
       Consumer<SimWire> onBroken) {
     this.simulation = simulation;
     this.random = simulation.random();
     this.follower = follower;
-    this.leader = leader;
+    this.followerLoop = followerLoop;
+    this.leaderLoop = leader.loops().raftLoop();
     this.onReplies = onReplies;
     this.onBroken = onBroken;
-    this.commands = new Direction(follower, leader, () -> isOpenAtLeader);
-    this.replies = new Direction(leader, follower, () -> isOpenAtFollower);
-    this.server = new ForwardServer(follower.id(), this, leader.context(), leader.engine().table());
+    this.commands = new Direction(follower, leader, leaderLoop, () -> isOpenAtLeader);
+    this.replies = new Direction(leader, follower, followerLoop, () -> isOpenAtFollower);
+    this.server =
+        new ForwardServer(follower.id(), this, leaderLoop.context(), leader.engine().table());
   }
 
   @Override
@@ -109,14 +113,14 @@ final class SimWire implements ReplyLink {
     commands.maybeDropRest();
     replies.maybeDropRest();
     later(
-        leader,
+        leaderLoop,
         random.skewedUpTo(1_000_000),
         () -> {
           isOpenAtLeader = false;
           server.onClosed();
         });
     later(
-        follower,
+        followerLoop,
         random.skewedUpTo(random.chance(0.2) ? 2_000_000 : 5_000),
         () -> {
           if (isOpenAtFollower) {
@@ -126,21 +130,23 @@ final class SimWire implements ReplyLink {
         });
   }
 
-  private void later(KeyspaceProcess process, long delayMicros, Runnable task) {
-    simulation.events().schedule(delayMicros, () -> process.clientLoop().execute(task));
+  private void later(SimLoop loop, long delayMicros, Runnable task) {
+    simulation.events().schedule(delayMicros, () -> loop.execute(task));
   }
 
   /** The frames in one direction. */
   private final class Direction {
     private final KeyspaceProcess from;
     private final KeyspaceProcess to;
+    private final SimLoop reader;
     private final BooleanSupplier isRead;
     private final ArrayDeque<Runnable> frames = new ArrayDeque<>();
     private boolean isScheduled;
 
-    Direction(KeyspaceProcess from, KeyspaceProcess to, BooleanSupplier isRead) {
+    Direction(KeyspaceProcess from, KeyspaceProcess to, SimLoop reader, BooleanSupplier isRead) {
       this.from = from;
       this.to = to;
+      this.reader = reader;
       this.isRead = isRead;
     }
 
@@ -184,13 +190,12 @@ final class SimWire implements ReplyLink {
       }
       while (!frames.isEmpty()) {
         Runnable frame = frames.removeFirst();
-        to.clientLoop()
-            .execute(
-                () -> {
-                  if (isRead.getAsBoolean()) {
-                    frame.run();
-                  }
-                });
+        reader.execute(
+            () -> {
+              if (isRead.getAsBoolean()) {
+                frame.run();
+              }
+            });
       }
     }
   }

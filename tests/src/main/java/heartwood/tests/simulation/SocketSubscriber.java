@@ -34,13 +34,14 @@ final class SocketSubscriber implements MemorySocket.Peer {
   void subscribe() {
     ClientSocket.Addresses addresses =
         new ClientSocket.Addresses("subscriber:0", process.name() + ":6379", false);
-    MemorySocket socket = new MemorySocket(process.clientLoop(), addresses, Long.MAX_VALUE, this);
+    SimLoop loop = process.loops().nextForClient();
+    MemorySocket socket = new MemorySocket(loop, addresses, Long.MAX_VALUE, this);
     process
         .engine()
         .exchange()
         .registry()
         .subscribe(
-            process.connect(socket, PortKind.REDIRECT).state().subscriptions(),
+            process.connect(socket, loop, PortKind.REDIRECT).state().subscriptions(),
             ChannelKind.CHANNEL,
             MessageChecker.CHANNEL.getBytes(US_ASCII));
   }

@@ -305,7 +305,7 @@ final class TimerClient extends SimClient implements SimPeer {
   private void maybeCheckCache(SimConnection open) {
     if (cachedPosition != NOT_CACHED) {
       long appliedIndex = open.process().state().appliedIndex();
-      open.process().clientLoop().execute(() -> requireFreshCache(open, appliedIndex));
+      open.loop().execute(() -> requireFreshCache(open, appliedIndex));
     }
   }
 

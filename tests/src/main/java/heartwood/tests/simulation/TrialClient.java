@@ -226,7 +226,7 @@ final class TrialClient extends SimClient {
       if (simulation.plan().hasFaults()
           && !simulation.isCalm()
           && writer.connection.awaitsReplies()) {
-        leader.clientLoop().execute(leader.links()::closeAccepted);
+        leader.loops().raftLoop().execute(leader.links()::closeAccepted);
       }
     }
 

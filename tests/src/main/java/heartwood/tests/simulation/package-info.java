@@ -11,6 +11,9 @@
  *          SharedHistory checks the clients that send on a timer, across keys.       More depth.
  * </pre>
  *
+ * <p>A seed of the node mode has no client loop beside the raft loop, one, or several: see {@code
+ * SimLoops}.
+ *
  * <p>Not simulated: real sockets and links, LMDB and its files, most commands about the connection.
  *
  * <p>{@link heartwood.tests.simulation.SimulateCommand} is the command line. {@code
