@@ -31,6 +31,8 @@ import picocli.CommandLine.TypeConversionException;
     footer = {"", "Exit codes: 0 passed, 1 an invariant failed, 2 usage."})
 @Page(examples = "heartwood simulate --mode node --seeds 20")
 public final class SimulateCommand implements Subcommand {
+  static final long DEFAULT_STEPS = 20_000;
+
   private static final long DEFAULT_SEEDS = 1000;
 
   @Spec private @Nullable CommandSpec spec;
@@ -60,8 +62,11 @@ public final class SimulateCommand implements Subcommand {
   @Option(names = "--first", description = "The first seed.", defaultValue = "1")
   private long first = 1;
 
-  @Option(names = "--steps", description = "Steps with faults per seed.", defaultValue = "20000")
-  private long steps = 20_000;
+  @Option(
+      names = "--steps",
+      description = "Steps with faults per seed.",
+      defaultValue = "" + DEFAULT_STEPS)
+  private long steps = DEFAULT_STEPS;
 
   @Option(
       names = "--mode",

@@ -1,5 +1,6 @@
 package heartwood.tests.simulation;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.script.ScriptThread;
@@ -8,6 +9,9 @@ import heartwood.simulation.Simulation;
 import heartwood.testsupport.QuietNodes;
 import heartwood.testsupport.Sizes;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Order;
@@ -30,6 +34,13 @@ public class SimulationTest {
 
   private static final QuietNodes QUIET = new QuietNodes();
 
+  private record Input(SimulationMode mode, long seed, long steps) {}
+
+  private record Output(Simulation.Result result, Coverage coverage) {}
+
+  /** Several tests look at the same seeds, and each of those runs only once. */
+  private static final Map<Input, Output> RUNS = new ConcurrentHashMap<>();
+
   @AfterAll
   static void speakAgain() {
     QUIET.close();
@@ -44,7 +55,15 @@ public class SimulationTest {
   void nodeInvariantsHoldUnderFaults() {
     // A few seeds cannot reach all rare situations.
     List<String> rare = NODE_SEEDS < 30 ? List.of() : Coverage.RARE_OF_NODES;
-    ScriptThread.run(() -> run(SimulationMode.NODE, NODE_SEEDS, rare));
+    run(SimulationMode.NODE, NODE_SEEDS, rare);
+  }
+
+  @Test
+  void seedsThatMustFindTheMutantsHaveNoClientLoopOneAndSeveral() {
+    assertThat(LongStream.rangeClosed(1, MUTANT_NODE_SEEDS))
+        .map(seed -> SimLoops.clientLoopCount(new Simulation(seed, SimulationMode.NODE)))
+        .contains(0, 1)
+        .anyMatch(count -> count > 1);
   }
 
   @Test
@@ -56,14 +75,9 @@ public class SimulationTest {
             .limit(Sizes.of("cache.seeds", 1, 8))
             .toArray();
 
-    ScriptThread.run(
-        () -> {
-          for (long seed : seeds) {
-            Simulation simulation = new Simulation(seed, SimulationMode.NODE);
-            simulation.run(STEPS);
-            coverage.addAll(simulation.coverage());
-          }
-        });
+    for (long seed : seeds) {
+      coverage.addAll(outputOf(SimulationMode.NODE, seed, STEPS).coverage());
+    }
 
     assertThat(coverage.count("cache: key evicted")).isPositive();
   }
@@ -74,9 +88,7 @@ public class SimulationTest {
     List<String> missing = rare;
     long seed = 1;
     for (; seed <= seeds || (!missing.isEmpty() && seed <= MAX_SEEDS_FOR_COVERAGE); seed++) {
-      Simulation simulation = new Simulation(seed, mode);
-      simulation.run(STEPS);
-      coverage.addAll(simulation.coverage());
+      coverage.addAll(outputOf(mode, seed, STEPS).coverage());
       missing = rare.stream().filter(mark -> coverage.count(mark) == 0).toList();
     }
     System.out.println(mode + ": " + (seed - 1) + " seeds");
@@ -87,8 +99,8 @@ public class SimulationTest {
   @EnumSource
   void sameSeedProducesTheSameTrace(SimulationMode mode) {
     for (long seed = 1; seed <= Sizes.of("trace.seeds", 1, 2); seed++) {
-      Simulation.Result once = new Simulation(seed, mode).run(TRACE_STEPS);
-      Simulation.Result again = new Simulation(seed, mode).run(TRACE_STEPS);
+      Simulation.Result once = outputOf(mode, seed, TRACE_STEPS).result();
+      Simulation.Result again = simulate(new Input(mode, seed, TRACE_STEPS)).result();
 
       assertThat(again).isEqualTo(once);
     }
@@ -98,7 +110,18 @@ public class SimulationTest {
   @EnumSource
   @Tag("long")
   void differentSeedsProduceDifferentTraces(SimulationMode mode) {
-    assertThat(new Simulation(1, mode).run(STEPS / 10).traceHash())
-        .isNotEqualTo(new Simulation(2, mode).run(STEPS / 10).traceHash());
+    assertThat(outputOf(mode, 1, STEPS).result().traceHash())
+        .isNotEqualTo(outputOf(mode, 2, STEPS).result().traceHash());
+  }
+
+  private static Output outputOf(SimulationMode mode, long seed, long steps) {
+    return RUNS.computeIfAbsent(new Input(mode, seed, steps), SimulationTest::simulate);
+  }
+
+  private static Output simulate(Input input) {
+    Simulation simulation = new Simulation(input.seed(), input.mode());
+    AtomicReference<Simulation.Result> result = new AtomicReference<>();
+    ScriptThread.run(() -> result.set(simulation.run(input.steps())));
+    return new Output(requireNonNull(result.get()), simulation.coverage());
   }
 }

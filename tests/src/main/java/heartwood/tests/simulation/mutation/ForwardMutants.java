@@ -34,6 +34,11 @@ final class ForwardMutants {
                 + " keep(read, currentOrigin.capture().end()); }"
                 + " if (SlicedWrite.isBegin(logged)) {"),
         forward(
+            "only the last loop learns from the log", // Harmless if the raft loop is the only one.
+            OUTCOMES,
+            "origins.add(origin);",
+            "origins.clear(); origins.add(origin);"),
+        forward(
             "runs a held command after the fence",
             DISPATCHER,
             "if (client.isGone()) {",

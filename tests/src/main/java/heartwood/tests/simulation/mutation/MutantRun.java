@@ -1,20 +1,14 @@
 package heartwood.tests.simulation.mutation;
 
-import heartwood.storage.Directories;
-import heartwood.tools.Main;
-import java.io.File;
+import heartwood.tests.simulation.OneSeed;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
-/** Simulates a mutant in its own JVM. Confined to one thread. */
+/** Simulates a mutant seed by seed. Confined to one thread. */
 final class MutantRun {
   /**
    * The result of a run.
@@ -22,7 +16,7 @@ final class MutantRun {
    * @param isCaught whether an invariant failed; otherwise the mutant has survived
    * @param seed the seed at which it was caught
    * @param step the step of that seed at which it was caught
-   * @param millis the time since the start of the JVM
+   * @param millis the time since its compilation began
    * @param reason the broken invariant, or why the mutant has survived
    */
   public record Verdict(
@@ -38,21 +32,19 @@ final class MutantRun {
     }
   }
 
-  private static final Pattern FAILURE =
-      Pattern.compile("FAILED: (.*?)\\R(?s:.*?)seed (\\d+), step (\\d+)");
+  private static final Pattern FAILURE = Pattern.compile("(.*)\\R(?s:.*?)seed \\d+, step (\\d+)");
   private static final int MAX_REASON_CHARS = 110;
 
-  private final Path root;
+  private final MutantCompiler compiler;
   private final long seeds;
   private final long maxSeconds;
 
   /**
-   * @param root the root of the repository, for the sources
    * @param seeds the number of seeds after which a mutant has survived
    * @param maxSeconds the time after which one seed is taken to hang
    */
-  public MutantRun(Path root, long seeds, long maxSeconds) {
-    this.root = root;
+  MutantRun(MutantCompiler compiler, long seeds, long maxSeconds) {
+    this.compiler = compiler;
     this.seeds = seeds;
     this.maxSeconds = maxSeconds;
   }
@@ -60,96 +52,54 @@ final class MutantRun {
   /**
    * Compiles a mutant and simulates it.
    *
+   * @param reason the words with which a failure must begin to count; empty for any failure
+   * @param firstSeed the seed to try before the others, which follow in order from 1
    * @throws IllegalStateException if it cannot be compiled, or the simulation did not run
    */
-  public Verdict judge(Mutant mutant) {
-    return judge(mutant, "");
-  }
-
-  /**
-   * Like {@link #judge(Mutant)}, but goes on after a seed whose failure begins with other words.
-   */
-  public Verdict judge(Mutant mutant, String reason) {
-    try {
-      Path directory = Files.createTempDirectory("heartwood-mutant");
-      try {
-        new MutantCompiler(root).compile(mutant, directory);
-        Verdict verdict = simulate(mutant, directory, 1);
-        while (verdict.isCaught()
-            && !verdict.reason().startsWith(reason)
-            && verdict.seed() < seeds) {
-          verdict = simulate(mutant, directory, verdict.seed() + 1);
-        }
-        return verdict;
-      } finally {
-        Directories.delete(directory);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private Verdict simulate(Mutant mutant, Path classes, long firstSeed) throws IOException {
-    Path output = classes.resolve("output.txt");
+  Verdict judge(Mutant mutant, String reason, long firstSeed)
+      throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    Process process =
-        new ProcessBuilder(command(mutant, classes, firstSeed))
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    boolean hasEnded;
-    try {
-      hasEnded = awaitEnd(process, output);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      hasEnded = false;
-    } finally {
-      process.destroyForcibly();
-    }
-    long millis = (System.nanoTime() - startNanos) / 1_000_000;
-    String text = Files.readString(output, StandardCharsets.UTF_8);
-    Matcher failure = FAILURE.matcher(text);
-    if (failure.find()) {
-      String reason = failure.group(1);
-      return new Verdict(
-          mutant,
-          true,
-          Long.parseLong(failure.group(2)),
-          Long.parseLong(failure.group(3)),
-          millis,
-          reason.substring(0, Math.min(MAX_REASON_CHARS, reason.length())));
-    }
-    if (hasEnded && process.exitValue() != 0) {
-      throw new IllegalStateException(mutant.name() + ": the simulation did not run:\n" + text);
-    }
-    String reason =
-        hasEnded ? seeds + " seeds passed" : "a seed did not end in " + maxSeconds + " s";
-    return new Verdict(mutant, false, 0, 0, millis, reason);
-  }
-
-  /** The simulation prints its progress between seeds. Returns false if it has stopped doing so. */
-  private boolean awaitEnd(Process process, Path output) throws IOException, InterruptedException {
-    long printedBytes = 0;
-    while (!process.waitFor(maxSeconds, TimeUnit.SECONDS)) {
-      if (Files.size(output) == printedBytes) {
-        return false;
+    long[] order =
+        LongStream.concat(
+                LongStream.of(Math.min(firstSeed, seeds)), LongStream.rangeClosed(1, seeds))
+            .distinct()
+            .toArray();
+    String survival = seeds + " seeds passed";
+    try (MutantLoader loader = new MutantLoader(mutant, compiler.compile(mutant), List.of())) {
+      for (long seed : order) {
+        Throwable failure =
+            loader.failureOfMain(
+                maxSeconds, OneSeed.class.getName(), mutant.mode().name(), Long.toString(seed));
+        if (failure != null) {
+          Verdict verdict = caught(mutant, seed, failure, millisSince(startNanos));
+          if (verdict.reason().startsWith(reason)) {
+            return verdict;
+          }
+          survival = "seed " + seed + " failed for another reason: " + verdict.reason();
+        }
       }
-      printedBytes = Files.size(output);
+    } catch (TimeoutException e) {
+      survival = "a seed did not end in " + maxSeconds + " s";
     }
-    return true;
+    return new Verdict(mutant, false, 0, 0, millisSince(startNanos), survival);
   }
 
-  private List<String> command(Mutant mutant, Path classes, long firstSeed) {
-    List<String> words = new ArrayList<>();
-    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // Most mutants are found in seconds, before the optimizing compiler has paid for itself.
-    words.addAll(List.of("-XX:+UseSerialGC", "-Xmx1g", "-XX:TieredStopAtLevel=1"));
-    words.add("-cp");
-    words.add(classes + File.pathSeparator + System.getProperty("java.class.path"));
-    words.add(Main.class.getName());
-    words.addAll(List.of("simulate", "--seeds", Long.toString(seeds - firstSeed + 1)));
-    words.addAll(List.of("--first", Long.toString(firstSeed)));
-    words.addAll(List.of("--mode", mutant.mode().word()));
-    return words;
+  private static Verdict caught(Mutant mutant, long seed, Throwable failure, long millis) {
+    Matcher found = FAILURE.matcher(String.valueOf(failure.getMessage()));
+    if (!found.lookingAt()) {
+      throw new IllegalStateException(mutant.name() + ": the simulation did not run", failure);
+    }
+    String reason = found.group(1);
+    return new Verdict(
+        mutant,
+        true,
+        seed,
+        Long.parseLong(found.group(2)),
+        millis,
+        reason.substring(0, Math.min(MAX_REASON_CHARS, reason.length())));
+  }
+
+  private static long millisSince(long startNanos) {
+    return (System.nanoTime() - startNanos) / 1_000_000;
   }
 }

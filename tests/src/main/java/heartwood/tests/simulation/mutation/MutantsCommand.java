@@ -2,6 +2,7 @@ package heartwood.tests.simulation.mutation;
 
 import heartwood.tools.console.Stdio;
 import heartwood.tools.help.Page;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -32,7 +33,7 @@ public final class MutantsCommand implements Callable<Integer> {
   private long seconds = 600;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException, InterruptedException {
     String wanted = only;
     List<Mutant> mutants =
         Catalogue.ALL.stream()
@@ -42,11 +43,19 @@ public final class MutantsCommand implements Callable<Integer> {
       Stdio.err().println("no mutant's name contains " + wanted);
       return 2;
     }
+    try (MutantCompiler compiler = new MutantCompiler(root)) {
+      return judge(mutants, compiler);
+    }
+  }
+
+  /** Prints a line for each mutant, and returns the exit code. */
+  private int judge(List<Mutant> mutants, MutantCompiler compiler)
+      throws IOException, InterruptedException {
     int survivors = 0;
     int known = 0;
     for (Mutant mutant : mutants) {
-      MutantRun run = new MutantRun(root, seeds == null ? mutant.mode().seeds : seeds, seconds);
-      MutantRun.Verdict verdict = run.judge(mutant);
+      MutantRun run = new MutantRun(compiler, seeds == null ? mutant.mode().seeds : seeds, seconds);
+      MutantRun.Verdict verdict = run.judge(mutant, "", 1);
       survivors += verdict.isCaught() ? 0 : 1;
       Stdio.out().println(verdict.line());
       for (RareMutant rare : RareMutant.ALL) {

@@ -3,13 +3,13 @@
  * simulation that never fails might not check anything.
  *
  * <pre>
- *   Catalogue ──Mutant──► MutantCompiler ──classes──► MutantRun: a JVM that simulates seed 1, 2, …
+ *   Catalogue ──Mutant──► MutantCompiler ──classes──► MutantRun: seed 1, 2, … in a MutantLoader
  *                            │ one snippet of one source file, replaced                 │
  *                            └── gone from the source: a loud failure                   ▼
  *                                                                      MutantRun.Verdict: caught, at which seed
  * </pre>
  *
- * <p>This package only knows the product's sources as text, and the command line of the simulation.
+ * <p>This package only knows the product's sources as text, and the simulation as a main class.
  * Begin with {@link heartwood.tests.simulation.mutation.Catalogue}; run it with {@code heartwood
  * simulate mutants}.
  */

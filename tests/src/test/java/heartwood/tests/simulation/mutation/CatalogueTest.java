@@ -1,20 +1,18 @@
 package heartwood.tests.simulation.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import heartwood.tests.docs.DocPages;
 import heartwood.testsupport.Modules;
-import heartwood.testsupport.ProcessRun;
-import java.io.File;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
-import java.util.StringJoiner;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
@@ -22,58 +20,45 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("long")
 @Tag("slow")
 final class CatalogueTest {
-  private final MutantCompiler compiler = new MutantCompiler(DocPages.root());
+  static final long MAX_SECONDS = 500;
+
+  @AutoClose private static final MutantCompiler COMPILER = new MutantCompiler(DocPages.root());
 
   @Test
-  void everyMutantCompiles(@TempDir Path classes) {
+  void everyMutantCompiles() {
     assertThat(Catalogue.ALL)
-        .allSatisfy(
-            each ->
-                assertThatCode(() -> compiler.compile(each, classes)).doesNotThrowAnyException());
+        .allSatisfy(each -> assertThat(COMPILER.compile(each)).as(each.name()).isNotEmpty());
   }
 
   @ParameterizedTest
   @FieldSource("heartwood.tests.simulation.mutation.RareMutant#ALL")
-  void unitTestFindsWhatTheSimulationMayMiss(RareMutant rare, @TempDir Path classes)
-      throws Exception {
-    assertThat(run(classes, getClass().getName(), rare.test())).contains("the test passed");
+  void unitTestFindsWhatTheSimulationMayMiss(RareMutant rare) throws Exception {
+    Mutant mutant =
+        Catalogue.ALL.stream()
+            .filter(each -> each.name().equals(rare.name()))
+            .findFirst()
+            .orElseThrow();
 
-    Catalogue.ALL.stream()
-        .filter(each -> each.name().equals(rare.name()))
-        .forEach(each -> compiler.compile(each, classes));
-
-    assertThat(run(classes, getClass().getName(), rare.test())).contains("the test failed");
+    assertThat(failureOf(rare.test(), mutant, Map.of())).isNull();
+    assertThat(failureOf(rare.test(), mutant, COMPILER.compile(mutant))).isNotNull();
   }
 
-  /**
-   * Returns the output of a main class. These classes precede those of the product and its tests.
-   */
-  static String run(Path classes, String main, String argument) {
-    StringJoiner path = new StringJoiner(File.pathSeparator);
-    path.add(classes.toString()).add(System.getProperty("java.class.path"));
-    Modules.folders().forEach(each -> path.add(each.resolve("target/test-classes").toString()));
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-
-    return ProcessRun.of(java, "-XX:TieredStopAtLevel=1", "-cp", path.toString(), main, argument)
-        .output();
+  /** The folders with the tests of all modules. */
+  static List<Path> testClasses() {
+    return Modules.folders().stream().map(each -> each.resolve("target/test-classes")).toList();
   }
 
   /** Runs one test method, which must need nothing from JUnit. */
-  public static void main(String[] args) throws ReflectiveOperationException {
-    String[] names = args[0].split("#", 2);
-    Constructor<?> constructor = Class.forName("heartwood." + names[0]).getDeclaredConstructor();
-    Method method = constructor.getDeclaringClass().getDeclaredMethod(names[1]);
-    constructor.setAccessible(true);
-    method.setAccessible(true);
-    try {
-      method.invoke(constructor.newInstance());
-      System.out.println("the test passed");
-    } catch (InvocationTargetException e) {
-      if (e.getCause() instanceof LinkageError) { // The mutant was compiled badly.
-        throw e;
-      }
-      System.out.println("the test failed: " + e.getCause());
+  private static @Nullable Throwable failureOf(
+      String test, Mutant mutant, Map<String, byte[]> classes) throws Exception {
+    String[] names = test.split("#", 2);
+    try (MutantLoader loader = new MutantLoader(mutant, classes, testClasses())) {
+      Constructor<?> constructor =
+          loader.loadClass("heartwood." + names[0]).getDeclaredConstructor();
+      Method method = constructor.getDeclaringClass().getDeclaredMethod(names[1]);
+      constructor.setAccessible(true);
+      method.setAccessible(true);
+      return loader.failureOf(MAX_SECONDS, () -> method.invoke(constructor.newInstance()));
     }
-    System.exit(0);
   }
 }

@@ -8,6 +8,7 @@ import heartwood.tests.simulation.SimulationTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,9 @@ class MutationTest {
   private static final Path ROOT = Path.of("..");
   private static final int SEEDS = 500;
   private static final int SECONDS = 500;
+  private static final CatchingSeeds CATCHING_SEEDS = new CatchingSeeds();
+
+  @AutoClose private static final MutantCompiler COMPILER = new MutantCompiler(ROOT);
 
   @Test
   void everyMutantStillMatchesTheSource() {
@@ -55,12 +59,11 @@ class MutationTest {
         "votes for a log that is behind",
         "an early vote breaks a lease",
         "expires by the local clock",
+        "forwarding: only the last loop learns from the log",
       })
   @Tag("long")
-  void simulationDetectsTheMutant(String name) {
-    MutantRun.Verdict verdict = new MutantRun(ROOT, SEEDS, SECONDS).judge(named(name));
-
-    assertThat(verdict.isCaught()).as(verdict.line()).isTrue();
+  void simulationDetectsTheMutant(String name) throws Exception {
+    assertCaught(named(name), "", SEEDS);
   }
 
   @Tag("slow")
@@ -77,13 +80,18 @@ class MutationTest {
     "connection: a forwarded command loses its user, wrong user",
     "a written key wakes no client, missed wake-up",
   })
-  void seedsOfEveryBuildFindTheMutant(String name, String reason) {
-    MutantRun run = new MutantRun(ROOT, SimulationTest.MUTANT_NODE_SEEDS, SECONDS);
+  void seedsOfEveryBuildFindTheMutant(String name, String reason) throws Exception {
+    assertCaught(named(name), reason, SimulationTest.MUTANT_NODE_SEEDS);
+  }
 
-    MutantRun.Verdict verdict = run.judge(named(name), reason);
+  private static void assertCaught(Mutant mutant, String reason, int seeds) throws Exception {
+    MutantRun run = new MutantRun(COMPILER, seeds, SECONDS);
+
+    MutantRun.Verdict verdict = run.judge(mutant, reason, CATCHING_SEEDS.of(mutant));
 
     System.out.println(verdict.line());
-    assertThat(verdict.reason()).startsWith(reason);
+    assertThat(verdict.isCaught()).as(verdict.line()).isTrue();
+    CATCHING_SEEDS.onCaught(mutant, verdict.seed());
   }
 
   private static Mutant named(String name) {

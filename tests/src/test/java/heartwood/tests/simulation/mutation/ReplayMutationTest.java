@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.tests.docs.DocPages;
 import heartwood.tests.replay.Replayer;
-import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 @Tag("slow")
 class ReplayMutationTest {
+  @AutoClose private static final MutantCompiler COMPILER = new MutantCompiler(DocPages.root());
+
   @ParameterizedTest
   @CsvSource(
       textBlock =
@@ -33,31 +35,31 @@ class ReplayMutationTest {
           2, version/Feature, SETS_STAY_IN_PLACE(3), SETS_STAY_IN_PLACE(2)
           3, version/Feature, IDLE_SETBIT(3), IDLE_SETBIT(4)
           """)
-  void replayDetectsTheMutant(
-      int version, String type, String snippet, String replacement, @TempDir Path classes)
+  void replayDetectsTheMutant(int version, String type, String snippet, String replacement)
       throws Exception {
-    assertThat(runMutant(type, snippet, replacement, classes, Replayer.class.getName(), version))
-        .contains("cluster version " + version + " differs at entries", "this build: digest");
+    assertThat(runMutant(type, snippet, replacement, Replayer.class.getName(), version))
+        .hasMessageContainingAll(
+            "cluster version " + version + " differs at entries", "this build: digest");
   }
 
   @ParameterizedTest
   @CsvSource({"KeyDiff, present", "ExpiryOrderedRows, keyspace"})
-  void twinsDetectTheUseOfHiddenVersions(String type, String keyspace, @TempDir Path classes)
-      throws Exception {
+  void twinsDetectTheUseOfHiddenVersions(String type, String keyspace) throws Exception {
     String fix = keyspace + ".has(Feature.SKIPPED_HIDDEN_VERSIONS)";
     String twins = "heartwood.server.dispatch.TwinsTest";
 
-    assertThat(runMutant("history/" + type, fix, "false", classes, twins, ClusterVersion.LATEST))
-        .contains("the twins differ at entry", "but was: Result");
+    assertThat(runMutant("history/" + type, fix, "false", twins, ClusterVersion.LATEST))
+        .hasMessageContainingAll("the twins differ at entry", "but was: Result");
   }
 
-  /** Returns the output of a main class, which gets a cluster version as its argument. */
-  private static String runMutant(
-      String type, String snippet, String replacement, Path classes, String main, int version)
-      throws Exception {
+  /** Returns the failure of a main class, which gets a cluster version as its argument. */
+  private static @Nullable Throwable runMutant(
+      String type, String snippet, String replacement, String main, int version) throws Exception {
     String source = "server/engine/src/main/java/heartwood/engine/" + type + ".java";
     Mutant mutant = new Mutant(replacement, source, snippet, replacement, Mutant.Mode.NODE);
-    new MutantCompiler(DocPages.root()).compile(mutant, classes);
-    return CatalogueTest.run(classes, main, "" + version);
+    try (MutantLoader loader =
+        new MutantLoader(mutant, COMPILER.compile(mutant), CatalogueTest.testClasses())) {
+      return loader.failureOfMain(CatalogueTest.MAX_SECONDS, main, "" + version);
+    }
   }
 }
