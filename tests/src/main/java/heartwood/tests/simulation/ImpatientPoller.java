@@ -89,13 +89,18 @@ final class ImpatientPoller extends SimClient {
     private void check() {
       owner.send(
           reply -> {
-            if (reply.startsWith(":") && leader.isCurrent()) {
+            if (reply.startsWith(":") && leader.isCurrent() && sharesALoop()) {
               simulation.coverage().hit("poller: timed out");
               require(reply.equals(":1"), () -> "late no-op: an older poll has removed " + key);
             }
           },
           "UNLINK",
           key);
+    }
+
+    /** Two loops keep no order between their connections, as in Redis with I/O threads. */
+    private boolean sharesALoop() {
+      return poller.connection.loop() == owner.connection.loop();
     }
   }
 }

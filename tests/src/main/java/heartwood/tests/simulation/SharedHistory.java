@@ -27,7 +27,7 @@ final class SharedHistory {
   /** A log time that no run reaches, but before the deadline of a key that has none. */
   static final long END_MILLIS = Long.MAX_VALUE / 2;
 
-  /** The commands that one client sends to one process, over consecutive connections. */
+  /** The commands that one client sends to one event loop, over consecutive connections. */
   static final class Sender {
     private String lastLoggedToken = "";
   }

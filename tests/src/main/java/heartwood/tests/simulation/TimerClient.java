@@ -94,6 +94,9 @@ final class TimerClient extends SimClient implements SimPeer {
     }
     PortKind port = random.chance(0.3) ? PortKind.PRIMARY : PortKind.PROXY;
     SimConnection open = process.accept(workload.nextConnectionId(), this, port);
+    if (connection != null && connection.process() == process && connection.loop() != open.loop()) {
+      sender = new SharedHistory.Sender(); // Two loops keep no order between their connections.
+    }
     open.state().database(SharedRequests.DATABASE);
     open.state().readonly(random.chance(0.2));
     if (random.chance(0.3)) {
