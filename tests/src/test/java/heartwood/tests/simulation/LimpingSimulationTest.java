@@ -2,6 +2,7 @@ package heartwood.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import heartwood.engine.command.script.ScriptThread;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,9 @@ class LimpingSimulationTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void limpingNodeIsNamedAndDelaysNoOtherForLong(int seed) {
-    assertThatCode(() -> new LimpingSimulation(seed, null).run(0)).doesNotThrowAnyException();
+    LimpingSimulation simulation = new LimpingSimulation(seed, null);
+
+    assertThatCode(() -> ScriptThread.run(() -> simulation.run(0))).doesNotThrowAnyException();
   }
 
   @ParameterizedTest
