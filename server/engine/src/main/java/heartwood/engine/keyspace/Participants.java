@@ -14,14 +14,14 @@ import java.util.List;
  * calls them in the order in which they join here. Confined to the thread of its keyspace.
  */
 public final class Participants {
+  /** How many of the first participants {@link #beforeCommit} and {@link #afterCommit} name. */
+  private static final int NAMED_COUNT = 9;
+
   /**
    * Invariant: the participants of the constructor come first, so their positions are the same in
    * every keyspace.
    */
   final List<RevisionParticipant> all = new ArrayList<>();
-
-  /** How many of the first participants a commit calls by name. */
-  private final int namedCount;
 
   private final KeyWriter writer;
   final KeyspaceEvents events;
@@ -45,7 +45,11 @@ public final class Participants {
     destructiveWrites = join(new DestructiveWrites());
     steps = join(new EntrySteps());
     scriptClock = join(new ScriptClock(command));
-    namedCount = all.size();
+    if (all.size() != NAMED_COUNT) {
+      throw new IllegalStateException(
+          "participants above this check: %d (expected: the %d that a commit calls by name)"
+              .formatted(all.size(), NAMED_COUNT));
+    }
     // A new feature joins here.
     join(history);
   }
@@ -70,7 +74,7 @@ public final class Participants {
     destructiveWrites.beforeCommit(txn);
     steps.beforeCommit(txn);
     scriptClock.beforeCommit(txn);
-    for (int i = namedCount; i < all.size(); i++) {
+    for (int i = NAMED_COUNT; i < all.size(); i++) {
       all.get(i).beforeCommit(txn);
     }
   }
@@ -85,7 +89,7 @@ public final class Participants {
     destructiveWrites.afterCommit();
     steps.afterCommit();
     scriptClock.afterCommit();
-    for (int i = namedCount; i < all.size(); i++) {
+    for (int i = NAMED_COUNT; i < all.size(); i++) {
       all.get(i).afterCommit();
     }
   }
