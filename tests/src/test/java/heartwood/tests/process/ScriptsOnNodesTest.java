@@ -8,7 +8,6 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -20,9 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 @Tag("long")
 class ScriptsOnNodesTest {
-  /** Three nodes use up the budget of a script at the same time. */
-  private static final Duration BUDGET_USED = Duration.ofMinutes(5);
-
   private static final Reply OK = new Reply.SimpleString("OK");
   private static final String ADD = "return redis.call('INCRBY', KEYS[1], ARGV[1])";
 
@@ -37,17 +33,18 @@ class ScriptsOnNodesTest {
       delimiter = '|',
       textBlock =
           """
-          while true do end                                     | ERR script used up its budget of
-          local s = 'x' while true do s = s .. s end            | ERR script used up its budget of
-          local function f() return 1 + f() end return f()      | ERR user_script:1: stack overflow
+          while true do end                                | ERR script used up its budget of 5000000 steps.*
+          local s = 'x' while true do s = s .. s end       | ERR script used up its budget of [0-9]+ bytes.*
+          local function f() return 1 + f() end return f() | ERR user_script:1: stack overflow.*
           """)
   void scriptOverItsLimitsFailsIdenticallyOnAllNodes(String script, String error)
       throws IOException {
-    int port = cluster.address(cluster.follower()).proxyPort();
-    try (RawConnection connection = RawConnection.open(port, BUDGET_USED)) {
+    cluster.awaitVersion();
+    try (RawConnection connection = cluster.connect(cluster.follower())) {
+      assertThat(connection.call("CONFIG", "SET", "script-max-steps", "10000000")).isEqualTo(OK);
       String writing = "redis.call('INCR', 'runs') " + script;
 
-      assertThat(RawConnection.errorOf(connection.call("EVAL", writing, "0"))).startsWith(error);
+      assertThat(RawConnection.errorOf(connection.call("EVAL", writing, "0"))).matches(error);
       assertThat(connection.call("SET", "after", "1")).isEqualTo(OK);
       cluster.awaitEqualStates();
     }
@@ -123,7 +120,6 @@ class ScriptsOnNodesTest {
       redirect.call("READONLY");
       Await.until(
           "the follower has the script and the key",
-          BUDGET_USED,
           () -> redirect.ask("EVALSHA_RO", reading, "1", "n").equals(Reply.BulkString.utf8("5")));
     }
   }
