@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Histories as long as a run of minutes makes them are judged in seconds. */
+/**
+ * Histories as long as a run of minutes makes them are judged in a bounded number of steps, which
+ * the search counts as configurations. A valid history needs fewer than two for each operation.
+ */
 @Tag("slow")
 @Tag("long")
 class LongHistoryTest {
@@ -34,9 +37,9 @@ class LongHistoryTest {
           at(i, isWrite ? OperationKind.SET : OperationKind.GET, argument, outcome, told));
     }
 
-    assertThat(new HistoryChecker().judge(operations).isLinearizable()).isTrue();
+    assertLinearizable(operations);
     operations.add(last(OperationKind.GET, "v0"));
-    assertThat(new HistoryChecker().judge(operations).isLinearizable()).isFalse();
+    assertBroken(operations, 8 * OPERATIONS);
   }
 
   @Test
@@ -52,9 +55,9 @@ class LongHistoryTest {
       operations.add(at(i, OperationKind.INCR, null, outcome, told));
     }
 
-    assertThat(new HistoryChecker().judge(operations).isLinearizable()).isTrue();
+    assertLinearizable(operations);
     operations.add(last(OperationKind.COUNT, Integer.toString(OPERATIONS + 1)));
-    assertThat(new HistoryChecker().judge(operations).isLinearizable()).isFalse();
+    assertBroken(operations, 2 * OPERATIONS);
   }
 
   @Test
@@ -84,10 +87,20 @@ class LongHistoryTest {
               isUnknown ? null : told));
     }
 
-    assertThat(new HistoryChecker().judge(operations).isLinearizable()).isTrue();
+    assertLinearizable(operations);
     operations.add(last(OperationKind.GET, "v0"));
-    HistoryVerdict broken = new HistoryChecker().judge(operations);
-    assertThat(broken.broken()).as(broken.text()).hasSize(1);
+    assertBroken(operations, 400_000);
+  }
+
+  private static void assertLinearizable(List<Operation> operations) {
+    HistoryVerdict verdict = new HistoryChecker(2L * operations.size()).judge(operations);
+    assertThat(verdict.isLinearizable()).as(verdict.text()).isTrue();
+  }
+
+  /** A search that reaches its limit is undecided, which does not count as broken. */
+  private static void assertBroken(List<Operation> operations, long maxConfigurations) {
+    HistoryVerdict verdict = new HistoryChecker(maxConfigurations).judge(operations);
+    assertThat(verdict.broken()).as(verdict.text()).hasSize(1);
   }
 
   /** Each overlaps with some twelve others, and takes effect at its number. */

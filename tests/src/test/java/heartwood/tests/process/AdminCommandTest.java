@@ -6,6 +6,7 @@ import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.HttpCall;
 import java.net.http.HttpResponse;
+import org.json.JSONObject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,12 @@ class AdminCommandTest {
     assertThat(post("word=GET&word=a+key").body()).isEqualTo("{\"reply\":\"old\"}\n");
     assertThat(post("word=MGET&word=a+key&word=none&database=1").body())
         .isEqualTo("{\"reply\":[\"new\",null]}\n");
-    assertThat(post("word=GET&word=a+key&at=-1h").body()).doesNotContain("old");
+    long revision =
+        new JSONObject(post("word=TIMELINE&word=NOW").body()).getJSONArray("reply").getLong(0);
+    post("word=SET&word=a+key&word=newer");
+    assertThat(post("word=GET&word=a+key&at=@" + revision).body())
+        .isEqualTo("{\"reply\":\"old\"}\n");
+    assertThat(post("word=GET&word=a+key&at=-1h").body()).isEqualTo("{\"reply\":null}\n");
     assertThat(post("word=HGET&word=a+key&word=field").body()).contains("\"error\":\"WRONGTYPE");
     assertThat(post("").statusCode()).isEqualTo(400);
     assertThat(post("word=%zz").statusCode()).isEqualTo(400);
