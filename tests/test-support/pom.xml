@@ -22,6 +22,12 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
+      <!-- For Chromium's DevTools protocol. Jedis brings the same version. -->
+      <groupId>org.json</groupId>
+      <artifactId>json</artifactId>
+      <version>20260719</version>
+    </dependency>
+    <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>

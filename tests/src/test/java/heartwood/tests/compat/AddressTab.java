@@ -3,7 +3,9 @@ package heartwood.tests.compat;
 import heartwood.testsupport.Await;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A tab of its own Chromium, for a node that needs a login. Confined to one thread. */
+/**
+ * A tab that shares no storage with others, for a node that needs a login. Confined to one thread.
+ */
 final class AddressTab implements AutoCloseable {
   static final String USER = "ada";
   static final String PASSWORD = "lovelace";

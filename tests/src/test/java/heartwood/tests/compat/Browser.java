@@ -3,56 +3,41 @@ package heartwood.tests.compat;
 import static heartwood.testsupport.Await.BOUND;
 
 import heartwood.testsupport.Await;
-import heartwood.testsupport.ChromiumProcess;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import heartwood.testsupport.ChromiumTab;
 import java.util.Base64;
 import java.util.List;
-import org.json.JSONArray;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.json.JSONObject;
 
 /**
- * A headless Chromium with one page. Confined to one thread.
- *
- * <p>It is steered over its DevTools protocol: JSON messages, each ended by a zero byte, over a
- * pair of pipes.
+ * What a person does in a {@link ChromiumTab}. Tests with different browsers can run side by side.
+ * Confined to one thread.
  */
 final class Browser implements AutoCloseable {
+  /** All tabs share the clipboard. */
+  private static final Object CLIPBOARD = new Object();
 
-  private final ChromiumProcess process;
-  private final InputStream in;
-  private final OutputStream out;
-  private final String session;
-  private final List<String> errors = new ArrayList<>();
-  private int lastId;
+  private final ChromiumTab tab;
 
-  private Browser(ChromiumProcess process) {
-    this.process = process;
-    this.in = process.input();
-    this.out = process.output();
-    session =
-        send(
-                "Target.attachToTarget",
-                new JSONObject().put("targetId", findPage()).put("flatten", true))
-            .getString("sessionId");
-    ask("Runtime.enable", new JSONObject());
-    ask("Log.enable", new JSONObject());
+  /** The thread that reads Chromium's events adds to it. */
+  private final List<String> errors = new CopyOnWriteArrayList<>();
+
+  private Browser(ChromiumTab tab) {
+    this.tab = tab;
   }
 
   /** Opens a page. Skips the test where there is no Chromium; on CI that is a failure. */
   static Browser open(String url) {
-    Browser browser = new Browser(ChromiumProcess.withDevTools());
+    Browser browser = new Browser(ChromiumTab.open());
+    browser.tab.listen(browser::note);
+    browser.ask("Runtime.enable", new JSONObject());
+    browser.ask("Log.enable", new JSONObject());
     browser.navigate(url);
     return browser;
   }
 
   void navigate(String url) {
-    ask("Page.navigate", new JSONObject().put("url", url));
+    tab.navigate(url);
   }
 
   /** Accepts the certificates of the test's own CA, and so any other. */
@@ -91,13 +76,7 @@ final class Browser implements AutoCloseable {
 
   /** Sets the size of the window and the system's theme. */
   void emulate(int width, int height, String theme) {
-    ask(
-        "Emulation.setDeviceMetricsOverride",
-        new JSONObject()
-            .put("width", width)
-            .put("height", height)
-            .put("deviceScaleFactor", 1)
-            .put("mobile", false));
+    tab.resize(width, height);
     JSONObject scheme = new JSONObject().put("name", "prefers-color-scheme").put("value", theme);
     ask("Emulation.setEmulatedMedia", new JSONObject().put("features", List.of(scheme)));
   }
@@ -136,17 +115,6 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** Installed extensions have targets too, and Chromium lists them in any order. */
-  private String findPage() {
-    JSONArray targets = send("Target.getTargets", new JSONObject()).getJSONArray("targetInfos");
-    for (int i = 0; i < targets.length(); i++) {
-      if (targets.getJSONObject(i).getString("type").equals("page")) {
-        return targets.getJSONObject(i).getString("targetId");
-      }
-    }
-    throw new AssertionError("Chromium has no page: " + targets);
-  }
-
   /** Replaces the text of an input as a person does, and presses Enter. */
   void enter(String selector, String text) {
     write(selector, text);
@@ -167,10 +135,12 @@ final class Browser implements AutoCloseable {
           (document.querySelector('dialog[open]') ?? document.body).append(copied), copied.focus(), copied.select())
         """
             .formatted(JSONObject.quote(text)));
-    pressShortcut("copy");
-    evaluate("copied.remove()");
-    evaluate("(e => { e.focus(); e.select(); })(document.querySelector('" + selector + "'))");
-    pressShortcut("paste");
+    synchronized (CLIPBOARD) {
+      pressShortcut("copy");
+      evaluate("copied.remove()");
+      evaluate("(e => { e.focus(); e.select(); })(document.querySelector('" + selector + "'))");
+      pressShortcut("paste");
+    }
   }
 
   private void pressShortcut(String command) {
@@ -220,13 +190,7 @@ final class Browser implements AutoCloseable {
 
   /** What an expression in the page's JavaScript yields, as text. */
   String evaluate(String expression) {
-    JSONObject answer =
-        ask(
-            "Runtime.evaluate",
-            new JSONObject()
-                .put("expression", "String(" + expression + ")")
-                .put("returnByValue", true));
-    return answer.getJSONObject("result").optString("value");
+    return tab.evaluate(expression);
   }
 
   /** The text of the first element that a CSS selector finds; empty if there is none. */
@@ -254,47 +218,7 @@ final class Browser implements AutoCloseable {
   }
 
   private JSONObject ask(String method, JSONObject parameters) {
-    return request(new JSONObject().put("sessionId", session), method, parameters);
-  }
-
-  private JSONObject send(String method, JSONObject parameters) {
-    return request(new JSONObject(), method, parameters);
-  }
-
-  private JSONObject request(JSONObject request, String method, JSONObject parameters) {
-    int id = ++lastId;
-    request.put("id", id).put("method", method).put("params", parameters);
-    try {
-      out.write((request + "\0").getBytes(StandardCharsets.UTF_8));
-      out.flush();
-      for (; ; ) {
-        JSONObject message = read();
-        if (message.optInt("id") == id) {
-          if (message.has("error")) {
-            // A page that loads another one drops the requests that it has not answered yet.
-            if (message.getJSONObject("error").toString().contains("target navigated")) {
-              return request(request, method, parameters);
-            }
-            throw new AssertionError(method + ": " + message.getJSONObject("error"));
-          }
-          return message.getJSONObject("result");
-        }
-        note(message);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private JSONObject read() throws IOException {
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    for (int next = in.read(); next != 0; next = in.read()) {
-      if (next < 0) {
-        throw new IOException("Chromium has ended");
-      }
-      text.write(next);
-    }
-    return new JSONObject(text.toString(StandardCharsets.UTF_8));
+    return tab.ask(method, parameters);
   }
 
   private void note(JSONObject event) {
@@ -313,6 +237,6 @@ final class Browser implements AutoCloseable {
 
   @Override
   public void close() {
-    process.close();
+    tab.close();
   }
 }

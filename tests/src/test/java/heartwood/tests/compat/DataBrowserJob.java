@@ -18,8 +18,9 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * The tests of one job of the data browser, which {@link DataBrowserTest} runs. Each test begins
- * without keys. All jobs share one page, so they run one after another.
+ * The tests of one job of the data browser. Each test begins without keys. Related jobs are nested
+ * in one test class, and share its {@link DataBrowserRig}, so they run one after another. {@code
+ * -Dtest='DataBrowserWritingTest$Edits'} runs one job.
  */
 @Execution(ExecutionMode.SAME_THREAD)
 abstract class DataBrowserJob {

@@ -2,21 +2,12 @@ package heartwood.tests.compat;
 
 import heartwood.tests.cluster.LocalCluster;
 
-/**
- * A cluster of three nodes, and its data browser in a Chromium that the caller closes. Confined to
- * one thread.
- */
+/** A cluster of three nodes, and a browser for its data. Confined to one thread. */
 final class DataBrowserRig implements AutoCloseable {
-  final Browser browser;
-  final DataPage page;
+  final Browser browser = Browser.open("about:blank");
+  final DataPage page = new DataPage(browser);
 
-  private LocalCluster cluster;
-
-  DataBrowserRig(Browser browser) {
-    this.browser = browser;
-    page = new DataPage(browser);
-    cluster = startCluster();
-  }
+  private LocalCluster cluster = startCluster();
 
   LocalCluster cluster() {
     return cluster;
@@ -35,6 +26,10 @@ final class DataBrowserRig implements AutoCloseable {
 
   @Override
   public void close() {
-    cluster.close();
+    try {
+      browser.close();
+    } finally {
+      cluster.close();
+    }
   }
 }

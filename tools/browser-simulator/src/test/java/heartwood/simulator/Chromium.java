@@ -1,20 +1,19 @@
 package heartwood.simulator;
 
-import heartwood.testsupport.ChromiumProcess;
+import heartwood.testsupport.Await;
+import heartwood.testsupport.ChromiumTab;
 import heartwood.testsupport.ScratchDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A headless Chromium that opens one page from disk, and ends. Stateless. */
+/** Opens one page from disk in a new tab, in a window of 1440 × 900. Stateless. */
 final class Chromium {
   private static final Path PRODUCT = Path.of("target/classes/heartwood/simulator");
 
-  private static final String SAID = "<pre id=\"said\">";
   private static final String LISTENER =
-      SAID
-          + """
-          </pre>
+      """
+          <pre id="said"></pre>
           <script nonce="test">
           const tell = line => document.getElementById('said').append(line + '\\n');
           addEventListener('error', event => tell('error: ' + event.message));
@@ -67,13 +66,16 @@ final class Chromium {
   }
 
   private static List<String> open(String page, String fragment) throws Exception {
-    try (ScratchDirectory directory = ScratchDirectory.create("heartwood-simulator")) {
+    try (ScratchDirectory directory = ScratchDirectory.create("heartwood-simulator");
+        ChromiumTab tab = ChromiumTab.open()) {
       Path file = directory.path().resolve("page.html");
       String head = "<head><meta charset=\"utf-8\"><base href=\"" + PRODUCT.toUri() + "\">";
       Files.writeString(file, page.replace("<head>", head));
-      String shown = ChromiumProcess.document(file.toUri() + "#" + fragment);
-      int from = shown.indexOf(SAID) + SAID.length();
-      return shown.substring(from, shown.indexOf("</pre>", from)).strip().lines().toList();
+      tab.resize(1440, 900);
+      tab.navigate(file.toUri() + "#" + fragment);
+      String isLoaded = "location.protocol === 'file:' && performance.timing.loadEventEnd > 0";
+      Await.until("all scripts have run", () -> tab.evaluate(isLoaded).equals("true"));
+      return tab.evaluate("document.getElementById('said').textContent").strip().lines().toList();
     }
   }
 }

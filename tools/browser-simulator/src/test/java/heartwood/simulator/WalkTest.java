@@ -83,9 +83,7 @@ class WalkTest {
   }
 
   private static List<String> visit(String script, String fragment) throws Exception {
-    // Chromium prints no document that has half of a surrogate pair, as one of the keys is.
-    String end = "document.querySelector('main').remove();";
     String start = Files.readString(VISITOR) + "const visitor = new Visitor(passFrames);";
-    return Chromium.runInPage(start + script + end, fragment);
+    return Chromium.runInPage(start + script, fragment);
   }
 }
