@@ -1,6 +1,5 @@
 package heartwood.tests.simulation.mutation;
 
-import heartwood.tests.simulation.OneSeed;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
@@ -31,6 +30,9 @@ final class MutantRun {
           "%-44s %-4s  %s  %s", mutant.name(), mutant.mode().word(), found, reason);
     }
   }
+
+  /** By name, because only the mutant's class loader loads it. */
+  private static final String ONE_SEED = "heartwood.tests.simulation.OneSeed";
 
   private static final Pattern FAILURE = Pattern.compile("(.*)\\R(?s:.*?)seed \\d+, step (\\d+)");
   private static final int MAX_REASON_CHARS = 110;
@@ -68,8 +70,7 @@ final class MutantRun {
     try (MutantLoader loader = new MutantLoader(mutant, compiler.compile(mutant), List.of())) {
       for (long seed : order) {
         Throwable failure =
-            loader.failureOfMain(
-                maxSeconds, OneSeed.class.getName(), mutant.mode().name(), Long.toString(seed));
+            loader.failureOfMain(maxSeconds, ONE_SEED, mutant.mode().name(), Long.toString(seed));
         if (failure != null) {
           Verdict verdict = caught(mutant, seed, failure, millisSince(startNanos));
           if (verdict.reason().startsWith(reason)) {
