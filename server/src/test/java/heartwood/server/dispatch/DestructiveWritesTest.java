@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,14 +74,16 @@ class DestructiveWritesTest {
     assertThat(reported).containsExactly("FLUSH [0] 2 default " + lastWrite());
   }
 
-  @Test
-  @Tag("long")
-  void discardedFlushIsNotReported() {
-    call("SET a 1");
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void discardedFlushIsNotReported(boolean triesScripts) {
+    rig.triesScripts = triesScripts;
+    call("CONFIG SET script-max-steps 1000000|SET a 1");
 
-    call("EVAL redis.call('FLUSHDB');while(true)do(type)(1)end 0");
+    String reply = call("EVAL redis.call('FLUSHDB');while(true)do(type)(1)end 0");
     call("SET b 1");
 
+    assertThat(reply).contains("script-max-steps");
     assertThat(call("DBSIZE")).isEqualTo(":2");
     assertThat(reported).isEmpty();
   }
