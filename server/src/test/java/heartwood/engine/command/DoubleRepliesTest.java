@@ -2,15 +2,20 @@ package heartwood.engine.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
 import heartwood.testsupport.RealServer;
+import heartwood.testsupport.Texts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,15 +32,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(RespVersion.class)
 class DoubleRepliesTest {
+  private static final int NUMBERS_PER_PIPELINE = 10;
+
   @AutoClose private final RealRedis redis = RealRedis.start(RealServer.REDIS_8_8);
+  @AutoClose private final SocketChannel socket = redis.connect();
+  private final RespChannel wire = new RespChannel(socket);
   private final DataServer server = new DataServer();
   private final Random random = new Random(1);
   private final List<String> differences = new ArrayList<>();
   private final RespVersion version;
 
-  DoubleRepliesTest(RespVersion version) {
+  DoubleRepliesTest(RespVersion version) throws IOException {
     this.version = version;
-    redis.send("HELLO", version == RespVersion.RESP3 ? "3" : "2");
+    wire.write(List.of("HELLO", version == RespVersion.RESP3 ? "3" : "2"));
+    wire.receive();
   }
 
   @AfterEach
@@ -44,7 +54,7 @@ class DoubleRepliesTest {
   }
 
   @Test
-  void scoresAreEqualOrTheSameNumberInNoMoreDigits() {
+  void scoresAreEqualOrTheSameNumberInNoMoreDigits() throws IOException {
     String commands =
         """
         ZADD z INCR # m
@@ -64,12 +74,11 @@ class DoubleRepliesTest {
         EVAL return(redis.call('ZINCRBY','z',tonumber(ARGV[1]),'m')) 0 #
         ZMPOP 1 z MIN
         """;
-    numbers()
-        .forEach(each -> compare(commands.replace("#", each), DoubleRepliesTest::isSameNumber));
+    compareForAllNumbers(commands, DoubleRepliesTest::isSameNumber);
   }
 
   @Test
-  void incrementsAndLuaNumbersAreEqual() {
+  void incrementsAndLuaNumbersAreEqual() throws IOException {
     String commands =
         """
         INCRBYFLOAT k #
@@ -79,11 +88,11 @@ class DoubleRepliesTest {
         EVAL return(tostring(tonumber(ARGV[1]))) 0 #
         DEL k h
         """;
-    numbers().forEach(each -> compare(commands.replace("#", each), String::equals));
+    compareForAllNumbers(commands, String::equals);
   }
 
   @Test
-  void distancesAreEqualAndCoordinatesHave17Decimals() {
+  void distancesAreEqualAndCoordinatesHave17Decimals() throws IOException {
     String search = "GEOSEARCH g FROMMEMBER a BYRADIUS 30000 km ASC ";
     for (double scale = 85; scale > 1e-5; scale *= 0.9) {
       double longitude = (random.nextBoolean() ? 2 : -2) * scale;
@@ -92,6 +101,16 @@ class DoubleRepliesTest {
           String::equals);
       compare("GEODIST g a b\nGEODIST g a b mi\n" + search + "WITHDIST", String::equals);
       compare("GEOPOS g b\n" + search + "WITHCOORD", DoubleRepliesTest::has17Decimals);
+    }
+  }
+
+  private void compareForAllNumbers(String commands, BiPredicate<String, String> isAllowed)
+      throws IOException {
+    List<String> numbers = numbers();
+    for (int from = 0; from < numbers.size(); from += NUMBERS_PER_PIPELINE) {
+      List<String> some =
+          numbers.subList(from, Math.min(from + NUMBERS_PER_PIPELINE, numbers.size()));
+      compare(some.stream().map(each -> commands.replace("#", each)).collect(joining()), isAllowed);
     }
   }
 
@@ -133,16 +152,29 @@ class DoubleRepliesTest {
   }
 
   /** Runs each line on both servers. The predicate gets our number and Redis', if they differ. */
-  private void compare(String commands, BiPredicate<String, String> isAllowed) {
-    for (String command : commands.lines().toList()) {
-      String[] words = command.split(" ", -1);
-      List<String> ours = partsOf(call(Arguments.of(words)));
-      List<String> theirs = partsOf(redis.send(words));
-      assertThat(ours).as(command).hasSameSizeAs(theirs);
-      for (int i = 0; i < ours.size(); i++) {
-        if (!ours.get(i).equals(theirs.get(i)) && !isAllowed.test(ours.get(i), theirs.get(i))) {
-          differences.add(command + ": " + ours.get(i) + ", not " + theirs.get(i));
-        }
+  private void compare(String commands, BiPredicate<String, String> isAllowed) throws IOException {
+    List<String> lines = commands.lines().toList();
+    String requests =
+        lines.stream().map(line -> Texts.request(line.split(" ", -1))).collect(joining());
+    Channels.newOutputStream(socket).write(requests.getBytes(ISO_8859_1));
+    for (String command : lines) {
+      String ours = call(Arguments.of(command.split(" ", -1)));
+      String theirs = wire.receive();
+      if (!ours.equals(theirs)) {
+        compareParts(command, partsOf(ours), partsOf(theirs), isAllowed);
+      }
+    }
+  }
+
+  private void compareParts(
+      String command,
+      List<String> ours,
+      List<String> theirs,
+      BiPredicate<String, String> isAllowed) {
+    assertThat(ours).as(command).hasSameSizeAs(theirs);
+    for (int i = 0; i < ours.size(); i++) {
+      if (!ours.get(i).equals(theirs.get(i)) && !isAllowed.test(ours.get(i), theirs.get(i))) {
+        differences.add(command + ": " + ours.get(i) + ", not " + theirs.get(i));
       }
     }
   }
