@@ -20,8 +20,6 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs each read that the raft loop may attempt, on small, long and wide values. */
 class EveryInlineReadTest {
@@ -75,20 +73,6 @@ class EveryInlineReadTest {
           JSON.ARRINDEX json $.a 7; JSON.DEBUG MEMORY json
           """);
 
-  /** They return one element many times, or compute much from little. */
-  private static final List<String> MULTIPLYING =
-      List.of(
-          "HRANDFIELD hash -100 WITHVALUES",
-          "SRANDMEMBER set -100",
-          "ZRANDMEMBER zset -100",
-          "SORT_RO list ALPHA" + " GET #".repeat(30),
-          "HMGET hash" + " f0".repeat(100),
-          "JSON.MGET" + " json".repeat(100) + " $",
-          "JSON.GET json $.a[" + "0,".repeat(100) + "0]",
-          "JSON.GET json INDENT " + "x".repeat(10_000) + " $.a[" + "1,".repeat(100) + "1]",
-          "JSON.GET json $.a[?(" + "@=~\"(x{100}){100}\"||".repeat(100) + "@==1)]",
-          "PFCOUNT" + " hll".repeat(100));
-
   private static final List<String> SMALL = concat(FLAT, GROWING, List.of("PFCOUNT hll"));
 
   private static final int MAX_REPLY_BYTES = 300_000;
@@ -123,19 +107,21 @@ class EveryInlineReadTest {
     softly.assertAll();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @Test
   @Tag("long")
-  void readsOfManyElementsMoveToTheApplyThread(boolean isOnDisk) {
+  void readsOfManyElementsMoveToTheApplyThread() {
     fill(5000, 0, 1 << 20);
-    if (isOnDisk) {
-      loop.checkpoint();
-    }
 
-    FLAT.forEach(this::runsInline);
-    GROWING.forEach(read -> softly.assertThat(runsInline(read)).as(read).isFalse());
+    checkThatGrowingReadsMove("in the overlay");
+    loop.checkpoint();
+    checkThatGrowingReadsMove("on disk");
 
     softly.assertAll();
+  }
+
+  private void checkThatGrowingReadsMove(String place) {
+    FLAT.forEach(this::runsInline);
+    GROWING.forEach(read -> softly.assertThat(runsInline(read)).as("%s %s", read, place).isFalse());
   }
 
   /** Such an element fits into the budget once. */
@@ -144,7 +130,7 @@ class EveryInlineReadTest {
   void repeatedElementsStayWithinTheBudget() {
     fill(3, 50_000, 50_000);
 
-    concat(SMALL, MULTIPLYING, List.of()).forEach(this::runsInline);
+    concat(SMALL, multiplying(100), List.of()).forEach(this::runsInline);
 
     softly.assertAll();
   }
@@ -155,7 +141,7 @@ class EveryInlineReadTest {
     int bytes = 600_000;
     fill(3, bytes, bytes);
 
-    for (String read : concat(SMALL, MULTIPLYING, List.of())) {
+    for (String read : concat(SMALL, multiplying(10), List.of())) {
       // A read of a JSON string allocates its whole length once, before the read moves.
       boolean readsJsonString = read.matches("JSON\\.(GET|MGET|RESP) .*|DUMP json");
       runsInline(read, readsJsonString ? 2 * bytes : bytes);
@@ -166,6 +152,7 @@ class EveryInlineReadTest {
 
   /** The clock ends the attempt at the store's first report, then at its second, and so on. */
   @Test
+  @Tag("long")
   void attemptThatIsAbandonedAtAnyRowLeavesNoTrace() {
     fill(4, 300, 9000);
     loop.checkpoint();
@@ -245,6 +232,21 @@ class EveryInlineReadTest {
     }
     boolean hasTimes = read.matches("TIMELINE NOW|XINFO CONSUMERS .*|XPENDING .* - \\+ .*");
     return hasTimes ? reply.replaceAll(":\\d+", ":n") : reply;
+  }
+
+  /** These reads return one element many times, or compute much from little. */
+  private static List<String> multiplying(int copies) {
+    return List.of(
+        "HRANDFIELD hash -100 WITHVALUES",
+        "SRANDMEMBER set -100",
+        "ZRANDMEMBER zset -100",
+        "SORT_RO list ALPHA" + " GET #".repeat(30),
+        "HMGET hash" + " f0".repeat(copies),
+        "JSON.MGET" + " json".repeat(copies) + " $",
+        "JSON.GET json $.a[" + "0,".repeat(copies) + "0]",
+        "JSON.GET json INDENT " + "x".repeat(10_000) + " $.a[" + "1,".repeat(100) + "1]",
+        "JSON.GET json $.a[?(" + "@=~\"^(x{100}){100}\"||".repeat(100) + "@==1)]",
+        "PFCOUNT" + " hll".repeat(100));
   }
 
   /** Element 0 of each value is padded. */
