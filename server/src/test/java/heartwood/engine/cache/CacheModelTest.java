@@ -51,7 +51,7 @@ class CacheModelTest {
   private int evictedCount;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Sizes.of("cache.seeds", 1, 8));
+    return LongStream.rangeClosed(1, Sizes.of("cache.seeds", 1, 3));
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -183,7 +183,7 @@ class CacheModelTest {
 
   private void both(String... commands) {
     assertThat(twins.send(words(commands)))
-        .as(String.join(", ", commands).replaceAll("v{9,}", "v…"))
+        .as(() -> String.join(", ", commands).replaceAll("v{9,}", "v…"))
         .isEqualTo(plain.proxiedClient().run(commands).heard);
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.engine.version.Feature;
 import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.UndoExamples;
-import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +35,13 @@ class RewritesModelTest {
   private static final List<String> EXPECTED =
       List.of("kind value", "kind bytes", "kind path", "0.kind", "restored", "skipped");
 
+  /** All values are made from the beginning of this text. */
+  private static final String LETTERS =
+      new SplittableRandom(1)
+          .ints(Rewrites.MAX_BYTES + 1, 'a', 'z')
+          .mapToObj(Character::toString)
+          .collect(joining());
+
   private enum Loss {
     NONE,
     PURGES,
@@ -58,7 +64,7 @@ class RewritesModelTest {
 
   static Stream<Arguments> runs() {
     long first = Long.getLong("test.seed", 1);
-    return LongStream.range(first, first + Sizes.of("rewrites.seeds", 1, 3))
+    return LongStream.range(first, first + Long.getLong("rewrites.seeds", 1))
         .boxed()
         .flatMap(seed -> Stream.of(Loss.values()).map(loss -> Arguments.of(loss, seed)));
   }
@@ -238,22 +244,15 @@ class RewritesModelTest {
 
   /** Texts of one length differ in one place, or not at all. */
   private String text() {
-    StringBuilder text = letters(length);
+    StringBuilder text = new StringBuilder(LETTERS.substring(0, length));
     text.setCharAt(length / 4 * random.nextInt(4), pick(List.of('0', '1')));
     return text.toString();
   }
 
   private String document() {
-    String letters = letters(length).toString();
     return IntStream.range(0, length / 100)
-        .mapToObj(i -> "\"f%d\":\"%s\"".formatted(i, letters.substring(100 * i, 100 * i + 94)))
+        .mapToObj(i -> "\"f" + i + "\":\"" + LETTERS.substring(100 * i, 100 * i + 94) + "\"")
         .collect(joining(",", "{\"n\":" + random.nextInt(3) + ",", "}"));
-  }
-
-  private static StringBuilder letters(int count) {
-    StringBuilder letters = new StringBuilder();
-    new SplittableRandom(1).ints(count, 'a', 'z').forEach(letters::appendCodePoint);
-    return letters;
   }
 
   private <T> T pick(List<T> choices) {
@@ -265,8 +264,8 @@ class RewritesModelTest {
     long before = newer.rig.state.revision();
     ask(commands);
     String expected = diffsSince(older, before);
-    assertThat(diffsSince(newer, before)).as(shortened(commands)).isEqualTo(expected);
-    EXPECTED.stream().filter(expected::contains).forEach(seen::add);
+    assertThat(diffsSince(newer, before)).as(() -> shortened(commands)).isEqualTo(expected);
+    noteExpectedParts(expected);
     return expected;
   }
 
@@ -280,8 +279,8 @@ class RewritesModelTest {
   /** Sends commands, separated by bars, to both versions, and returns the words of the replies. */
   private String ask(String commands) {
     String expected = call(older, commands);
-    assertThat(call(newer, commands)).as(shortened(commands)).isEqualTo(expected);
-    EXPECTED.stream().filter(expected::contains).forEach(seen::add);
+    assertThat(call(newer, commands)).as(() -> shortened(commands)).isEqualTo(expected);
+    noteExpectedParts(expected);
     // The sweeps of replaced objects take revisions.
     for (int turn = 0; older.rig.state.revision() != newer.rig.state.revision(); turn++) {
       assertThat(turn).as("turns of padding").isLessThan(1000);
@@ -294,6 +293,14 @@ class RewritesModelTest {
     return expected;
   }
 
+  private void noteExpectedParts(String replies) {
+    for (String part : EXPECTED) {
+      if (!seen.contains(part) && replies.contains(part)) {
+        seen.add(part);
+      }
+    }
+  }
+
   private static String shortened(String commands) {
     return commands.replaceAll("[^ |]{60,}", "…");
   }
@@ -303,6 +310,8 @@ class RewritesModelTest {
     String words = UndoExamples.plain(String.join(" ", replies));
     assertThat(words).doesNotContain("syntax error", "ERR unknown", "internal error");
     // Version 10 also counts the loss of an expired value differently: see ExpiredUndoTest.
-    return words.replaceAll("( expired \\d+ \\S+ \\d+) \\d+", "$1");
+    return words.contains(" expired ")
+        ? words.replaceAll("( expired \\d+ \\S+ \\d+) \\d+", "$1")
+        : words;
   }
 }

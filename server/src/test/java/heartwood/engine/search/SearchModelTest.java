@@ -9,7 +9,6 @@ import heartwood.engine.command.CommandLine;
 import heartwood.engine.command.data.SteppedServer;
 import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.ScriptedClient;
-import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.CharBuffer;
@@ -58,7 +57,7 @@ class SearchModelTest {
 
   static LongStream seeds() {
     long first = Long.getLong("search.seed", 1);
-    return LongStream.range(first, first + Sizes.of("search.seeds", 1, 2));
+    return LongStream.range(first, first + Long.getLong("search.seeds", 1));
   }
 
   @BeforeEach

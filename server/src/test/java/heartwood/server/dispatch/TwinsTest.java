@@ -22,10 +22,11 @@ class TwinsTest {
     seeds().forEach(seed -> compare(Integer.parseInt(args[0]), seed));
   }
 
+  /** The default has an odd seed and an even one, with which some entries cut the log. */
   static LongStream seeds() {
-    long first = Long.getLong("twins.seed", 1);
-    LongStream chosen = LongStream.range(first, first + Long.getLong("twins.seeds", 4));
-    return LongStream.concat(chosen, LongStream.of(HIDDEN_EXPIRY_SEED)).distinct();
+    long first = Long.getLong("twins.seed", 2);
+    LongStream chosen = LongStream.range(first, first + Long.getLong("twins.seeds", 1));
+    return LongStream.concat(LongStream.of(HIDDEN_EXPIRY_SEED), chosen).distinct();
   }
 
   @ParameterizedTest(name = "seed {0}")

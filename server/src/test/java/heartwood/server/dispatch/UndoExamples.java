@@ -59,7 +59,33 @@ public abstract class UndoExamples {
     return plain(rig.proxiedClient().run(commands.split("\\|", -1)).lastHeard());
   }
 
+  /** Leaves out the lengths and the marks of integers. A regex would be slow on long replies. */
   public static String plain(String reply) {
-    return reply.replaceAll("[*$]-1", "nil").replaceAll("[*$]\\d+ ?|(?<!\\w):", "").strip();
+    char[] text = reply.replace("*-1", "nil").replace("$-1", "nil").toCharArray();
+    char[] kept = new char[text.length];
+    int count = 0;
+    int at = 0;
+    while (at < text.length) {
+      char next = text[at++];
+      if ((next == '*' || next == '$') && at < text.length && isDigit(text[at])) {
+        while (at < text.length && isDigit(text[at])) {
+          at++;
+        }
+        if (at < text.length && text[at] == ' ') {
+          at++;
+        }
+      } else if (next != ':' || (at > 1 && isInWord(text[at - 2]))) {
+        kept[count++] = next;
+      }
+    }
+    return new String(kept, 0, count).strip();
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  private static boolean isInWord(char c) {
+    return isDigit(c) || c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
   }
 }

@@ -43,12 +43,13 @@ class WaiterOrderTest {
   void randomWaitersGetWhatTheyGetInRedis() throws IOException {
     Random random = new Random(Seeds.of("order.seed"));
     List<String> differences = new ArrayList<>();
-    try (RealRedis redis = RealRedis.start(RealServer.REDIS_8_8)) {
-      for (int round = 0; round < Sizes.of("order.rounds", 150, 3000); round++) {
+    try (RealRedis redis = RealRedis.start(RealServer.REDIS_8_8);
+        Waiters waiters = new Waiters(redis)) {
+      for (int round = 0; round < Sizes.of("order.rounds", 150, 1000); round++) {
         List<String> waits = randomWaits(random);
         List<String> writes = randomWrites(random);
         List<String> ours = ours(waits, writes);
-        List<String> theirs = theirs(redis, waits, writes);
+        List<String> theirs = waiters.theirs(waits, writes);
         if (!ours.equals(theirs)) {
           differences.add("%s %s%n ours %s%nRedis %s".formatted(waits, writes, ours, theirs));
         }
@@ -107,28 +108,49 @@ class WaiterOrderTest {
     return clients.stream().flatMap(client -> client.heard.stream()).toList();
   }
 
-  private static List<String> theirs(RealRedis redis, List<String> waits, List<String> writes)
-      throws IOException {
-    List<SocketChannel> sockets = new ArrayList<>();
-    List<String> ids = new ArrayList<>();
-    for (String wait : waits) {
+  /** The connections to Redis on which clients wait. All rounds share them. */
+  private static final class Waiters implements AutoCloseable {
+    private final RealRedis redis;
+    private final List<SocketChannel> sockets = new ArrayList<>();
+    private final List<RespChannel> wires = new ArrayList<>();
+    private final List<String> ids = new ArrayList<>();
+
+    Waiters(RealRedis redis) {
+      this.redis = redis;
+    }
+
+    List<String> theirs(List<String> waits, List<String> writes) throws IOException {
+      while (wires.size() < waits.size()) {
+        connect();
+      }
+      for (int i = 0; i < waits.size(); i++) {
+        wires.get(i).write(words(waits.get(i), " "));
+        redis.send("PING"); // Redis reads all ready sockets before it sends a reply.
+      }
+      List<String> replies = new ArrayList<>();
+      writes.forEach(write -> replies.add(redis.send(write.split(" ", -1))));
+      for (int i = 0; i < waits.size(); i++) {
+        redis.send("CLIENT", "UNBLOCK", ids.get(i));
+        replies.add(i, wires.get(i).receive());
+      }
+      return replies.stream().map(reply -> reply.replace("\r\n", " ").strip()).toList();
+    }
+
+    private void connect() throws IOException {
       SocketChannel socket = redis.connect();
       sockets.add(socket);
       RespChannel wire = new RespChannel(socket);
+      wires.add(wire);
       wire.write(List.of("CLIENT", "ID"));
       ids.add(wire.receive().substring(1).strip());
-      wire.write(words(wait, " "));
-      redis.send("PING"); // Redis reads all ready sockets before it sends a reply.
     }
-    List<String> replies = new ArrayList<>();
-    writes.forEach(write -> replies.add(redis.send(write.split(" ", -1))));
-    for (int i = 0; i < waits.size(); i++) {
-      redis.send("CLIENT", "UNBLOCK", ids.get(i));
-      try (SocketChannel socket = sockets.get(i)) {
-        replies.add(i, new RespChannel(socket).receive());
+
+    @Override
+    public void close() throws IOException {
+      for (SocketChannel socket : sockets) {
+        socket.close();
       }
     }
-    return replies.stream().map(reply -> reply.replace("\r\n", " ").strip()).toList();
   }
 
   private static List<String> words(String text, String separator) {

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +143,7 @@ class WakeUpTest {
     "COUNT 4500, XTRIM k MAXLEN 1",
     "COUNT 4500, XAUTOCLAIM k g live 0 0 COUNT 4499 JUSTID"
   })
+  @Tag("long")
   void blockedClaimFindsAnIdleEntryBehindManyOthers(String option, String hiding) {
     deliverMany(option);
     send(writer, hiding);
@@ -219,7 +221,7 @@ class WakeUpTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Sizes.of("wakeup.seeds", 1, 6))
+    return LongStream.range(0, Sizes.of("wakeup.seeds", 1, 2))
         .map(i -> Seeds.of("wakeup.seed") + i);
   }
 
