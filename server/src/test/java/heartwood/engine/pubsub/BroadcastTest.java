@@ -77,6 +77,7 @@ class BroadcastTest {
   }
 
   @Test
+  @Tag("long")
   void aMessageCountsOnceForAllProtocolsAndPatterns() {
     List<Listener> subscribers =
         IntStream.range(1, 40)

@@ -10,6 +10,7 @@ import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.dispatch.UndoExamples;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -221,6 +222,7 @@ class MergingRewindTest extends UndoExamples {
 
   @ParameterizedTest
   @ValueSource(strings = {"ONCONFLICT MERGE", "CLIENT bad*"})
+  @Tag("long")
   void aMergeDoesNotScanTheNewMembersAgainForEachWindow(String options) {
     int oldCount = 3000;
     int newCount = 3000;

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -350,6 +351,7 @@ class BlockingTest {
   }
 
   @Test
+  @Tag("long")
   void aThousandWorkersThatPollAnEmptyQueueLogNothing() {
     other.run("XGROUP CREATE s g $ MKSTREAM", "XGROUP CREATECONSUMER s g c");
     List<String> polls =

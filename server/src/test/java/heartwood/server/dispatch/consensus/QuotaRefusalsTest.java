@@ -9,6 +9,7 @@ import heartwood.server.dispatch.ScriptedClient;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the leader still logs while {@code max-data-bytes} is exceeded. */
@@ -37,6 +38,7 @@ class QuotaRefusalsTest {
   }
 
   @Test
+  @Tag("long")
   void onlyDeletesAreLoggedHoweverTheyAreSent() {
     TenantRequests requests = new TenantRequests(1);
     requests.aimAt("@1");

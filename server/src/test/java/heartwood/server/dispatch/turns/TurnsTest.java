@@ -179,6 +179,7 @@ class TurnsTest {
   }
 
   @Test
+  @Tag("long")
   void abandonedWritesOfSeveralRoundsAllRunBeforeALaterOne() {
     start();
     rig.engine.limitSteps(new StepBudget(5)); // With less, even the shortest script is costly.
