@@ -2,57 +2,58 @@ package heartwood.storage.memory;
 
 import heartwood.storage.TableCursor;
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.NavigableMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Walks over sorted rows. Confined to one thread. */
 final class MemoryCursor implements TableCursor {
-  private final NavigableMap<byte[], byte[]> rows;
-  private Map.@Nullable Entry<byte[], byte[]> row;
+  /** Asked at each move, because a cursor of the writer sees its later writes. */
+  private final Supplier<RowTree> rows;
 
-  MemoryCursor(NavigableMap<byte[], byte[]> rows) {
+  private RowTree.@Nullable Node row;
+
+  MemoryCursor(Supplier<RowTree> rows) {
     this.rows = rows;
   }
 
   @Override
   public boolean first() {
-    return stand(rows.firstEntry());
+    return stand(rows.get().first());
   }
 
   @Override
   public boolean last() {
-    return stand(rows.lastEntry());
+    return stand(rows.get().last());
   }
 
   @Override
   public boolean seek(ByteBuffer key) {
-    return stand(rows.ceilingEntry(MemoryReader.bytes(key)));
+    return stand(rows.get().ceiling(MemoryReader.bytes(key)));
   }
 
   @Override
   public boolean seekBefore(ByteBuffer key) {
-    return stand(rows.lowerEntry(MemoryReader.bytes(key)));
+    return stand(rows.get().lower(MemoryReader.bytes(key)));
   }
 
   @Override
   public boolean next() {
-    return stand(rows.higherEntry(row().getKey()));
+    return stand(rows.get().higher(row().key));
   }
 
   @Override
   public boolean previous() {
-    return stand(rows.lowerEntry(row().getKey()));
+    return stand(rows.get().lower(row().key));
   }
 
   @Override
   public ByteBuffer key() {
-    return ByteBuffer.wrap(row().getKey()).asReadOnlyBuffer();
+    return ByteBuffer.wrap(row().key).asReadOnlyBuffer();
   }
 
   @Override
   public ByteBuffer value() {
-    return ByteBuffer.wrap(row().getValue()).asReadOnlyBuffer();
+    return ByteBuffer.wrap(row().value).asReadOnlyBuffer();
   }
 
   @Override
@@ -60,12 +61,12 @@ final class MemoryCursor implements TableCursor {
     row = null;
   }
 
-  private boolean stand(Map.@Nullable Entry<byte[], byte[]> found) {
+  private boolean stand(RowTree.@Nullable Node found) {
     row = found;
     return found != null;
   }
 
-  private Map.Entry<byte[], byte[]> row() {
+  private RowTree.Node row() {
     if (row == null) {
       throw new IllegalStateException("the cursor is not positioned on a row");
     }

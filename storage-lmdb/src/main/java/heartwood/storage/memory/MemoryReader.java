@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one image of the tables. Confined to one thread at a time. */
 final class MemoryReader implements TablesReader {
   private final MemoryTables tables;
-  private NavigableMap<String, NavigableMap<byte[], byte[]>> image;
+  private NavigableMap<String, RowTree> image;
   private boolean isClosed;
 
   MemoryReader(MemoryTables tables) {
@@ -26,7 +26,8 @@ final class MemoryReader implements TablesReader {
 
   @Override
   public TableCursor cursor(Table table) {
-    return new MemoryCursor(rows(table));
+    RowTree rows = rows(table);
+    return new MemoryCursor(() -> rows);
   }
 
   @Override
@@ -42,15 +43,15 @@ final class MemoryReader implements TablesReader {
     }
   }
 
-  private NavigableMap<byte[], byte[]> rows(Table table) {
-    NavigableMap<byte[], byte[]> rows = image.get(table.name());
+  private RowTree rows(Table table) {
+    RowTree rows = image.get(table.name());
     if (isClosed || rows == null) {
       throw new StorageException("table " + table.name() + ": closed or unknown to this reader");
     }
     return rows;
   }
 
-  static @Nullable ByteBuffer valueOf(NavigableMap<byte[], byte[]> rows, ByteBuffer key) {
+  static @Nullable ByteBuffer valueOf(RowTree rows, ByteBuffer key) {
     byte[] value = rows.get(bytes(key));
     return value == null ? null : ByteBuffer.wrap(value).asReadOnlyBuffer();
   }

@@ -6,7 +6,6 @@ import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.WriterTurn;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -33,10 +32,10 @@ public final class MemoryTables implements Tables {
   record MemoryTable(String name) implements Table {}
 
   /** Table → rows; neither the map nor the rows change once committed. */
-  private volatile NavigableMap<String, NavigableMap<byte[], byte[]>> image = new TreeMap<>();
+  private volatile NavigableMap<String, RowTree> image = new TreeMap<>();
 
   /** The image before the last commit; guarded by the one writer. */
-  private NavigableMap<String, NavigableMap<byte[], byte[]>> previous = image;
+  private NavigableMap<String, RowTree> previous = image;
 
   private final WriterTurn turn = new WriterTurn();
   private final AtomicInteger openReaders = new AtomicInteger();
@@ -70,8 +69,8 @@ public final class MemoryTables implements Tables {
   public Table open(String name) {
     turn.requireNotMine();
     if (!image.containsKey(name)) {
-      NavigableMap<String, NavigableMap<byte[], byte[]>> next = new TreeMap<>(image);
-      next.put(name, newRows());
+      NavigableMap<String, RowTree> next = new TreeMap<>(image);
+      next.put(name, RowTree.EMPTY);
       image = next;
     }
     return new MemoryTable(name);
@@ -101,7 +100,7 @@ public final class MemoryTables implements Tables {
     }
   }
 
-  NavigableMap<String, NavigableMap<byte[], byte[]>> image() {
+  NavigableMap<String, RowTree> image() {
     return image;
   }
 
@@ -113,7 +112,7 @@ public final class MemoryTables implements Tables {
     turn.end();
   }
 
-  void commit(NavigableMap<String, NavigableMap<byte[], byte[]>> next) {
+  void commit(NavigableMap<String, RowTree> next) {
     Fault fault = nextFault;
     nextFault = null;
     if (fault == Fault.FULL) {
@@ -126,9 +125,5 @@ public final class MemoryTables implements Tables {
     if (fault != null) {
       throw new StorageException("injected: " + fault);
     }
-  }
-
-  static NavigableMap<byte[], byte[]> newRows() {
-    return new TreeMap<>(Arrays::compareUnsigned);
   }
 }

@@ -7,18 +7,15 @@ import heartwood.storage.Tables;
 import heartwood.storage.TablesWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes to copies of the tables it touches. Confined to one thread. */
+/** Builds the next image of the tables. Confined to one thread. */
 final class MemoryWriter implements TablesWriter {
   private final MemoryTables tables;
-  private final NavigableMap<String, NavigableMap<byte[], byte[]>> next;
-  private final Set<String> copied = new HashSet<>();
+  private final NavigableMap<String, RowTree> next;
   private boolean isClosed;
 
   MemoryWriter(MemoryTables tables) {
@@ -33,7 +30,8 @@ final class MemoryWriter implements TablesWriter {
 
   @Override
   public TableCursor cursor(Table table) {
-    return new MemoryCursor(rows(table));
+    rowsMayBeUsed();
+    return new MemoryCursor(() -> Objects.requireNonNull(next.get(table.name())));
   }
 
   @Override
@@ -42,13 +40,13 @@ final class MemoryWriter implements TablesWriter {
     if (length < 1 || length > Tables.MAX_KEY_BYTES) {
       throw new StorageException("key: " + length + " bytes (expected: 1..511)");
     }
-    ownRows(table).put(MemoryReader.bytes(key), MemoryReader.bytes(value));
+    next.put(table.name(), rows(table).with(MemoryReader.bytes(key), MemoryReader.bytes(value)));
   }
 
   @Override
   public void append(Table table, ByteBuffer key, ByteBuffer value) {
-    NavigableMap<byte[], byte[]> rows = ownRows(table);
-    if (!rows.isEmpty() && Arrays.compareUnsigned(rows.lastKey(), MemoryReader.bytes(key)) >= 0) {
+    RowTree.Node last = rows(table).last();
+    if (last != null && Arrays.compareUnsigned(last.key, MemoryReader.bytes(key)) >= 0) {
       throw new StorageException(
           "append to " + table.name() + ": the key is not greater than the last one");
     }
@@ -57,12 +55,19 @@ final class MemoryWriter implements TablesWriter {
 
   @Override
   public boolean delete(Table table, ByteBuffer key) {
-    return ownRows(table).remove(MemoryReader.bytes(key)) != null;
+    RowTree rows = rows(table);
+    byte[] bytes = MemoryReader.bytes(key);
+    if (rows.get(bytes) == null) {
+      return false;
+    }
+    next.put(table.name(), rows.without(bytes));
+    return true;
   }
 
   @Override
   public void clear(Table table) {
-    ownRows(table).clear();
+    rowsMayBeUsed();
+    next.put(table.name(), RowTree.EMPTY);
   }
 
   @Override
@@ -83,18 +88,9 @@ final class MemoryWriter implements TablesWriter {
     }
   }
 
-  private NavigableMap<byte[], byte[]> rows(Table table) {
+  private RowTree rows(Table table) {
     rowsMayBeUsed();
     return Objects.requireNonNull(next.get(table.name()));
-  }
-
-  private NavigableMap<byte[], byte[]> ownRows(Table table) {
-    NavigableMap<byte[], byte[]> rows = rows(table);
-    if (copied.add(table.name())) {
-      rows = new TreeMap<>(rows);
-      next.put(table.name(), rows);
-    }
-    return rows;
   }
 
   private void rowsMayBeUsed() {
