@@ -23,12 +23,13 @@ public final class CommandLine {
         i++;
         continue;
       }
-      ByteArrayOutputStream word = new ByteArrayOutputStream();
       if (line.charAt(i) != '"') {
-        int end = line.indexOf(' ', i) < 0 ? line.length() : line.indexOf(' ', i);
-        word.writeBytes(line.substring(i, end).getBytes(StandardCharsets.UTF_8));
+        int space = line.indexOf(' ', i);
+        int end = space < 0 ? line.length() : space;
+        words.add(line.substring(i, end).getBytes(StandardCharsets.UTF_8));
         i = end;
       } else {
+        ByteArrayOutputStream word = new ByteArrayOutputStream();
         i++;
         while (line.charAt(i) != '"') {
           if (line.charAt(i) == '\\' && line.charAt(i + 1) == 'x') {
@@ -40,8 +41,8 @@ public final class CommandLine {
           }
         }
         i++;
+        words.add(word.toByteArray());
       }
-      words.add(word.toByteArray());
     }
     return words.toArray(new byte[0][]);
   }

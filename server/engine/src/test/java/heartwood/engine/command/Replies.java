@@ -1,7 +1,5 @@
 package heartwood.engine.command;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -125,7 +123,9 @@ public final class Replies {
   public static Map<String, Object> map(Object reply) {
     Map<String, Object> map = new LinkedHashMap<>();
     for (Iterator<?> each = list(reply).iterator(); each.hasNext(); ) {
-      assertThat(map.put(each.next().toString(), each.next())).as("a repeated name").isNull();
+      if (map.put(each.next().toString(), each.next()) != null) {
+        throw new AssertionError("a repeated name: " + reply);
+      }
     }
     return map;
   }

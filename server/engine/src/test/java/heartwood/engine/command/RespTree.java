@@ -2,16 +2,18 @@ package heartwood.engine.command;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Reads a reply, one char per byte, into the tree that {@link TreeSink} describes. */
 public final class RespTree {
   private static final String NIL = "nil";
 
   private final String text;
-  private final Set<Character> types = new TreeSet<>();
+  private final BitSet types = new BitSet(128);
   private final boolean isPlain;
   private int at;
 
@@ -53,7 +55,9 @@ public final class RespTree {
   public static Set<Character> types(String text) {
     RespTree tree = new RespTree(text, false);
     tree.value();
-    return tree.types;
+    return tree.types.stream()
+        .mapToObj(type -> (char) type)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private Object value() {
@@ -61,7 +65,7 @@ public final class RespTree {
     String line = text.substring(at, end);
     String rest = line.substring(1);
     at = end + 2;
-    types.add(line.charAt(0));
+    types.set(line.charAt(0));
     if (isPlain && "$*~%_".indexOf(line.charAt(0)) < 0) {
       return switch (line.charAt(0)) {
         case ':' -> Long.parseLong(rest);

@@ -1,6 +1,7 @@
 package heartwood.engine.command;
 
 import heartwood.resp.RespVersion;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
@@ -21,6 +22,9 @@ public final class TreeSink extends RespText {
 
   /** Bytes as text in quotes, the unprintable ones as in redis-cli. */
   public static String quoted(byte[] bytes) {
+    if (!needsEscapes(bytes)) {
+      return '"' + new String(bytes, StandardCharsets.ISO_8859_1) + '"';
+    }
     StringBuilder text = new StringBuilder("\"");
     for (byte each : bytes) {
       if (each == '"' || each == '\\') {
@@ -32,5 +36,14 @@ public final class TreeSink extends RespText {
       }
     }
     return text.append('"').toString();
+  }
+
+  private static boolean needsEscapes(byte[] bytes) {
+    for (byte each : bytes) {
+      if (each < ' ' || each == 127 || each == '"' || each == '\\') {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -32,11 +32,16 @@ import org.jspecify.annotations.Nullable;
  * revision 0, and the end of an entry may continue the revision of its command.
  */
 public final class StrictStore implements Store {
+  /** The tables of a new store, which never change. A copy costs far less than creating them. */
+  private static final MemoryTables EMPTY = emptyTables();
+
   /** The cluster's version. */
   public int rules = VersionedStore.LAST_RULES;
 
-  private final VersionedStore real = stepped(1 << 30, 0); // An upgrade would checkpoint.
-  private final ReadTxn view = strict(ReadTxn.class, real.read(), true);
+  /** Opened at the first use, because a server over another store never needs it. */
+  private @Nullable VersionedStore real;
+
+  private @Nullable ReadTxn view;
   private final List<byte[]> lent = new ArrayList<>();
   private final NavigableSet<byte[]> deadKeys = new TreeSet<>(Arrays::compareUnsigned);
   private @Nullable List<String> recorded;
@@ -55,11 +60,11 @@ public final class StrictStore implements Store {
 
   /** A plain store in memory, of the latest cluster version. Its caller runs the checkpoints. */
   public static VersionedStore stepped(long overlayBytes) {
-    return stepped(new MemoryTables(), overlayBytes, VersionedStore.LAST_RULES);
+    return stepped(EMPTY.restart(), overlayBytes, VersionedStore.LAST_RULES);
   }
 
   public static VersionedStore stepped(long overlayBytes, int clusterVersion) {
-    return stepped(new MemoryTables(), overlayBytes, clusterVersion);
+    return stepped(EMPTY.restart(), overlayBytes, clusterVersion);
   }
 
   public static VersionedStore stepped(Tables tables, long overlayBytes, int clusterVersion) {
@@ -72,6 +77,12 @@ public final class StrictStore implements Store {
     return store;
   }
 
+  private static MemoryTables emptyTables() {
+    MemoryTables tables = new MemoryTables();
+    stepped(tables, 1 << 20, 0).close();
+    return tables;
+  }
+
   /** All rows, as text, to compare states. */
   public List<String> dump() {
     List<String> dump = new ArrayList<>();
@@ -81,7 +92,7 @@ public final class StrictStore implements Store {
             hex(remaining(rows.key())) + " " + rows.born() + " " + hex(remaining(rows.value())));
       }
     }
-    if (firstKey.length > 0 && real.read().get(firstKey) == null) {
+    if (firstKey.length > 0 && real().read().get(firstKey) == null) {
       dump.add(hex(firstKey) + " 0 " + hex(firstValue));
       dump.sort(null);
     }
@@ -141,12 +152,15 @@ public final class StrictStore implements Store {
 
   @Override
   public ReadTxn read() {
+    if (view == null) {
+      view = strict(ReadTxn.class, real().read(), true);
+    }
     return view;
   }
 
   @Override
   public Past past() {
-    return strict(Past.class, real.past(), false);
+    return strict(Past.class, real().past(), false);
   }
 
   @Override
@@ -156,12 +170,12 @@ public final class StrictStore implements Store {
 
   @Override
   public Applied applied() {
-    return real.applied();
+    return real().applied();
   }
 
   @Override
   public Applied durable() {
-    return real.applied();
+    return real().applied();
   }
 
   @Override
@@ -186,6 +200,13 @@ public final class StrictStore implements Store {
     if (held != null) {
       held.commit();
       held = null;
+    }
+    return real();
+  }
+
+  private VersionedStore real() {
+    if (real == null) {
+      real = stepped(1 << 30, 0); // An upgrade would checkpoint.
     }
     return real;
   }
@@ -270,7 +291,7 @@ public final class StrictStore implements Store {
       reads += type == Row.class || name.equals("next") ? 1 : 0;
       openCursors += type == Cursor.class ? 1 : 0;
       openCursors -= target instanceof Cursor && name.equals("close") ? 1 : 0;
-      if (name.equals("scan")) {
+      if (tracksDeadKeys && name.equals("scan")) {
         deadKeysScanned += deadKeys.subSet((byte[]) args[0], (byte[]) args[1]).size();
       }
     }

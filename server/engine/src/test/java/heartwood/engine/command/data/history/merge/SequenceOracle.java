@@ -9,6 +9,7 @@ import heartwood.engine.command.data.history.merge.UndoSequence.Step;
 import heartwood.engine.command.data.history.merge.UndoSequence.Undo;
 import heartwood.engine.command.data.history.merge.UndoSequence.Write;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -84,6 +85,12 @@ final class SequenceOracle {
 
   /** The keys in which an undo took writes that cancel, and so had nothing to change. */
   private final Set<String> leftAsTheyWere = new HashSet<>();
+
+  /** A server that has run only these writes. */
+  private record Replay(IncidentServer server, List<Write> writes) {}
+
+  /** The last replay of each key. The next one continues it if it begins with the same writes. */
+  private final Map<String, Replay> replays = new HashMap<>();
 
   /** The cluster is upgraded after this step. */
   private final int lastOldStep;
@@ -318,15 +325,24 @@ final class SequenceOracle {
 
   private Map<String, Object> replay(
       String key, List<Step> steps, long millis, Predicate<Write> counts) {
-    IncidentServer replay = new IncidentServer();
-    for (Step step : steps) {
-      if (step instanceof Write write
-          && counts.test(write)
-          && writes(replay, write).contains(key)
-          && withoutEffect.contains(Map.entry(step, key))) {
+    List<Write> wanted =
+        steps.stream()
+            .filter(Write.class::isInstance)
+            .map(Write.class::cast)
+            .filter(counts)
+            .toList();
+    Replay last = replays.get(key);
+    if (last == null || Collections.indexOfSubList(wanted, last.writes()) != 0) {
+      last = new Replay(new IncidentServer(), List.of());
+    }
+    IncidentServer replay = last.server();
+    for (Write write : wanted.subList(last.writes().size(), wanted.size())) {
+      if (writes(replay, write).contains(key)
+          && withoutEffect.contains(Map.<Step, String>entry(write, key))) {
         exempt.add(key);
       }
     }
+    replays.put(key, new Replay(replay, wanted));
     replay.data.stampMillis = millis;
     return replay.read(key);
   }

@@ -16,11 +16,13 @@ import heartwood.storage.version.VersionedStore;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A server in memory that takes timed writes, lists its writers, and runs a row's undo. */
 final class WritersRig {
   static final Author UNNAMED = new Author("default", "");
+  private static final Pattern ERROR = Pattern.compile("-[A-Z].*");
 
   final VersionedStore store;
   final DataServer server;
@@ -85,7 +87,9 @@ final class WritersRig {
   }
 
   static String unquoted(Object reply) {
-    return reply.toString().replaceAll("^\"|\"$", "");
+    String text = reply.toString();
+    String rest = text.startsWith("\"") ? text.substring(1) : text;
+    return rest.endsWith("\"") ? rest.substring(0, rest.length() - 1) : rest;
   }
 
   /** Runs commands, separated by semicolons, as one revision. Returns it. */
@@ -101,7 +105,7 @@ final class WritersRig {
         lines.contains("; ")
             ? server.exec(Stream.of(lines.split("; ", -1)).map(CommandLine::parse).toList())
             : server.ask(lines);
-    if (reply.toString().matches("-[A-Z].*")) {
+    if (reply instanceof String text && ERROR.matcher(text).matches()) {
       throw new AssertionError(lines + ": " + reply);
     }
     long revision = server.revision;
