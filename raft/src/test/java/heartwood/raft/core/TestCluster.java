@@ -63,6 +63,7 @@ final class TestCluster {
   private final TreeMap<Integer, Long> readyReads = new TreeMap<>();
 
   private final int voterCount;
+  private final List<Integer> allNumbers;
 
   TestCluster(int nodeCount) {
     this(nodeCount, 0);
@@ -76,7 +77,8 @@ final class TestCluster {
     for (int number = 1; number <= nodeCount + spareCount; number++) {
       nodes.add(new Node(number));
     }
-    numbers().forEach(this::boot);
+    allNumbers = nodes.stream().map(node -> node.number).toList();
+    allNumbers.forEach(this::boot);
     heal();
   }
 
@@ -158,7 +160,11 @@ final class TestCluster {
   // ---- Time ----
 
   void tick() {
-    nodes.stream().filter(this::isUp).forEach(node -> step(node, new Input.Tick()));
+    for (Node node : nodes) {
+      if (isUp(node)) {
+        step(node, new Input.Tick());
+      }
+    }
     deliver();
   }
 
@@ -193,8 +199,9 @@ final class TestCluster {
 
   private List<Effect> step(Node node, Input input) {
     List<Effect> effects = node.core().step(input);
+    List<Effect.Persist> persists = TestNode.only(Effect.Persist.class, effects);
     // A leader may send entries before they are durable on its own disk.
-    TestNode.only(Effect.Persist.class, effects).forEach(persist -> write(node, persist));
+    persists.forEach(persist -> write(node, persist));
     for (Effect effect : effects) {
       if (effect instanceof Effect.Send send) {
         send(node, send);
@@ -207,7 +214,7 @@ final class TestCluster {
       }
     }
     check(node);
-    for (Effect.Persist persist : TestNode.only(Effect.Persist.class, effects)) {
+    for (Effect.Persist persist : persists) {
       persist.messages().forEach(send -> send(node, send));
       step(node, new Input.Persisted(persist.sequence()));
     }
@@ -218,8 +225,8 @@ final class TestCluster {
     wires.add(new Wire(from.number, send.to().number(), send.message()));
   }
 
-  private static void write(Node node, Effect.Persist persist) {
-    assertThat(persist.currentTerm()).isGreaterThanOrEqualTo(node.currentTerm);
+  private void write(Node node, Effect.Persist persist) {
+    require(persist.currentTerm() >= node.currentTerm, node, "persists an older term");
     node.currentTerm = persist.currentTerm();
     node.votedFor = persist.votedFor();
     if (!persist.entries().isEmpty()) {
@@ -245,24 +252,30 @@ final class TestCluster {
       int length = isConfiguration ? 0 : entry.payload().length;
       String text = index + ":" + entry.term() + ":" + length;
       node.applied.add(text);
-      assertThat(node.applied).hasSize((int) index);
+      require(node.applied.size() == index, node, "skips or repeats an entry");
       if (index > history.size()) {
         history.add(text);
       }
-      assertThat(history.get((int) index - 1))
-          .as("applied by node %d", node.number)
-          .isEqualTo(text);
+      require(history.get((int) index - 1).equals(text), node, "applies a different entry");
     }
   }
 
   private void check(Node node) {
     RaftCore core = node.core();
-    assertThat(core.currentTerm()).isGreaterThanOrEqualTo(node.currentTerm);
-    assertThat(core.commitIndex()).isBetween(node.commitIndex, core.lastIndex());
+    require(core.currentTerm() >= node.currentTerm, node, "has an older term than its disk");
+    require(core.commitIndex() >= node.commitIndex, node, "has lowered its commit index");
+    require(core.commitIndex() <= core.lastIndex(), node, "has committed beyond its log");
     node.commitIndex = core.commitIndex();
     if (core.isLeader()) {
       Integer other = leaderByTerm.putIfAbsent(core.currentTerm(), node.number);
-      assertThat(other).as("leader of term %d", core.currentTerm()).isIn(null, node.number);
+      require(other == null || other == node.number, node, "is the second leader of its term");
+    }
+  }
+
+  /** These checks run at every step, where AssertJ would cost more than the step itself. */
+  private void require(boolean holds, Node node, String violation) {
+    if (!holds) {
+      throw new AssertionError("node " + node.number + " " + violation + "\n" + this);
     }
   }
 
@@ -357,14 +370,16 @@ final class TestCluster {
   /** All nodes that consider themselves the leader. There may be several while links are broken. */
   Set<Integer> leaders() {
     TreeSet<Integer> leaders = new TreeSet<>();
-    nodes.stream()
-        .filter(node -> isUp(node) && node.core().isLeader())
-        .forEach(node -> leaders.add(node.number));
+    for (Node node : nodes) {
+      if (isUp(node) && node.core().isLeader()) {
+        leaders.add(node.number);
+      }
+    }
     return leaders;
   }
 
   List<Integer> numbers() {
-    return nodes.stream().map(node -> node.number).toList();
+    return allNumbers;
   }
 
   /** All nodes except these. */

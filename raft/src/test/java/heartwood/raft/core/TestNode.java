@@ -298,7 +298,13 @@ final class TestNode {
   }
 
   static <T extends Effect> List<T> only(Class<T> kind, List<Effect> effects) {
-    return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
+    List<T> found = new ArrayList<>();
+    for (Effect effect : effects) {
+      if (kind.isInstance(effect)) {
+        found.add(kind.cast(effect));
+      }
+    }
+    return found;
   }
 
   /** The terms of the entries after the base. */
