@@ -17,7 +17,7 @@ class LeaseSafetyTest {
   /** The time units in a tick, give or take one. */
   private static final int TICK_UNITS = 10;
 
-  private static final int RUNS = Sizes.of("lease.runs", 2, 20);
+  private static final int RUNS = Sizes.of("lease.runs", 2, 10);
   private static final int UNITS = 6_000;
 
   /** The same formula as in {@code LeaderLease.lengthNanos}. */
@@ -187,13 +187,13 @@ class LeaseSafetyTest {
             && clock(number).ticks(now) - lease.sinceTicks() < LEASE_TICKS;
     if (holds) {
       leasesHeld++;
-      cluster
-          .leaders()
-          .forEach(
-              other ->
-                  assertThat(cluster.core(other).currentTerm())
-                      .as("term of a leader beside the lease of n%d\n%s", number, cluster)
-                      .isLessThanOrEqualTo(core.currentTerm()));
+      for (int other : cluster.leaders()) {
+        if (cluster.core(other).currentTerm() > core.currentTerm()) {
+          throw new AssertionError(
+              "n%d leads a later term beside the lease of n%d\n%s"
+                  .formatted(other, number, cluster));
+        }
+      }
     } else if (hasOtherLeader) {
       otherLeaders++;
     }

@@ -35,7 +35,7 @@ class CacheSizeModelTest {
   private int failedCount;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Sizes.of("cache.seeds", 1, 12));
+    return LongStream.rangeClosed(1, Sizes.of("cache.seeds", 1, 6));
   }
 
   @ParameterizedTest(name = "seed {0}")

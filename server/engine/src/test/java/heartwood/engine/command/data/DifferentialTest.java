@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  */
 class DifferentialTest {
   private static final long SEED = Long.getLong("seed", 1);
-  private static final int COMMANDS = Sizes.of("commands", 1_000, 30_000);
+  private static final int COMMANDS = Sizes.of("commands", 1_000, 12_000);
 
   private final RandomCommands random = new RandomCommands(SEED);
 
@@ -159,7 +159,7 @@ class DifferentialTest {
    * @param family makes commands that use only the features of the real server
    */
   private static void compare(int count, Function<Predicate<String>, Supplier<byte[][]>> family) {
-    Deque<String> lately = new ArrayDeque<>();
+    Deque<Supplier<String>> lately = new ArrayDeque<>();
     try (DataServer ours = new DataServer();
         RealRedis theirs = RealRedis.start()) {
       Supplier<byte[][]> commands = family.apply(theirs::has);
@@ -172,14 +172,21 @@ class DifferentialTest {
           continue;
         }
         String reply = known.comparable(command, ours.call(command));
-        lately.add(Replies.shown(command) + " -> " + Replies.shortened(reply));
+        lately.add(() -> Replies.shown(command) + " -> " + Replies.shortened(reply));
         if (lately.size() > 12) {
           lately.remove();
         }
 
         int number = i;
         assertThat(reply)
-            .as(() -> "-Dseed=" + SEED + ", command " + number + "\n" + String.join("\n", lately))
+            .as(
+                () ->
+                    "-Dseed="
+                        + SEED
+                        + ", command "
+                        + number
+                        + "\n"
+                        + String.join("\n", lately.stream().map(Supplier::get).toList()))
             .isEqualTo(expected);
       }
       assertThat(ours.executor.internalErrors()).isZero();

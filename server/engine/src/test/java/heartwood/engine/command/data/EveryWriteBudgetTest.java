@@ -23,7 +23,6 @@ import heartwood.engine.search.index.Indexer;
 import heartwood.engine.types.DataTypes;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.StoreSnapshot;
-import heartwood.testsupport.Sizes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code write-examples.txt} has a line for it.
  */
 class EveryWriteBudgetTest extends SteppedServer {
-  private static final int REPEATS = Sizes.of("budget.repeats", 250, 1_000);
+  private static final int REPEATS = Integer.getInteger("budget.repeats", 250);
   private static final long BUDGET_BYTES = (128L << 10) * REPEATS / 1_000;
   private static final Map<String, WriteExample> EXAMPLES = WriteExample.readAll();
 

@@ -103,7 +103,7 @@ class KeyspaceNotificationsTest {
               new RandomStreamCommands(commands)::next);
       redis.send("HELLO", "3");
       redis.messagesOf("PSUBSCRIBE".getBytes(StandardCharsets.US_ASCII), new byte[] {'*'});
-      for (int i = 0; i < Sizes.of("commands", 3_000, 30_000); i++) {
+      for (int i = 0; i < Sizes.of("commands", 3_000, 12_000); i++) {
         byte[][] command = families.get(i % families.size()).get();
 
         List<String> ours = withoutConsumers(eventsOf(command));

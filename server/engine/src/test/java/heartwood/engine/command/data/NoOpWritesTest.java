@@ -70,6 +70,7 @@ class NoOpWritesTest {
 
   @ParameterizedTest
   @MethodSource("writes")
+  @Tag("long")
   void dryRunAgreesWithTheExecutionInEachState(String name) {
     WriteExample example = requireNonNull(EXAMPLES.get(name));
     List<List<String>> states =

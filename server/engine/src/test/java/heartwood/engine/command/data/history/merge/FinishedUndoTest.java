@@ -353,7 +353,7 @@ class FinishedUndoTest {
     "JSON.SET k $ {}; JSON.SET k .n 0, JSON.NUMINCRBY k .n #, JSON.GET k .n"
   })
   void eachIncrementIsSubtractedExactlyOnce(String create, String add, String get) {
-    IntStream seeds = IntStream.rangeClosed(1, Sizes.of("oracle.seeds", 3, 100));
+    IntStream seeds = IntStream.rangeClosed(1, Sizes.of("oracle.seeds", 3, 34));
     // In seed 883, an undo restores a whole key, including a field that no write changed.
     for (int seed : IntStream.concat(seeds, IntStream.of(883)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);

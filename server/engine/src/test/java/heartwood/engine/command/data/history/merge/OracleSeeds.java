@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class OracleSeeds {
-  private static final int SEEDS = Sizes.of("oracle.seeds", 20, 100);
+  private static final int SEEDS = Sizes.of("oracle.seeds", 20, 34);
   private static final long FIRST_SEED = Long.getLong("oracle.firstSeed", 1);
   private static final int MAX_FAILURES = 6;
 

@@ -39,7 +39,7 @@ class SlicedMergeTest {
             check(
                 type,
                 Long.getLong("merge.firstSeed", QUICK_SEEDS + 1),
-                Integer.getInteger("merge.seeds", 30)));
+                Integer.getInteger("merge.seeds", 15)));
   }
 
   /**

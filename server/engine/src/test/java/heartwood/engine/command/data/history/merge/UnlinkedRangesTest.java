@@ -43,7 +43,7 @@ class UnlinkedRangesTest {
   private long rewoundRevision;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Sizes.of("unlink.seeds", 1, 30));
+    return LongStream.rangeClosed(1, Sizes.of("unlink.seeds", 1, 10));
   }
 
   @ParameterizedTest

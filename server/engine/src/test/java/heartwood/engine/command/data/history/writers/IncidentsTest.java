@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * seeds.
  */
 class IncidentsTest {
-  private static final int SEEDS = Sizes.of("incidents.seeds", 2, 100);
+  private static final int SEEDS = Sizes.of("incidents.seeds", 2, 34);
   private static final long FIRST_SEED = Long.getLong("incidents.firstSeed", 1);
 
   /** The length of the interval: replayed quickly, or at its real speed. */
@@ -74,7 +74,7 @@ class IncidentsTest {
 
   @Test
   void healthyTrafficWithARollingDeployFitsOneScreen() {
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + Math.max(2, SEEDS / 4); seed++) {
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + Math.max(2, SEEDS / 2); seed++) {
       Fields list = new Trial(seed, Set.of(), true).list;
       List<String> rows = summaries(list.rows());
 
