@@ -17,7 +17,7 @@ class LeaseSafetyTest {
   /** The time units in a tick, give or take one. */
   private static final int TICK_UNITS = 10;
 
-  private static final int RUNS = Sizes.of("lease.runs", 2, 10);
+  private static final int RUNS = Sizes.of("lease.runs", 2, 20);
   private static final int UNITS = 6_000;
 
   /** The same formula as in {@code LeaderLease.lengthNanos}. */

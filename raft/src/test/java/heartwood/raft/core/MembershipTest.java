@@ -502,7 +502,7 @@ class MembershipTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void membershipChangesAreSafeUnderFaults(int block) {
-    for (int seed = block * 50; seed < block * 50 + Sizes.of("membership.seeds", 3, 25); seed++) {
+    for (int seed = block * 50; seed < block * 50 + Sizes.of("membership.seeds", 3, 50); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       TestCluster cluster = new TestCluster(3, 4);
       Set<Integer> down = new TreeSet<>();

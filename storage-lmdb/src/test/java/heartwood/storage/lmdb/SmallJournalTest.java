@@ -76,7 +76,7 @@ class SmallJournalTest extends LogStoreContract {
   /** Crashes before and after each move to LMDB, and in the middle of the last write. */
   @Test
   void aCrashLosesNothingThatWasWritten() throws IOException {
-    for (long seed = 1; seed <= Sizes.of("journal.seeds", 1, 3); seed++) {
+    for (long seed = 1; seed <= Sizes.of("journal.seeds", 1, 8); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       LmdbLogStore log = log();
       List<LogEntry> model = new ArrayList<>();

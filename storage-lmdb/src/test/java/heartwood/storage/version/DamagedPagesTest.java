@@ -73,7 +73,7 @@ class DamagedPagesTest {
     create(VersionedStore.LAST_RULES);
     for (Fault fault : Fault.values()) {
       int found = 0;
-      for (int round = 0; round < Sizes.of("damage.rounds", 40, 140); round++) {
+      for (int round = 0; round < Sizes.of("damage.rounds", 40, 400); round++) {
         Files.write(temp.resolve("data.mdb"), damaged(fault));
         try {
           assertThat(commits.contains(checkedRows())).as("%s, round %d", fault, round).isTrue();

@@ -288,7 +288,7 @@ abstract class RowsContract extends StoreContract {
     long only = Long.getLong("seed", 0);
     long compared = 0;
     for (long seed = only == 0 ? 1 : only;
-        seed <= (only == 0 ? Sizes.of("store.seeds", 1, 3) : only);
+        seed <= (only == 0 ? Sizes.of("store.seeds", 1, 8) : only);
         seed++) {
       durableLogIndex.set(Long.MAX_VALUE);
       try {

@@ -45,7 +45,7 @@ class TombstoneModelTest {
   private long index;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Sizes.of("tombstone.seeds", 1, 4));
+    return LongStream.rangeClosed(1, Sizes.of("tombstone.seeds", 1, 8));
   }
 
   @AfterEach
