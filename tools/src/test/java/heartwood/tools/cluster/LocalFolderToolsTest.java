@@ -39,8 +39,12 @@ class LocalFolderToolsTest {
 
   @AfterEach
   void kill() {
-    node.destroyForcibly();
-    node.onExit().join();
+    NodeProcess.of(ClusterFiles.open(folder).node(1))
+        .ifPresent(
+            process -> {
+              process.destroyForcibly();
+              process.onExit().join();
+            });
   }
 
   @Test
@@ -69,16 +73,14 @@ class LocalFolderToolsTest {
       ToolRun.succeeding("backup", option, link, "--to", file);
     }
 
+    requireThatRestartWithoutAValidLoginSaysThatTheNodeWasStarted();
     assertThat(ToolRun.standardOutput("cluster", "stop", "--dir", link))
         .isEqualTo("1 node stopped.\n");
   }
 
-  @Test
-  void restartWithoutAValidLoginSaysThatTheNodeWasStarted() {
+  private void requireThatRestartWithoutAValidLoginSaysThatTheNodeWasStarted() {
     ToolRun run = ToolRun.of("cluster", "restart", "1", "--dir", folder, "-a", "wrong");
     ProcessHandle restarted = NodeProcess.of(ClusterFiles.open(folder).node(1)).orElseThrow();
-    restarted.destroyForcibly();
-    restarted.onExit().join();
 
     assertThat(restarted).isNotEqualTo(node);
     assertThat(run.requireExit(ExitCode.FAILED))

@@ -18,13 +18,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three real processes. */
+/** Real processes. A node that a test neither signals nor starts by a command runs in this JVM. */
 @Tag("slow")
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
@@ -33,10 +34,12 @@ class ProcessClusterTest {
 
   private final ClusterFiles files;
   private final ProcessCluster cluster;
+  @AutoClose private final NodesInJvm inJvm;
 
   ProcessClusterTest(@TempDir Path directory) {
     files = ClusterFiles.create(directory, 3, FreeBasePort.find(3));
     cluster = new ProcessCluster(files);
+    inJvm = new NodesInJvm(directory);
   }
 
   @AfterEach
@@ -60,7 +63,7 @@ class ProcessClusterTest {
 
     cluster.restart(killed);
 
-    awaitHealth();
+    NodesInJvm.awaitHealth(files);
     assertThat(cluster.stop()).isEqualTo(3);
     assertThat(files.nodes()).allMatch(node -> NodeProcess.of(node).isEmpty());
 
@@ -93,57 +96,44 @@ class ProcessClusterTest {
 
   @Test
   void theLeaderIsReplacedByANodeOfANewNumber() throws IOException {
-    MemberStatus leader = cluster.start();
+    inJvm.startAll();
+    inJvm.crash(1);
+    cluster.restart(1);
     assertThat(call("SET", "key", "one")).isEqualTo(new Reply.SimpleString("OK"));
-    int leaving = Objects.requireNonNull(files.numbers().get(leader.address()));
+    Await.until("node 1 leads", this::tryFirstNodeAsLeader);
+    ProcessHandle leader = NodeProcess.of(files.node(1)).orElseThrow();
 
-    cluster.remove(leaving);
-    ClusterFiles two = ClusterFiles.open(files.directory());
-    assertThat(two.nodes()).extracting(NodeFiles::number).hasSize(2).doesNotContain(leaving);
-    assertThat(new ProcessCluster(two).add()).isEqualTo(4);
-
-    ClusterFiles three = ClusterFiles.open(files.directory());
-    assertThat(votersOf(three)).hasSize(3).contains("n4").doesNotContain("n" + leaving);
-    assertThat(three.nodes()).extracting(NodeFiles::number).hasSize(3).contains(4);
-    Failure failure = failureOf(() -> new ProcessCluster(three).remove(leaving));
-    assertThat(failure).hasMessageContaining("there is no node " + leaving);
-    assertThat(new ProcessCluster(three).stop()).isEqualTo(3);
-  }
-
-  @Test
-  void addWaitsForAnElectionButNotForAStoppedCluster() {
-    cluster.start();
-    cluster.stop();
-    assertThat(failureOf(cluster::add))
-        .hasMessage("there is no leader, so the members cannot be changed now.");
-
-    files.nodes().forEach(node -> NodeProcess.start(files, node, false));
-
-    assertThat(cluster.add()).isEqualTo(4);
-  }
-
-  /** There is a majority without the leader as soon as the third node is back. */
-  @Test
-  void aRemovalWaitsForAMajorityThatAnswers() {
-    MemberStatus leader = cluster.start();
-    int leaving = Objects.requireNonNull(files.numbers().get(leader.address()));
-    int late = leaving % 3 + 1;
-    cluster.kill(late);
-
-    CompletableFuture<Void> removal = NewThread.run(() -> cluster.remove(leaving));
-    // Not restart, which keeps reading the files that the removal moves away.
-    NodeProcess.start(files, files.node(late), false);
+    // The removal waits: there is a majority without the leader only when the third node is back.
+    inJvm.crash(3);
+    CompletableFuture<Void> removal = NewThread.run(() -> cluster.remove(1));
+    inJvm.start(3);
     removal.join();
 
     ClusterFiles two = ClusterFiles.open(files.directory());
-    assertThat(votersOf(two)).doesNotContain("n" + leaving);
-    assertThat(new ProcessCluster(two).stop()).isEqualTo(2);
+    assertThat(leader.isAlive()).isFalse();
+    assertThat(two.nodes()).extracting(NodeFiles::number).containsExactly(2, 3);
+    assertThat(votersOf(two)).doesNotContain("n1");
+
+    // An addition waits for an election, but not for a stopped cluster.
+    inJvm.stopAll();
+    assertThat(failureOf(new ProcessCluster(two)::add))
+        .hasMessage("there is no leader, so the members cannot be changed now.");
+    inJvm.start(3);
+    NodeProcess.start(two, two.node(2), false);
+    assertThat(new ProcessCluster(two).add()).isEqualTo(4);
+
+    ClusterFiles three = ClusterFiles.open(files.directory());
+    assertThat(votersOf(three)).hasSize(3).contains("n4").doesNotContain("n1");
+    assertThat(three.nodes()).extracting(NodeFiles::number).hasSize(3).contains(4);
+    Failure failure = failureOf(() -> new ProcessCluster(three).remove(1));
+    assertThat(failure).hasMessageContaining("there is no node 1");
+    assertThat(new ProcessCluster(three).stop()).as("the processes of nodes 2 and 4").isEqualTo(2);
   }
 
   @Test
   void aNodeThatLostItsDataCannotReturnUnderItsOldNumber() throws IOException {
-    cluster.start();
-    cluster.stop();
+    inJvm.startAll();
+    inJvm.stopAll();
     deleteData(files.node(1));
 
     Failure failure = failureOf(() -> cluster.restart(1));
@@ -153,9 +143,10 @@ class ProcessClusterTest {
         .hasMessageContaining("lost its disk");
   }
 
-  /** On a busy machine a member may reply late once. */
-  private void awaitHealth() {
-    Await.until(() -> ClusterStatus.of(files).table(), () -> ClusterStatus.of(files).isHealthy());
+  /** Asks the leader to transfer its leadership to node 1. Returns whether that node leads. */
+  private boolean tryFirstNodeAsLeader() {
+    MemberStatus leader = ClusterStatus.of(files).leader();
+    return leader != null && cluster.settle(leader).port() == files.client(files.node(1)).port();
   }
 
   /** The voters in the leader's first answer. */

@@ -16,6 +16,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.disk.recovery.Recovery;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.testsupport.TestLog;
 import heartwood.tools.backup.PlantedEntry;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +39,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import picocli.CommandLine;
 
-/** Two of three nodes are lost for good. Real processes. */
+/** Two of three nodes are lost for good. A node runs as a process only if a test needs that. */
 @Tag("slow")
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
@@ -47,10 +49,12 @@ class RecoverCommandTest {
 
   private final Path directory;
   private final ClusterFiles files;
+  @AutoClose private final NodesInJvm inJvm;
 
   RecoverCommandTest(@TempDir Path directory) {
     this.directory = directory;
     files = ClusterFiles.create(directory, 3, FreeBasePort.find(3));
+    inJvm = new NodesInJvm(directory);
   }
 
   @AfterEach
@@ -65,7 +69,9 @@ class RecoverCommandTest {
   @Test
   void aSurvivingNodeStartsANewCluster() throws IOException {
     ProcessCluster cluster = new ProcessCluster(files);
-    cluster.start();
+    inJvm.startAll();
+    inJvm.crash(2);
+    cluster.restart(2);
     for (int i = 0; i < KEYS; i++) {
       assertThat(call(files, 1, "SET", "key:" + i, "value:" + i))
           .isEqualTo(new Reply.SimpleString("OK"));
@@ -75,9 +81,9 @@ class RecoverCommandTest {
     assertThat(recover("--dir", directory.toString(), "--node", "2", "--yes"))
         .as("while nodes run")
         .isEqualTo(ExitCode.FAILED);
-    for (int node = 1; node <= 3; node++) {
-      cluster.kill(node);
-    }
+    cluster.kill(2);
+    inJvm.crash(1);
+    inJvm.crash(3);
 
     assertThat(recover("--dir", directory.toString(), "--node", "2", "--yes"))
         .isEqualTo(ExitCode.OK);
@@ -94,7 +100,7 @@ class RecoverCommandTest {
     String newIncarnation = incarnation(alone, 2);
 
     assertThat(new ProcessCluster(alone).add()).isEqualTo(4);
-    assertThat(new ProcessCluster(ClusterFiles.open(directory)).add()).isEqualTo(5);
+    assertThat(inJvm.add()).isEqualTo(5);
     ClusterFiles three = ClusterFiles.open(directory);
     new ProcessCluster(three).kill(2);
     requireAllKeys(three, 5);
@@ -105,34 +111,33 @@ class RecoverCommandTest {
 
   @Test
   void clusterGoesOnWithoutAFatalEntryAndAWrongDate() throws Exception {
-    new ProcessCluster(files).start();
+    inJvm.startAll();
     call(files, 1, "SET", "before", "1");
     assertThat(call(files, 1, "WAIT", "2", "100000")).isEqualTo(new Reply.IntegerReply(2));
-    new ProcessCluster(files).stop();
+    inJvm.stopAll();
     long nextYear = Instant.now().plus(Duration.ofDays(365)).toEpochMilli();
     long index =
         commitEverywhere(
             PlantedEntry.fatal("SET", "bad", "secret"),
             PlantedEntry.of(nextYear, "SET", "after", "1"));
 
-    files.nodes().forEach(node -> NodeProcess.start(files, node, false));
-    for (NodeFiles node : files.nodes()) {
-      for (ProcessHandle process : NodeProcess.of(node).stream().toList()) {
-        process.onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-      }
-      assertThat(NodeProcess.lastLines(node, 1)).contains("index=" + index + " command=set");
-      assertThat(node.log()).content().doesNotContain("secret");
-    }
+    NodeFiles survivor = files.node(2);
+    NodeProcess.start(files, survivor, false).onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    assertThat(NodeProcess.lastLines(survivor, 1)).contains("index=" + index + " command=set");
+    assertThat(survivor.log()).content().doesNotContain("secret");
+    TestLog.current().allowErrors("token: time", "index=" + index + " command=set");
+    assertThat(inJvm.fails(1)).isTrue();
+    assertThat(inJvm.fails(3)).isTrue();
     String dir = "--dir=" + directory;
     assertThat(recover(dir, "--node=2", "--yes", "--skip-entry=99999")).isEqualTo(ExitCode.FAILED);
     assertThat(recover(dir, "--node=2", "--yes", "--skip-entry=" + index, "--reset-time"))
         .isEqualTo(ExitCode.OK);
-    new ProcessCluster(ClusterFiles.open(directory)).start();
-    new ProcessCluster(ClusterFiles.open(directory)).add();
-    new ProcessCluster(ClusterFiles.open(directory)).add();
+    inJvm.startAll();
+    inJvm.add();
+    inJvm.add();
 
     ClusterFiles three = ClusterFiles.open(directory);
-    new ProcessCluster(three).kill(2);
+    inJvm.crash(2);
     call(
         three,
         5,
@@ -147,7 +152,6 @@ class RecoverCommandTest {
     assertThat(three.node(2).data().resolve("recoveries.txt"))
         .content()
         .contains("without the entries [" + index + "]");
-    new ProcessCluster(three).stop();
   }
 
   /** Commits two entries in the logs of the stopped nodes, and returns the first one's index. */
@@ -172,8 +176,8 @@ class RecoverCommandTest {
 
   @Test
   void nothingChangesUntilItIsConfirmed() throws IOException {
-    new ProcessCluster(files).start();
-    new ProcessCluster(files).stop();
+    inJvm.startAll();
+    inJvm.stopAll();
     String before = Files.readString(files.node(1).config());
 
     String[] phoenix = {
@@ -185,8 +189,8 @@ class RecoverCommandTest {
     assertThat(Files.readString(files.node(1).config())).isEqualTo(before);
     assertThat(files.node(1).data().resolve("log-before-recovery")).doesNotExist();
     assertThat(files.nodes()).allMatch(node -> Files.exists(node.config()));
-    new ProcessCluster(files).start();
-    new ProcessCluster(files).stop();
+    inJvm.startAll();
+    inJvm.stopAll();
 
     assertThat(recoverAfter("phoenix\n", phoenix)).isEqualTo(ExitCode.OK);
   }
@@ -196,8 +200,8 @@ class RecoverCommandTest {
    */
   @Test
   void anInterruptedRecoveryIsFinishedUnderTheSameName() throws IOException {
-    new ProcessCluster(files).start();
-    new ProcessCluster(files).stop();
+    inJvm.startAll();
+    inJvm.stopAll();
     Recovery.of(files.config(files.node(2))).carryOut("phoenix");
     Path data = files.node(2).data();
     Files.delete(data.resolve("recoveries.txt"));
@@ -210,14 +214,13 @@ class RecoverCommandTest {
     assertThat(data.resolve("recoveries.txt")).content().hasLineCount(1).contains("phoenix");
     assertThat(data.resolve("log-before-recovery")).isDirectory();
     assertThat(data.resolve("log-before-recovery-2")).doesNotExist();
-    new ProcessCluster(alone).start();
-    new ProcessCluster(alone).stop();
+    inJvm.startAll();
   }
 
   @Test
   void aLostNodeCannotReturnEvenUnderTheNewName() throws IOException {
-    new ProcessCluster(files).start();
-    new ProcessCluster(files).stop();
+    inJvm.startAll();
+    inJvm.stopAll();
     assertThat(
             recover(
                 "--dir",
