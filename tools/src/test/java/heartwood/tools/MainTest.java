@@ -263,7 +263,8 @@ class MainTest {
     Stdio.redirect(
         out,
         () -> {
-          for (String name : Main.commandLine(Jvm.SHARED).getSubcommands().keySet()) {
+          CommandLine whole = Main.commandLine(Jvm.SHARED);
+          for (String name : whole.getSubcommands().keySet()) {
             lines.add("help " + name);
           }
           for (String line : lines) {
@@ -271,7 +272,7 @@ class MainTest {
 
             assertThat(answer(Main.commandLineFor(Jvm.SHARED, words), words))
                 .as(line)
-                .isEqualTo(answer(Main.commandLine(Jvm.SHARED), words));
+                .isEqualTo(answer(whole, words));
           }
           return ExitCode.OK;
         });

@@ -62,10 +62,13 @@ final class EveryType {
 
   /** The reply, without idle times and the stream's layout, and with the fields in order. */
   static String read(TestNode node, String command) {
-    String reply =
-        node.call(command.split(" ", -1)).replaceAll("(busy|radix-tree-\\w+) \\d+ ", "$1 ");
+    String reply = node.call(command.split(" ", -1));
+    if (command.startsWith("XINFO") || command.startsWith("XPENDING")) {
+      return reply.replaceAll("(busy|radix-tree-\\w+) \\d+ ", "$1 ");
+    }
+    // The space comes first, so that the search looks back only at a space.
     return command.startsWith("HGETALL")
-        ? String.join("\n", Stream.of(reply.split("(?<=v\\d{1,9}) ", -1)).sorted().toList())
+        ? String.join("\n", Stream.of(reply.split(" (?<=v\\d{1,9} )", -1)).sorted().toList())
         : reply;
   }
 }
