@@ -7,8 +7,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import heartwood.server.net.tls.Identity;
 import heartwood.testsupport.Await;
-import heartwood.testsupport.ProcessRun;
-import heartwood.tools.Main;
+import heartwood.tools.ShortRun;
 import heartwood.tools.client.ClientTls;
 import heartwood.tools.console.ExitCode;
 import java.io.IOException;
@@ -130,12 +129,9 @@ class S3CommandsTest {
   private ToolRun run(String endpoint, Object... words) throws IOException, InterruptedException {
     List<String> options =
         List.of(
-            "-Xmx512m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
             "-Duser.home=" + directory,
             "-Djdk.net.hosts.file=" + Files.writeString(directory.resolve("hosts"), ""));
-    ProcessBuilder builder = ProcessRun.java(options, Main.class);
+    ProcessBuilder builder = ShortRun.heartwood(options);
     Stream.of(words).forEach(word -> builder.command().add(word.toString()));
     builder.command().add("--s3-endpoint=" + endpoint);
     Path output = directory.resolve("output");

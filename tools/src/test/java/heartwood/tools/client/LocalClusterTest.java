@@ -7,7 +7,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.testsupport.ProcessRun;
 import heartwood.testsupport.SingleNode;
-import heartwood.tools.Main;
+import heartwood.tools.ShortRun;
 import heartwood.tools.cluster.FreeBasePort;
 import heartwood.tools.console.ExitCode;
 import java.io.IOException;
@@ -125,8 +125,8 @@ class LocalClusterTest {
    */
   private ProcessRun run(String terminals, String line) {
     List<String> flags = new ArrayList<>(defaults.jvmFlags());
-    flags.addAll(List.of("-XX:TieredStopAtLevel=1", "-Dheartwood.terminals=" + terminals));
-    ProcessBuilder tool = ProcessRun.java(flags, Main.class, line.split(" ", -1));
+    flags.add("-Dheartwood.terminals=" + terminals);
+    ProcessBuilder tool = ShortRun.heartwood(flags, line.split(" ", -1));
     tool.environment().put("HOME", directory.toString());
     tool.environment().keySet().removeAll(List.of("HEARTWOOD_CLUSTER_DIR", "REDISCLI_AUTH"));
     return ProcessRun.of(tool);

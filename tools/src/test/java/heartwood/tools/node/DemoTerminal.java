@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Unchecked;
+import heartwood.tools.ShortRun;
 import heartwood.tools.client.DefaultPorts;
 import heartwood.tools.cluster.FreeBasePort;
 import java.io.IOException;
@@ -36,7 +37,7 @@ final class DemoTerminal implements AutoCloseable {
         new ProcessBuilder("script", "-qefc", command + " --base-port " + base, "/dev/null");
     // The demo must replace these defaults for its subcommands. Nothing listens on them.
     String elsewhere = String.join(" ", new DefaultPorts(List.of(base + 9), base + 5).jvmFlags());
-    builder.environment().put("HEARTWOOD_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1 " + elsewhere);
+    builder.environment().put("HEARTWOOD_OPTS", ShortRun.FLAGS + " " + elsewhere);
     builder.environment().put("HEARTWOOD_CLUSTER_DIR", home.resolve("other").toString());
     builder.environment().put("HEARTWOOD_CLASSPATH", System.getProperty("java.class.path"));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));

@@ -4,8 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.testsupport.ProcessRun;
-import heartwood.tools.Main;
+import heartwood.tools.ShortRun;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.cluster.FreeBasePort;
@@ -27,9 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ForegroundTest {
   private final int basePort = FreeBasePort.find(1);
 
+  /** This demo has the JVM flags that users get. */
   @Test
   void runsPipedCommandsAndEnds() throws Exception {
-    Process demo = start("");
+    Process demo = start("", "");
     try {
       demo.getOutputStream().write("SET a 1\nINCR a\nGET greeting".getBytes(UTF_8));
       demo.getOutputStream().close();
@@ -44,7 +44,7 @@ class ForegroundTest {
   @ParameterizedTest
   @ValueSource(strings = {"</dev/null", "<&-", "0>/dev/null"})
   void keepsRunningIfTheInputIsEmptyClosedOrUnreadable(String redirection) throws Exception {
-    Process demo = start(redirection);
+    Process demo = start(redirection, ShortRun.FLAGS);
     try (RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", basePort + 101))) {
       assertThat(
               demo.inputReader(UTF_8).lines().limit(50).anyMatch("Press Ctrl-C to stop."::equals))
@@ -56,13 +56,13 @@ class ForegroundTest {
     }
   }
 
-  private Process start(String redirection) throws IOException {
+  private Process start(String redirection, String jvmFlags) throws IOException {
     String command = "exec sh dist/src/main/tree/bin/heartwood demo --nodes 1 --base-port %d %s";
     ProcessBuilder builder =
         new ProcessBuilder("sh", "-c", command.formatted(basePort, redirection));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("HEARTWOOD_CLASSPATH", System.getProperty("java.class.path"));
-    builder.environment().put("HEARTWOOD_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1");
+    builder.environment().put("HEARTWOOD_OPTS", jvmFlags);
     Process demo = builder.redirectErrorStream(true).start();
     // JUnit's time limit cannot interrupt a read from the process.
     CompletableFuture.delayedExecutor(3, TimeUnit.MINUTES).execute(demo::destroy);
@@ -73,10 +73,10 @@ class ForegroundTest {
   void aSignalEndsTheWarmUpWithoutLeavingFiles(@TempDir Path temporary, @TempDir Path data)
       throws IOException, InterruptedException {
     Path log = temporary.resolve("node.log");
-    List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary);
+    List<String> options = List.of("-Djava.io.tmpdir=" + temporary);
     String[] words = {"server", "--port", "0", "--dir", "" + data, "--warm-up-seconds", "100"};
     Process node =
-        ProcessRun.java(options, Main.class, words)
+        ShortRun.heartwood(options, words)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();

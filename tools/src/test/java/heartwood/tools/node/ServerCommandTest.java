@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.FreePorts;
 import heartwood.testsupport.Await;
-import heartwood.testsupport.ProcessRun;
 import heartwood.testsupport.SingleNode;
 import heartwood.testsupport.Unchecked;
-import heartwood.tools.Main;
+import heartwood.tools.ShortRun;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import java.io.IOException;
@@ -71,8 +70,7 @@ class ServerCommandTest {
   private List<String> logOf(String command, String level, Consumer<RedisClient> use)
       throws IOException, InterruptedException {
     Path pidFile = log.resolveSibling("pid");
-    ProcessBuilder builder =
-        ProcessRun.java(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"), Main.class, command);
+    ProcessBuilder builder = ShortRun.heartwood(List.of(), command);
     builder.command().addAll(SingleNode.flags(data, "--bind", "127.0.0.1", "--port", "" + port));
     builder.command().addAll(List.of("--loglevel", level, "--pidfile", pidFile.toString()));
     Process node = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
