@@ -393,7 +393,7 @@
           </properties>
           <systemPropertyVariables>
             <!-- Of nodes that tests start as processes: they live for seconds, so only hot code is compiled. -->
-            <heartwood.node.flags>${jvm.opens} ${jvm.extra} -ea:heartwood... -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=1000 -XX:Tier3CompileThreshold=8000 -XX:-UsePerfData -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=${test.leaks} -Dio.netty.leakDetection.samplingInterval=32</heartwood.node.flags>
+            <heartwood.node.flags>${jvm.opens} ${jvm.extra} -ea:heartwood... -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1 -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=1000 -XX:Tier3CompileThreshold=8000 -XX:-UsePerfData -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=${test.leaks} -Dio.netty.leakDetection.samplingInterval=32</heartwood.node.flags>
             <!-- Logs go to files here. NodeLogs, which JUnit detects, prints their ends when a test fails. -->
             <heartwood.node.logs>${project.build.directory}/node-logs</heartwood.node.logs>
             <test.long>${test.long}</test.long>

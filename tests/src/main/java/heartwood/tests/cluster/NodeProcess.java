@@ -35,6 +35,7 @@ public final class NodeProcess implements ClusterNode {
   private static final List<String> JAVA_25_FLAGS =
       List.of(
           "-XX:TieredStopAtLevel=4",
+          "-XX:CICompilerCount=2",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow");
 

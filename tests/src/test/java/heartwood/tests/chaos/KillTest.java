@@ -58,7 +58,7 @@ class KillTest {
   @Test
   void deepPipelinesAreAnsweredInOrderWhileLeadersChange() throws IOException {
     long seed = Seeds.of("seed");
-    try (LocalCluster cluster = ClusterLayout.of(3).onJava25().withOwnElections().start()) {
+    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().withOwnElections().start()) {
       FaultLoop.run(
           List.of(PAUSE_LEADER, STOP_LEADER, KILL_LEADER),
           new DeepPipeline(cluster, cluster.awaitLeader(), false, 4000, seed),

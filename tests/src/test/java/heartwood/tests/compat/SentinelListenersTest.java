@@ -51,7 +51,7 @@ class SentinelListenersTest {
 
   @Test
   void commandsOfNodeRedisResumeWhileTheMasterIsFrozen() {
-    try (LocalCluster cluster = layout().asProcesses().withOwnElections().start()) {
+    try (LocalCluster cluster = layout().onJava25().withOwnElections().start()) {
       int master = awaitMaster(cluster, cluster.members());
       CompletableFuture<String> output = startNodeRedis(cluster, "commands", master);
 
