@@ -2,7 +2,9 @@ package heartwood.tests.simulation.mutation;
 
 import heartwood.server.threads.Daemons;
 import heartwood.testsupport.QuietNodes;
+import heartwood.testsupport.Unchecked;
 import java.io.File;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -105,6 +107,16 @@ final class MutantLoader extends URLClassLoader {
   private static boolean hasLinkageError(@Nullable Throwable failure) {
     return failure != null
         && (failure instanceof LinkageError || hasLinkageError(failure.getCause()));
+  }
+
+  /**
+   * The JVM shares the jars that resources are read from. The inherited method would close them
+   * with this loader, while other tests still read them.
+   */
+  @Override
+  public @Nullable InputStream getResourceAsStream(String name) {
+    URL url = getResource(name);
+    return url == null ? null : Unchecked.get(url::openStream);
   }
 
   @Override

@@ -1,13 +1,17 @@
 package heartwood.tests.simulation.mutation;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.tests.simulation.SimulationTest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,18 @@ class MutationTest {
     assertThatThrownBy(() -> mutant.breakIn("a < b; a < b"))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("twice");
+  }
+
+  @Test
+  void closedLoaderLeavesTheJarsOfOtherTestsOpen() throws IOException {
+    String inJar = "org/junit/jupiter/api/Test.class";
+    try (InputStream ofOtherTest = ClassLoader.getSystemResource(inJar).openStream()) {
+      try (MutantLoader loader = new MutantLoader(Catalogue.ALL.get(0), Map.of(), List.of())) {
+        requireNonNull(loader.getResourceAsStream(inJar)).close();
+      }
+
+      assertThat(ofOtherTest.readAllBytes()).isNotEmpty();
+    }
   }
 
   @Tag("slow")
