@@ -4,9 +4,11 @@ import static heartwood.testsupport.Await.BOUND;
 
 import heartwood.testsupport.Await;
 import heartwood.testsupport.ChromiumTab;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.json.JSONArray;
 import org.json.JSONObject;
 
 /**
@@ -16,6 +18,13 @@ import org.json.JSONObject;
 final class Browser implements AutoCloseable {
   /** All tabs share the clipboard. */
   private static final Object CLIPBOARD = new Object();
+
+  /** A page gets five frames a second. Sixty would nearly double the dashboard's CPU time. */
+  private static final String FEW_FRAMES =
+      "window.requestAnimationFrame = draw => setTimeout(() => draw(performance.now()), 200)";
+
+  /** Chromium holds the responses with these files until {@link #allowCaching} has run. */
+  private static final List<String> CACHED_FILES = List.of("*.js", "*.css");
 
   private final ChromiumTab tab;
 
@@ -32,6 +41,8 @@ final class Browser implements AutoCloseable {
     browser.tab.listen(browser::note);
     browser.ask("Runtime.enable", new JSONObject());
     browser.ask("Log.enable", new JSONObject());
+    browser.runInEachPage(FEW_FRAMES);
+    browser.intercept();
     browser.navigate(url);
     return browser;
   }
@@ -53,12 +64,20 @@ final class Browser implements AutoCloseable {
 
   /** From now on, new requests to these addresses get no answer. A star stands for any text. */
   void hang(String pattern) {
-    JSONObject matching = new JSONObject().put("urlPattern", pattern);
-    ask("Fetch.enable", new JSONObject().put("patterns", List.of(matching)));
+    intercept(new JSONObject().put("urlPattern", pattern));
   }
 
   void endHang() {
     ask("Fetch.disable", new JSONObject());
+    intercept();
+  }
+
+  private void intercept(JSONObject... otherPatterns) {
+    List<JSONObject> patterns = new ArrayList<>(List.of(otherPatterns));
+    for (String files : CACHED_FILES) {
+      patterns.add(new JSONObject().put("urlPattern", files).put("requestStage", "Response"));
+    }
+    ask("Fetch.enable", new JSONObject().put("patterns", patterns));
   }
 
   /** Loads an address again or for the first time, and waits until the old page is gone. */
@@ -95,7 +114,7 @@ final class Browser implements AutoCloseable {
   /** The whole page as a PNG file. The dashboard draws itself at least once a second. */
   byte[] screenshotOfPage(int width, String theme) {
     emulate(width, 768, theme);
-    evaluate("(window.isDrawn = false, setTimeout(() => { isDrawn = true; }, 1200))");
+    evaluate("(window.isDrawn = false, setTimeout(() => { isDrawn = true; }, 1400))");
     await("isDrawn");
     emulate(width, Integer.parseInt(evaluate("document.documentElement.scrollHeight")), theme);
     return screenshot();
@@ -225,6 +244,8 @@ final class Browser implements AutoCloseable {
     String kind = event.optString("method");
     if (kind.equals("Runtime.exceptionThrown")) {
       errors.add(event.getJSONObject("params").toString());
+    } else if (kind.equals("Fetch.requestPaused")) {
+      resume(event.getJSONObject("params"));
     } else if (kind.equals("Log.entryAdded")) {
       JSONObject entry = event.getJSONObject("params").getJSONObject("entry");
       // A node that was killed does not answer, which is no error of the page.
@@ -233,6 +254,33 @@ final class Browser implements AutoCloseable {
         errors.add(entry.toString());
       }
     }
+  }
+
+  /** Passes a response on. A request that has none yet is one that must {@link #hang}. */
+  private void resume(JSONObject paused) {
+    JSONObject request = new JSONObject().put("requestId", paused.get("requestId"));
+    if (paused.optInt("responseStatusCode") == 200) {
+      JSONArray headers = allowCaching(paused.getJSONArray("responseHeaders"));
+      tab.send(
+          "Fetch.continueResponse",
+          request.put("responseCode", 200).put("responseHeaders", headers));
+    } else if (paused.has("responseStatusCode") || paused.has("responseErrorReason")) {
+      tab.send("Fetch.continueRequest", request);
+    }
+  }
+
+  /**
+   * A node makes the browser ask at each load whether each of some 70 files has changed, which is
+   * almost half of the load's CPU time. No test changes them, so a tab asks only once.
+   */
+  private static JSONArray allowCaching(JSONArray headers) {
+    for (int i = 0; i < headers.length(); i++) {
+      JSONObject header = headers.getJSONObject(i);
+      if (header.getString("name").equalsIgnoreCase("Cache-Control")) {
+        header.put("value", "max-age=3600");
+      }
+    }
+    return headers;
   }
 
   @Override

@@ -25,12 +25,14 @@ import org.json.JSONObject;
 final class ChromiumProcess {
   /**
    * Chromium reads file descriptor 3 and writes 4. The shell deletes the profile afterwards, also
-   * if a signal has ended the whole process group.
+   * if a signal has ended the whole process group. The headless shell is a Chromium without
+   * windows, and loads a page in half the CPU time.
    */
   private static final String SCRIPT =
       """
       trap : HUP INT TERM
-      XDG_CONFIG_HOME="$0" XDG_CACHE_HOME="$0" chromium --user-data-dir="$0/profile" "$@" 3<&0 4>&1 >/dev/null 2>&1
+      program=$(command -v chromium-headless-shell || echo chromium)
+      XDG_CONFIG_HOME="$0" XDG_CACHE_HOME="$0" "$program" --user-data-dir="$0/profile" "$@" 3<&0 4>&1 >/dev/null 2>&1
       rm -rf "$0"
       """;
 
@@ -43,6 +45,7 @@ final class ChromiumProcess {
           "--no-first-run",
           "--disable-gpu",
           "--disable-dev-shm-usage",
+          "--enable-bfcache", // Back returns to a kept page, in the headless shell too.
           // These services have nothing to do with a page.
           "--disable-background-networking",
           "--disable-breakpad",
@@ -59,6 +62,7 @@ final class ChromiumProcess {
           // With fewer processes, a page loads in two thirds of the CPU time.
           "--enable-features=NetworkServiceInProcess2",
           "--in-process-gpu",
+          "--renderer-process-limit=1", // A tab keeps its process, and the scripts in its memory.
           "--disable-site-isolation-trials");
 
   /** Starts with the first use of this class. */
@@ -118,6 +122,11 @@ final class ChromiumProcess {
     } finally {
       pending.remove(id);
     }
+  }
+
+  /** Gives a request its id, and drops the answer. A listener may call this. */
+  void send(JSONObject request) {
+    Unchecked.run(() -> write(request.put("id", lastId.incrementAndGet())));
   }
 
   private synchronized void write(JSONObject request) throws IOException {

@@ -64,6 +64,12 @@ public final class ChromiumTab implements AutoCloseable {
     return call(new JSONObject().put("sessionId", session), method, parameters);
   }
 
+  /** Like {@link #ask}, but does not wait for the result, so a listener may call it. */
+  public void send(String method, JSONObject parameters) {
+    ChromiumProcess.SHARED.send(
+        new JSONObject().put("sessionId", session).put("method", method).put("params", parameters));
+  }
+
   private static JSONObject askBrowser(String method, JSONObject parameters) {
     return call(new JSONObject(), method, parameters);
   }
