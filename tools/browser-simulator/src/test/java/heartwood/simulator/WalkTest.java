@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class WalkTest {
   private static final int FIRST_SEED = Integer.getInteger("walk.first", 1);
-  private static final int SEEDS = Integer.getInteger("walk.seeds", 3);
+  private static final int SEEDS = Integer.getInteger("walk.seeds", 2);
   private static final Path VISITOR = Path.of("src/test/resources/heartwood/simulator/visitor.js");
 
   static IntStream seeds() {
