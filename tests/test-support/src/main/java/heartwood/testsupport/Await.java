@@ -17,9 +17,7 @@ public final class Await {
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** More frequent checks would take CPU time from the nodes. */
-  private static final long USUAL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(16);
-
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(16);
 
   private Await() {}
 
@@ -43,31 +41,18 @@ public final class Await {
    * @param what describes the progress, for the message of a failure
    */
   public static void until(Supplier<String> what, Duration bound, BooleanSupplier condition) {
-    long beganNanos = System.nanoTime();
-    long checkBeganNanos = beganNanos;
+    long deadline = System.nanoTime() + bound.toNanos();
     long pauseNanos = FIRST_PAUSE_NANOS;
     while (!condition.getAsBoolean()) {
-      long nowNanos = System.nanoTime();
-      long waitedNanos = nowNanos - beganNanos;
-      if (waitedNanos > bound.toNanos()) {
+      if (System.nanoTime() - deadline > 0) {
         throw new AssertionError("not within " + bound.toMillis() + " ms: " + what.get());
       }
       if (Thread.interrupted()) { // The test's own time limit has passed.
         throw new AssertionError("interrupted while it waited for: " + what.get());
       }
       LockSupport.parkNanos(pauseNanos);
-      pauseNanos = Math.min(2 * pauseNanos, pauseLimit(waitedNanos, nowNanos - checkBeganNanos));
-      checkBeganNanos = System.nanoTime();
+      pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * pauseNanos);
     }
-  }
-
-  /**
-   * A costly check, such as a look at a web page, becomes rarer during a long wait. A cheap one
-   * keeps the usual pause, so it still sees a state that lasts only briefly.
-   */
-  private static long pauseLimit(long waitedNanos, long checkNanos) {
-    long wantedNanos = Math.min(waitedNanos / 8, 20 * checkNanos);
-    return Math.max(USUAL_PAUSE_NANOS, Math.min(LONGEST_PAUSE_NANOS, wantedNanos));
   }
 
   public static <T> T value(String what, Supplier<T> read, Predicate<T> isWanted) {
