@@ -7,6 +7,7 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,7 @@ class DoubleTextTest {
   }
 
   @Test
+  @Tag("long")
   void noShorterTextReadsBackAsTheSameDouble() {
     SplittableRandom random = new SplittableRandom(2);
     for (int i = 0; i < 5_000; i++) {

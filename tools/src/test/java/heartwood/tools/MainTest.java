@@ -104,6 +104,7 @@ class MainTest {
   }
 
   @Test
+  @Tag("long")
   void oneRunReportsMistakesOfEveryKindAndCreatesNothing() throws IOException {
     String file = Files.writeString(directory.resolve("file"), "").toString();
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

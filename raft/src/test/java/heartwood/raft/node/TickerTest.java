@@ -10,6 +10,7 @@ import heartwood.raft.message.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A tick takes one nanosecond here. */
@@ -19,6 +20,7 @@ class TickerTest {
   private long now;
 
   @Test
+  @Tag("long")
   void sleepChangesNeitherMessagesNorStatusNorTheirTimes() {
     for (int seed = 0; seed < 12; seed++) {
       List<Object> awake = trace(seed, 0);

@@ -25,6 +25,7 @@ class TlsKeysTest {
   }
 
   @Test
+  @Tag("long")
   void unencryptedPkcs8NeedsNoLibrary() {
     try (Heartwood heartwood = withKey("node.key").start();
         Jedis jedis = new Jedis(heartwood.uri(), 120_000)) {

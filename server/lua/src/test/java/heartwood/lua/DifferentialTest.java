@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,7 @@ class DifferentialTest {
   }
 
   @Test
+  @Tag("long")
   void randomProgramsMatchReferenceLua() {
     long first = Long.getLong("lua.seed", 0);
     for (long seed = first; seed < first + Long.getLong("lua.programs", 150); seed++) {

@@ -44,6 +44,7 @@ class HeldBytesTest {
         "return #('x'):rep(1e5):gsub('.', function(c) return c .. c end)",
         "local t = {} for i = 1, 2e4 do t[i] = i end return #table.concat(t)"
       })
+  @Tag("long")
   void garbageDoesNotCountAsHeldMemory(String script) {
     Prototype body = compile(script);
 
@@ -67,6 +68,7 @@ class HeldBytesTest {
   }
 
   @Test
+  @Tag("long")
   void sharedCompiledCodeDoesNotChangeMemoryMeasurements() {
     String script =
         """

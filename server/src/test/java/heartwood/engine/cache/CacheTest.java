@@ -116,6 +116,7 @@ class CacheTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "10gb"})
+  @Tag("long")
   void useBeforeTheLimitIsSetCounts(String earlierLimit) {
     limit(earlierLimit);
     client.run(sets("c:hot", 300, ""));

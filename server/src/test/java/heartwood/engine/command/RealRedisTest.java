@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the command files and the connection commands say, compared with Redis 7.0. */
@@ -230,6 +231,7 @@ class RealRedisTest {
   }
 
   @Test
+  @Tag("long")
   void authenticationBehavesAsInRedis() throws Exception {
     FakeNode node = new FakeNode("--requirepass", "secret");
     FakeConnection connection = node.connect(PortKind.PROXY);

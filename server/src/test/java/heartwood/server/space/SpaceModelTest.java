@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.space.Measurement.History;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The policy in many seeded lives. {@code -Dspace.seeds=10000} runs more of them. */
@@ -16,6 +17,7 @@ class SpaceModelTest {
   private static final long PLANTED_SEEDS = 100;
 
   @Test
+  @Tag("long")
   void thePolicyKeepsItsPromises() {
     long cutCount = 0;
     long refusalCount = 0;

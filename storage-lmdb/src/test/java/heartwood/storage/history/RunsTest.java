@@ -172,6 +172,7 @@ class RunsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void floorsRemoveExactlyTheVersionsThatTheyCover(boolean isCompressed) {
     if (isCompressed) {
       writer.startCompressing();

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ class LogSalvageTest {
   }
 
   @Test
+  @Tag("long")
   void damageToAnyFileNeverYieldsAShorterLog() throws IOException {
     int salvaged = 0;
     for (int seed = Integer.getInteger("first", 0);

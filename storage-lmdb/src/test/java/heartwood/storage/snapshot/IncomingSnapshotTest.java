@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class IncomingSnapshotTest {
    * repaired.
    */
   @Test
+  @Tag("long")
   void aFileWithAFailedSyncIsNotUsedAnyMore() throws Exception {
     byte[] bytes = new byte[SYNC_BYTES + 1];
     IncomingSnapshot incoming = incoming(bytes);

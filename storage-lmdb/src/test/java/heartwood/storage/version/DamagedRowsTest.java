@@ -31,6 +31,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -154,6 +155,7 @@ class DamagedRowsTest {
   }
 
   @Test
+  @Tag("long")
   void everyReadIsCorrectOrReportsADamagedRow() {
     Map<String, String> sound = answers();
     Map<String, Integer> refusals = new TreeMap<>();

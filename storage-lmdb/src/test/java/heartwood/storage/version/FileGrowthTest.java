@@ -11,6 +11,7 @@ import heartwood.storage.lmdb.LmdbTables;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +96,7 @@ class FileGrowthTest {
   /** As the elements of new collections, which the row with the next object id follows. */
   @ParameterizedTest
   @CsvSource({"16, 16, 0.8", "100, 100, 0.85", "300, 300, 0.8", "700, 700, 0.75", "10, 100, 0.8"})
+  @Tag("long")
   void ascendingRowsBeforeAStoredRowFillTheirPages(
       int minBytes, int maxBytes, double fill, @TempDir Path scratch) {
     requireSmallPages(scratch);

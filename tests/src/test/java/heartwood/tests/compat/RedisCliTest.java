@@ -76,6 +76,7 @@ class RedisCliTest {
   }
 
   @Test
+  @Tag("long")
   void scanningFindsEveryKeyOnce() {
     String commands = joined(500, "\r\n", i -> "SET s" + i + " x");
     cli.runWithInput(commands + "\r\n", "-p", cluster.address(1).proxyPort(), "--pipe");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A reader can find every page. {@code PackagesTest} follows the links inside the packages. */
@@ -33,6 +34,7 @@ class LinksTest {
 
   /** Messages and comments name a page by its path, and a section as in "See 'Full' in docs/…". */
   @Test
+  @Tag("long")
   void pagesAndSectionsThatTheCodeNamesExist() throws IOException {
     Pattern mention = Pattern.compile("(?:'([^'\"]+)'[\"\\s+]+in[\"\\s+]+)?docs/([\\w/-]+\\.md)");
     List<String> mentions = new ArrayList<>();

@@ -96,6 +96,7 @@ class ChangesTableTest extends UndoRig {
   }
 
   @Test
+  @Tag("long")
   void eachRowAppearsOnceAlthoughALongDiffNeedsCallsBetweenPages() {
     heartwood.call("EVAL", "for i = 1, 300 do redis.call('RPUSH', 'queue', i) end", "0");
     heartwood.call("EVAL", "for i = 10000, 14999 do redis.call('HSET', i, 'f', i) end", "0");
@@ -108,6 +109,7 @@ class ChangesTableTest extends UndoRig {
   }
 
   @Test
+  @Tag("long")
   void deletionsExpiriesAndFlushesShowWhatWasLost() {
     heartwood.run("CLIENT SETNAME job", "SET a 1 PXAT 4102444800000", "DEL a", "SET b 2 PX 60000");
     cluster.passTime(Duration.ofMinutes(2));

@@ -22,6 +22,7 @@ class MassDeletionTest {
   private static final String GAUGE = "\nheartwood_mass_deletion_timestamp_seconds ";
 
   @Test
+  @Tag("long")
   void statusEventAndMetricReportItUntilThePrintedUndoHasRun() throws IOException {
     try (LocalCluster cluster = LocalCluster.withAdminPorts(1);
         RawConnection cleanup = connect(cluster, 1)) {
@@ -97,6 +98,7 @@ class MassDeletionTest {
   }
 
   @Test
+  @Tag("long")
   void noticeEndsWhenTheKeysArePurged() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(1);
         RawConnection cleanup = connect(cluster, 1)) {

@@ -166,6 +166,7 @@ class RewindPartsTest extends UndoRig {
   }
 
   @Test
+  @Tag("long")
   void previewRecommendsToRequeueAList() {
     heartwood.run("LPUSH jobs a b");
     String undo = "--deleted" + damage("UNLINK jobs");

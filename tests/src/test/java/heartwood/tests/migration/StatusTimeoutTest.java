@@ -43,6 +43,7 @@ class StatusTimeoutTest {
   }
 
   @Test
+  @Tag("long")
   void stoppedMemberThatIsNamedByItsProxyPortCountsOnce() throws IOException {
     for (boolean hasAdminPorts : List.of(false, true)) {
       try (LocalCluster cluster =

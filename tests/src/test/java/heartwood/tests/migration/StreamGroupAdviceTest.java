@@ -32,6 +32,7 @@ class StreamGroupAdviceTest extends UndoRig {
   }
 
   @Test
+  @Tag("long")
   void printedCommandDeliversTheEntriesThatAGroupHasPassed() {
     heartwood.run("XGROUP CREATE events idle 0");
     String undo = "--command xtrim" + damage("XTRIM events MAXLEN 0");

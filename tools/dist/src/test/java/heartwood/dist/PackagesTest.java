@@ -58,6 +58,7 @@ class PackagesTest {
   }
 
   @Test
+  @Tag("long")
   void theManPageHasNestedCommandsAndDirectives() {
     assertThat(ManPage.of(Main.commandLine(List.of()), checkout))
         .contains(".SS \\&heartwood cluster start\n", "\\-\\-proxy\\-port N")
@@ -154,6 +155,7 @@ class PackagesTest {
   }
 
   @Test
+  @Tag("long")
   void everyLinkLeadsSomewhereInTheDebianPackage() throws IOException {
     FileTree files = new FileTree();
     untar(gunzip(requireNonNull(debianPackage().get("data.tar.gz"))))

@@ -105,6 +105,7 @@ class CopyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"no", "yes"})
+  @Tag("long")
   void keyThatAClientCreatesAfterThePreviewStays(String rollbackOnError) {
     target.run("CONFIG SET rollback-on-error " + rollbackOnError);
     source.run("MSET a old b old c old");
@@ -119,6 +120,7 @@ class CopyTest {
   }
 
   @Test
+  @Tag("long")
   void repeatedRunSkipsAQueueThatClientsHaveConsumedSince() {
     source.run("RPUSH queue job", "ACL SETUSER reader reset on >p ~* +@all -watch");
     source.call("EVAL", LARGE_LIST, "1", "large");
@@ -266,6 +268,7 @@ class CopyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"history-exclude-pattern", "cache-keys"})
+  @Tag("long")
   void largeKeyWithoutHistoryLeavesNoneUnderItsTemporaryName(String setting) {
     source.call("EVAL", LARGE_LIST, "1", "private");
     source.call("EVAL", LARGE_LIST, "1", "public");
@@ -283,6 +286,7 @@ class CopyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-timeline|purge", "-at -timeline|purge"})
+  @Tag("long")
   void userThatMayNotPurgeGetsTheCommand(String rules) {
     source.call("EVAL", LARGE_LIST, "1", "private");
     target.run("CONFIG SET cache-keys private", "ACL SETUSER app reset on >p ~* +@all " + rules);
@@ -298,6 +302,7 @@ class CopyTest {
   }
 
   @Test
+  @Tag("long")
   void largeKeyThatAClientCreatesFirstLeavesNoHistoryAndTheUndoStillWorks() {
     source.run("SET small old");
     source.call("EVAL", LARGE_LIST, "1", "large");
@@ -311,6 +316,7 @@ class CopyTest {
   }
 
   @Test
+  @Tag("long")
   void failedRunPurgesItsPartialKeyOrLeavesThatToTheNext() {
     source.call("EVAL", LARGE_LIST, "1", "large");
     target.run("ACL SETUSER app reset on >p ~* +@all -persist");
@@ -330,6 +336,7 @@ class CopyTest {
   }
 
   @Test
+  @Tag("long")
   void repeatedRunPurgesNothingOfALargeKeyWithHistory(@TempDir Path directory) throws IOException {
     source.call("EVAL", LARGE_LIST, "1", "a");
     source.run("SADD z member");

@@ -48,6 +48,7 @@ class StringSumTest {
     "member, Member",
     "'\376\1', '\376\2'"
   })
+  @Tag("long")
   void eachDifferenceIsFound(String imported, String compared) {
     assertThatThrownBy(() -> importAndCompareWith(DUMP.replace(imported, compared)))
         .hasMessageContaining("1 key differs");

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ class DemoSamplesTest {
   /** A node closes connections after a standstill, and a slow machine has those. */
   @ParameterizedTest
   @ValueSource(strings = {"+QUEUED", ":48"})
+  @Tag("long")
   void samplesAreWrittenAlthoughAReplyIsLost(String reply, @TempDir Path directory)
       throws Exception {
     AtomicBoolean isLost = new AtomicBoolean();
@@ -58,6 +60,7 @@ class DemoSamplesTest {
   }
 
   @Test
+  @Tag("long")
   void loadLeavesNodesThatAreSilentOrReplyWithErrors(@TempDir Path directory) throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         ServerNode refusing =

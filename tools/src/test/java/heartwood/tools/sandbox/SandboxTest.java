@@ -69,6 +69,7 @@ class SandboxTest {
   }
 
   @Test
+  @Tag("long")
   void oldBackupKeepsItsAuthorsAndOnlyARehearsalFollowsThePinStart() throws Exception {
     Path backup = directory.resolve("backup");
     Clock lastMonth = Clock.offset(Clock.systemUTC(), Duration.ofDays(-30));

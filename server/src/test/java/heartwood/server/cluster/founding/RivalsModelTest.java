@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ class RivalsModelTest {
   private static final int STEPS = 200;
 
   @Test
+  @Tag("long")
   void atMostOneSideCanTakeWritesAndEitherCanBeKept() {
     Set<Long> outcomes = new HashSet<>();
     seeds()

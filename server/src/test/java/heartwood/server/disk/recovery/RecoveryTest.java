@@ -78,6 +78,7 @@ class RecoveryTest {
 
   @ParameterizedTest
   @CsvSource({"journal-0, 8", "journal-1, 9", "data.mdb, 5"})
+  @Tag("long")
   void damagedLogIsRefusedUntilItIsSalvaged(String lostFile, long keptIndex) throws Exception {
     state(5, 1);
     log(0, 0, 1, 9);

@@ -50,6 +50,7 @@ class CleanupTest extends SteppedServer {
 
   @ParameterizedTest
   @CsvSource({"MAXLEN 4500, 3497", "MINID 4051, 4048", "MAXLEN 3950, 4047", "MINID ~ 5555, 5498"})
+  @Tag("long")
   void aTrimCountsOnlyNearItsEndAfterEntriesWereDeleted(String threshold, String reply) {
     neglectGroup(MANY);
     run("XDEL s 7999 1500 4020");

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** DUMP and RESTORE with history and the budget. {@code dump.script} has their replies. */
@@ -101,6 +102,7 @@ class DumpCommandsTest extends SteppedServer {
   }
 
   @Test
+  @Tag("long")
   void aMutatedPayloadIsRestoredWholeOrChangesNothing() {
     SplittableRandom random = new SplittableRandom(Seeds.of("fuzz.seed"));
     int rounds = Integer.getInteger("fuzz.rounds", 7_000) / EVERY_TYPE.size();

@@ -101,6 +101,7 @@ class EveryWriteBudgetTest extends SteppedServer {
   /** A cursor that stayed open would stop the node. The snapshot checks that when it closes. */
   @ParameterizedTest
   @MethodSource("writes")
+  @Tag("long")
   void aCapOrAKillCanStopAWriteAnywhere(CommandSpec spec) {
     Arguments args = Arguments.of(words(prepare(spec, 3).command(), 1));
     server.endEntry();

@@ -28,6 +28,7 @@ class ScriptBodiesTest extends DataRig.OfTrees {
   }
 
   @Test
+  @Tag("long")
   void theLeastRecentlyUsedScriptIsEvicted() {
     call("EVAL \"return 'first'\" 0");
     runOthers(ScriptBodies.MAX_PASSING - 1);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,6 +77,7 @@ class JsonPayloadTest extends SteppedServer {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 4})
+  @Tag("long")
   void aDamagedDocumentIsRestoredWholeOrRefused(int encoding) {
     SplittableRandom random = new SplittableRandom(SEED);
     long start = System.nanoTime();

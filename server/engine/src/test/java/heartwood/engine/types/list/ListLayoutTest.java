@@ -6,6 +6,7 @@ import heartwood.engine.command.DataRig;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What lists leave in the store, and what commands on them cost it. */
@@ -107,6 +108,7 @@ class ListLayoutTest extends DataRig.OfTrees {
   }
 
   @Test
+  @Tag("long")
   void aListThatIsEmptiedLeavesNoRows() {
     server.sweepRows = 0;
     for (String emptying : List.of("LPOP l", "RPOP l 7", "LTRIM l 3 -3", "LREM l -9 e")) {

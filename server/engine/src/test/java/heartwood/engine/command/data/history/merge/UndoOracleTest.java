@@ -111,6 +111,7 @@ class UndoOracleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"hash", "zset", "json"})
+  @Tag("long")
   void undosOfPartsChangeOnlyThosePartsAndLeaveEachRightOrNamed(String type) {
     Map<String, Integer> outcomes =
         OracleSeeds.run(PartOracle::draw, (steps, seed) -> new PartOracle(type, seed).check(steps));
@@ -129,6 +130,7 @@ class UndoOracleTest {
   }
 
   @Test
+  @Tag("long")
   void expiredSessionsAreRenewedDeletedOrNamed() {
     Map<String, Integer> outcomes =
         OracleSeeds.run(

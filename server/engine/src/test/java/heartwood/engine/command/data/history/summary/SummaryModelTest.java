@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,6 +44,7 @@ class SummaryModelTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void rowsAndListAreTheDifferenceOfTwoMaps(long seed) {
     random = new Random(seed);
     writeSome(150, true);

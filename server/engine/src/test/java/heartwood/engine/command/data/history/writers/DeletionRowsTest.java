@@ -105,6 +105,7 @@ class DeletionRowsTest {
   }
 
   @Test
+  @Tag("long")
   void aJobThatReconnectsIsOneDeletion() {
     fill("user:", 0, 3000);
     fill("cart:", 0, 3000);
@@ -139,6 +140,7 @@ class DeletionRowsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"item:", "sess:"})
+  @Tag("long")
   void logoutsAfterABurstOnASharedConnectionStay(String prefix) {
     fill(prefix, 0, 3000);
     for (int i = 0; i < 3000; i++) {
@@ -152,6 +154,7 @@ class DeletionRowsTest {
   }
 
   @Test
+  @Tag("long")
   void aNegativeExpireLeavesTheGoodOnesAndTheLastPop() {
     expireBesideGoodWrites();
 
@@ -211,6 +214,7 @@ class DeletionRowsTest {
   }
 
   @Test
+  @Tag("long")
   void steadyRemovalsAreNoPartOfACleanupThatShrinksTheirDatabase() {
     fill("item:", 0, 3000);
     for (int i = 0; i < 1500; i++) {
@@ -238,6 +242,7 @@ class DeletionRowsTest {
   }
 
   @Test
+  @Tag("long")
   void undoneDeletionsShareOneRowAfterANewOne() {
     fill("item:", 0, 30_000);
     serve(APP, 1000);

@@ -148,6 +148,7 @@ class WritersCommandTest {
   }
 
   @Test
+  @Tag("long")
   void aShellLoopIsOneWriterWithoutThePoolBetweenItsConnections() {
     serveUntil(150_000);
     Sender reopened = new Sender(1100, "10.0.0.1");
@@ -456,6 +457,7 @@ class WritersCommandTest {
   }
 
   @Test
+  @Tag("long")
   void manyKeysAreEstimated() {
     serveUntil(150_000);
     run(
