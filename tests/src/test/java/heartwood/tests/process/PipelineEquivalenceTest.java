@@ -2,12 +2,14 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.process.PipelineCase.Mark;
 import heartwood.tests.replay.Workload;
+import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -126,7 +128,9 @@ class PipelineEquivalenceTest {
           client,
           each,
           List.of("IMPORT END", "FLUSHALL", "FUNCTION FLUSH", "SCRIPT FLUSH", "DBSIZE"));
+      awaitLoggedSubscribers(other, each, 0);
       subscriber.call("SUBSCRIBE", "news");
+      awaitLoggedSubscribers(other, each, 1);
       List<String> results = new ArrayList<>();
       int from = 0;
       for (int to = 0; to <= commands.size(); to++) {
@@ -139,6 +143,16 @@ class PipelineEquivalenceTest {
       other.call("PUBLISH", "news", "end");
       results.add(messagesOf(subscriber));
       return results;
+    }
+  }
+
+  /** A transaction or script counts the subscribers in the log, which may lack a recent one. */
+  private static void awaitLoggedSubscribers(RawConnection other, PipelineCase each, long count) {
+    if (each.commands().stream().anyMatch(command -> command.matches(".*PUBLISH.*inside.*"))) {
+      String script = "return redis.call('PUBSUB', 'NUMSUB', 'news')[2]";
+      Await.until(
+          count + " subscribers in the log",
+          () -> other.ask("EVAL", script, "0").equals(new Reply.IntegerReply(count)));
     }
   }
 
