@@ -51,14 +51,12 @@ record HistoryFit(
 
   /**
    * The quota if history is dropped for it; otherwise {@link Measurement#NO_QUOTA}. An operator who
-   * has chosen how much history to keep prefers refused writes to less of it. And no cut helps if
-   * the current data alone exceeds the quota. A state without keys only seems to exceed it, because
-   * the pages of deleted values are half empty.
+   * has set history-max-bytes prefers refused writes to less history. And no cut helps if the
+   * current data alone exceeds the quota. A state without keys only seems to exceed it, because the
+   * pages of deleted values are half empty.
    */
   static long quotaBytes(Measurement now) {
-    boolean isChosen = now.keeping().isRetentionSet() || now.keeping().isSizeSet();
-
-    return isChosen || (now.hasKeys() && now.liveBytes() >= now.quotaBytes())
+    return now.keeping().isSizeSet() || (now.hasKeys() && now.liveBytes() >= now.quotaBytes())
         ? Measurement.NO_QUOTA
         : now.quotaBytes();
   }

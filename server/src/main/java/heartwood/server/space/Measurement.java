@@ -74,7 +74,6 @@ public record Measurement(
    * @param settingBytes what history-max-bytes allows, in written bytes; 0 if there is no limit
    * @param isSizeSet whether an operator has chosen history-max-bytes
    * @param keptBytes how much history that choice can keep; 0 while history is off
-   * @param isRetentionSet whether an operator has chosen history-retention
    * @param isShort whether history is shorter than its retention
    * @param isPinned whether a pin keeps more than the settings and the logged limit allow
    * @param heldRevision the highest horizon that jobs, holds and the pins of administrators allow;
@@ -89,7 +88,6 @@ public record Measurement(
       long settingBytes,
       boolean isSizeSet,
       long keptBytes,
-      boolean isRetentionSet,
       boolean isShort,
       boolean isPinned,
       long heldRevision,

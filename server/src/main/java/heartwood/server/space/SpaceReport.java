@@ -85,9 +85,7 @@ final class SpaceReport {
 
   private static String keptInQuotaBy(Measurement now) {
     Keeping keeping = now.keeping();
-    if (keeping.isRetentionSet()) {
-      return RETENTION;
-    } else if (keeping.isSizeSet()) {
+    if (keeping.isSizeSet()) {
       return MAX_BYTES;
     }
     return HistoryFit.keptBytes(now, keeping.pinnedRevision()) > now.historyBytes() / 2 ? PIN : "";

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the cache gives way to max-data-bytes and to disks. The pages in use are a number. */
 @Tag("long")
@@ -63,13 +62,12 @@ class CacheSpaceTest {
     assertThat(status().bytes()).isGreaterThan(fullBytes * 3 / 4);
   }
 
-  /** With its own retention, history does not give way to the quota. */
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void historyGetsHalfOfTheSpaceUnlessItCannotGiveWay(boolean isHistoryKept) {
+  @CsvSource({"history-retention 7d, false", "history-max-bytes 10gb, true"})
+  void historyGetsHalfOfTheSpaceUnlessItCannotGiveWay(String setting, boolean isHistoryKept) {
     expansion = 1;
     limit("max-data-bytes");
-    client.run("CONFIG SET history-retention " + (isHistoryKept ? "7d" : "24h"));
+    client.run("CONFIG SET " + setting);
     fill(90);
 
     for (int i = 0; rig.state.spaceLimiter().share().bytes() < CAP * 3 / 4 && i < 200; i++) {

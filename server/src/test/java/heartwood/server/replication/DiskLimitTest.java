@@ -262,14 +262,17 @@ class DiskLimitTest {
     assertThat(historyBytes()).isGreaterThan(DISK / 2);
   }
 
-  @Test
-  void historyGivesWayToTheQuotaWithAMargin() {
+  @ParameterizedTest
+  @ValueSource(strings = {"24h", "1h", "7d"})
+  void historyOfAnyRetentionGivesWayToTheQuotaWithAMargin(String retention) {
+    write("TIMELINE SET history-retention " + retention);
     maxBytes = 100 * DISK;
     marginBytes = 10 * DISK;
     setQuota(DISK);
     for (int i = 0; i < 150; i++) {
       overwrite(1);
       assertThat(historyBytes()).isLessThan(DISK * 9 / 10);
+      assertThat(limiter.isOverQuota(quotaBytes)).isFalse();
     }
 
     assertThat(historyBytes()).isGreaterThan(DISK * 3 / 4);
@@ -297,12 +300,11 @@ class DiskLimitTest {
 
   @ParameterizedTest
   @CsvSource({
-    "TIMELINE SET history-retention 25h, history-retention",
     "TIMELINE SET history-max-bytes 10gb, history-max-bytes",
     "TIMELINE PIN p now, pin",
     "tenant, pin"
   })
-  void settingsAndPinsKeepHistoryBeyondTheQuota(String holder, String keptBy) {
+  void aSizeOrAPinKeepsHistoryBeyondTheQuota(String holder, String keptBy) {
     maxBytes = 100 * DISK;
     setQuota(DISK / 2);
     overwrite(10);
@@ -316,6 +318,11 @@ class DiskLimitTest {
 
     assertThat(historyBytes()).isGreaterThan(69L * VALUE.length());
     assertThat(limiter.status().keptInQuotaBy()).isEqualTo(keptBy);
+    assertThat(limiter.isOverQuota(quotaBytes)).isTrue();
+
+    // The remedies of the warning and of the on-call page.
+    write(keptBy.equals("pin") ? "TIMELINE UNPIN p" : "TIMELINE SET history-max-bytes auto");
+    assertThat(limiter.isOverQuota(quotaBytes)).isFalse();
   }
 
   @Test

@@ -207,18 +207,7 @@ final class ModelStore implements HistoryPieces {
     long pinned = usersPin >= horizon ? Math.min(held, usersPin) : held;
     Measurement.Keeping keeping =
         new Measurement.Keeping(
-            true,
-            limitBytes,
-            0,
-            false,
-            0,
-            false,
-            horizon > 0,
-            false,
-            held,
-            pinned,
-            false,
-            List.of());
+            true, limitBytes, 0, false, 0, horizon > 0, false, held, pinned, false, List.of());
     CacheStatus status = new CacheStatus(cacheSettings, cacheBytes, 1, 1, true, cacheLimit);
     return new Measurement(
         nowNanos,

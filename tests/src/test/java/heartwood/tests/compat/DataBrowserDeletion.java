@@ -199,8 +199,8 @@ abstract class DataBrowserDeletion extends DataBrowserJob {
 
   @Test
   void clusterThatIsOverItsQuotaStillDeletes() {
-    // With the default retention, the history that other tests read would give way.
-    run("SET k:1 v", "CONFIG SET history-retention 25h", "CONFIG SET max-data-bytes 1");
+    // Without an explicit size, the history that other tests read would give way.
+    run("SET k:1 v", "CONFIG SET history-max-bytes 10gb", "CONFIG SET max-data-bytes 1");
     try {
       Await.until("a refusal", BOUND, this::isOverQuota);
       load("");
@@ -211,7 +211,7 @@ abstract class DataBrowserDeletion extends DataBrowserJob {
       page.awaitTexts(STATUS, "Deleted 1 key.");
       close();
     } finally {
-      run("CONFIG SET max-data-bytes 0", "CONFIG SET history-retention 24h");
+      run("CONFIG SET max-data-bytes 0", "CONFIG SET history-max-bytes auto");
       Await.until("a write", BOUND, () -> !isOverQuota());
     }
   }

@@ -281,8 +281,8 @@ abstract class DataBrowserUndo extends DataBrowserJob {
     run("SET key bad");
     load("to=" + before + "&until=" + now().substring(1) + "&in=0");
     browser.awaitText("#restore-status", "This would change 1 key.");
-    // With the default retention, history would give way.
-    run("CONFIG SET history-retention 25h", "CONFIG SET max-data-bytes 1");
+    // Without an explicit size, history would give way.
+    run("CONFIG SET history-max-bytes 10gb", "CONFIG SET max-data-bytes 1");
     try {
       Await.until("writes are refused", BOUND, this::isOverQuota);
 
@@ -300,7 +300,7 @@ abstract class DataBrowserUndo extends DataBrowserJob {
       page.click("#restore-run");
       browser.awaitText("#restore-status", "An unfinished undo holds its history");
     } finally {
-      run("CONFIG SET max-data-bytes 0", "CONFIG SET history-retention 24h");
+      run("CONFIG SET max-data-bytes 0", "CONFIG SET history-max-bytes auto");
       Await.until("writes are taken", BOUND, () -> !isOverQuota());
     }
     page.click("#restore-resume");

@@ -67,7 +67,7 @@ class FeatureVersionsTest {
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED = "";
+  private static final String UNRELEASED = "YIELDING_RETENTION";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

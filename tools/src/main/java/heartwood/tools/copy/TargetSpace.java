@@ -66,13 +66,12 @@ final class TargetSpace {
         : (long) (share * infoNumber(cache, "cache_used_bytes"));
   }
 
-  /** Whether a pin or a chosen setting stops history from giving way to the quota. */
+  /** Whether a pin or an explicit size stops history from giving way to the quota. */
   private static boolean isHistoryKept(Target target) {
-    HistorySettings usual = HistorySettings.DEFAULT;
     return !(target.call("TIMELINE", "INFO") instanceof Reply.Array info)
         || Words.number(Words.field(info, "pins")) > 0
-        || Words.number(Words.field(info, "history-retention-ms")) != usual.retentionMillis()
-        || Words.number(Words.field(info, "history-max-bytes")) != usual.maxBytes();
+        || Words.number(Words.field(info, "history-max-bytes"))
+            != HistorySettings.DEFAULT.maxBytes();
   }
 
   private static Failure shortage(long neededBytes, String limit, long freeBytes, String remedy) {

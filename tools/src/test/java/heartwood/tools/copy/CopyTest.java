@@ -266,6 +266,21 @@ class CopyTest {
     }
   }
 
+  @Test
+  @Tag("long")
+  void historyOfAnyRetentionGivesWayToACopy(@TempDir Path directory) throws ConfigException {
+    source.call("EVAL", FILL, "0", "order:", "100");
+    try (TestNode full = new TestNode(directory, "--history-retention", "7d")) {
+      full.call("EVAL", FILL, "0", "old:", "300");
+      full.run("FLUSHALL", "ACL SETUSER checkpoint", "CONFIG SET max-data-bytes 40mb");
+      Await.until("the measurement", () -> full.info("history_bytes") > 28_000_000);
+
+      String from = "redis://127.0.0.1:" + source.port();
+      assertThat(succeeding("copy", from, "-p", full.port(), "--match", "*", "--yes"))
+          .contains("Copied 100 keys.");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"history-exclude-pattern", "cache-keys"})
   @Tag("long")

@@ -176,17 +176,32 @@ public final class Timeline {
     boolean mayBeCut = present.has(Feature.HISTORY_CUTS) && !limit.isForbidden();
     if ((isLimited || mayBeCut)
         && present.has(Feature.QUOTA_LIMIT)
-        && settings.retentionMillis() == HistorySettings.DEFAULT.retentionMillis()
+        && letsQuotaCut(present, settings)
         && SharedLimit.MAX_DATA_BYTES.read(present.reads()) > 0) {
-      return "max-data-bytes and the free disk space";
+      return present.has(Feature.YIELDING_RETENTION) && haveSettingsChanged(present, horizon)
+          ? "history-retention, max-data-bytes and the free disk space"
+          : "max-data-bytes and the free disk space";
     } else if (isLimited) {
       return "history-max-bytes and the free disk space";
     }
-    // The horizon may be that of earlier settings, such as a shorter retention.
-    Row row = present.reads().get(SettingRow.HISTORY.rawKey());
-    return row != null && row.born() > horizon
+    return haveSettingsChanged(present, horizon)
         ? "history-max-bytes and history-retention"
         : "history-max-bytes";
+  }
+
+  /** Whether the horizon may be that of earlier settings, such as a shorter retention. */
+  private static boolean haveSettingsChanged(Keyspace present, long horizon) {
+    Row row = present.reads().get(SettingRow.HISTORY.rawKey());
+    return row != null && row.born() > horizon;
+  }
+
+  /**
+   * Whether a reply may assume that history within the retention gives way to max-data-bytes. The
+   * replies of older entries assumed that only for the default retention.
+   */
+  public static boolean letsQuotaCut(Keyspace present, HistorySettings settings) {
+    return present.has(Feature.YIELDING_RETENTION)
+        || settings.retentionMillis() == HistorySettings.DEFAULT.retentionMillis();
   }
 
   /** The error for a moment that is older than the remaining history of a key. */

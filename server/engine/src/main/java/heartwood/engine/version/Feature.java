@@ -293,6 +293,9 @@ public enum Feature {
   /** History gives way to max-data-bytes. */
   QUOTA_LIMIT(10),
 
+  /** Errors and previews know that history of any retention gives way to max-data-bytes. */
+  YIELDING_RETENTION(13),
+
   /** An eviction deletes the chunks of strings itself, and does not queue them for the sweep. */
   DIRECT_EVICTION(11),
 

@@ -616,12 +616,9 @@ final class Warnings {
   }
 
   private static String toShortenHistory(String keptBy) {
-    return switch (keptBy) {
-      case SpaceStatus.PIN -> "Remove old pins, which TIMELINE PINS lists.";
-      case SpaceStatus.RETENTION ->
-          "Lower history-retention. History shrinks by itself only at its default of 24h.";
-      default -> "Lower history-max-bytes, or set it to auto so that history can shrink.";
-    };
+    return keptBy.equals(SpaceStatus.PIN)
+        ? "Remove old pins, which TIMELINE PINS lists."
+        : "Lower history-max-bytes, or set it to auto so that history can shrink.";
   }
 
   /** Notes that a condition holds now. Returns whether it has held for so long without a break. */

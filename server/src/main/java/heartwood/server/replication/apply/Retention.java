@@ -65,15 +65,9 @@ final class Retention {
     long sinceMillis = stampMillis - settings.retentionMillis();
     long held = lowestHeld(stampMillis);
     long pinned = held;
-    boolean isRetentionSet =
-        settings.retentionMillis() != HistorySettings.DEFAULT.retentionMillis();
     for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
-      if (!pin.isOfRestore()) {
-        pinned = pin.revision() >= past.horizon() ? Math.min(pinned, pin.revision()) : pinned;
-      } else if (isRetentionSet && past.horizon() < past.revisionAt(sinceMillis)) {
-        // The operator has chosen only the history within the retention. The rest gives way.
-        isRetentionSet = false;
-        pinned = Math.min(pinned, past.revisionAt(sinceMillis));
+      if (!pin.isOfRestore() && pin.revision() >= past.horizon()) {
+        pinned = Math.min(pinned, pin.revision());
       }
     }
     long keptBytes = settings.maxBytes() == 0 ? Long.MAX_VALUE : settings.maxBytes();
@@ -83,7 +77,6 @@ final class Retention {
         settingSpanBytes(settings),
         DiskLimit.read(store.read()).isForbidden(),
         settings.isOff() ? 0 : keptBytes,
-        isRetentionSet,
         past.horizon() > past.revisionAt(sinceMillis),
         horizonKeeping(sinceMillis, spanBytes(settings))
             > Math.max(past.horizon(), horizonAt(settings, stampMillis)),

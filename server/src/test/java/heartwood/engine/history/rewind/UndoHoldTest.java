@@ -246,7 +246,7 @@ class UndoHoldTest {
     rig.engine.limitJobs(new JobLimits(sliceBytes, 60_000));
     flush("v".repeat(500_000));
     String preview = "REWIND DB " + interval + " ONCONFLICT keep DRYRUN SPACE ";
-    call("CONFIG SET history-retention 25h");
+    call("CONFIG SET history-max-bytes 10gb");
     measure(1000 * MB);
     String[] reply = call(preview + 0).split(" ", -1);
     assertThat(Long.parseLong(reply[reply.length - 2].substring(1)))
@@ -261,6 +261,20 @@ class UndoHoldTest {
 
     measure(101 * MB);
     assertThat(call(preview + 10 * MB)).contains("the leader's disk leaves", "Enlarge the disks");
+  }
+
+  @Test
+  void previewCountsOnOlderHistoryToGiveWayWhateverTheRetention() {
+    call("CONFIG SET history-retention 7d");
+    call("SET old " + "v".repeat(5_000_000));
+    call("DEL old");
+    flush("v".repeat(100_000));
+    rig.state.store().checkpoint();
+    call("CONFIG SET max-data-bytes 200mb");
+    measure(1000 * MB);
+    call("CONFIG SET max-data-bytes " + rig.state.spaceLimiter().use().usedBytes());
+
+    assertThat(call("REWIND DB " + interval + " DRYRUN SPACE 0")).endsWith("$-1");
   }
 
   @ParameterizedTest

@@ -277,10 +277,10 @@ class WarningsTest {
     assertThat(node.after(0)).isEmpty();
 
     node.history =
-        new SpaceStatus("history-retention", 999, 60, "", 60, "history-retention", List.of(), FULL);
+        new SpaceStatus("history-retention", 999, 60, "", 60, "history-max-bytes", List.of(), FULL);
     Warning warning = node.after(0).get(0);
     assertThat(warning.text()).endsWith("75 % of max-data-bytes. History is 75 % of it.");
-    assertThat(warning.remedy()).startsWith("Lower history-retention.");
+    assertThat(warning.remedy()).startsWith("Lower history-max-bytes, or set it to auto");
 
     node.history = new SpaceStatus("max-data-bytes", 999, 60, "", 60, "", List.of(), FULL);
     assertThat(node.after(0).get(0).text()).endsWith("only 1 h, because of max-data-bytes.");

@@ -1,6 +1,7 @@
 package heartwood.engine.command.data.history;
 
 import heartwood.engine.command.ReplyParts;
+import heartwood.engine.command.Timeline;
 import heartwood.engine.history.DiskLimit;
 import heartwood.engine.history.Pins;
 import heartwood.engine.history.SpaceUse;
@@ -131,9 +132,8 @@ final class RewindSpace {
           + " Enlarge the disks first, or undo fewer keys."
           + " A full disk can drop the history that the undo reads.";
     }
-    long retentionMillis = HistorySettings.read(keyspace.reads()).retentionMillis();
-    if (retentionMillis != HistorySettings.DEFAULT.retentionMillis()) {
-      keptBytes = use.usedBytes(); // History then gives way only to the disk.
+    if (!Timeline.letsQuotaCut(keyspace, HistorySettings.read(keyspace.reads()))) {
+      keptBytes = use.usedBytes();
     }
     if (keptBytes + neededBytes <= quotaBytes) {
       return null;
