@@ -20,7 +20,7 @@ from sweep.cases import Spec, Variant, read_specs, spec_of
 from sweep.syntax import COUNTER, Command, Repeat, word_count
 
 HEAP_BYTES = 512 << 20
-USERS = {"permitted": "~* &* +@all", "no-commands": "+eval", "no-keys": "~other* &other* +@all"}
+USERS = {"permitted": "~* &* +@all", "no-commands": "+eval", "no-keys": "~other* &other* +@all +@history"}
 END = "end-of-case"  # The error for this unknown command comes in every state of a connection, and for every user.
 RESET: list[Command] = [tuple(line.split()) for line in (
     "IMPORT END", "FLUSHALL", "FUNCTION FLUSH", "SCRIPT FLUSH", "HOTKEYS STOP", "HOTKEYS RESET", "ACL DELUSER ann",

@@ -59,7 +59,7 @@ class IsolationMatrixTest {
   private static final List<Role> ROLES =
       List.of(
           new Role("~app:* +@read +@write +@history" + WRAPPERS, EnumSet.allOf(Harm.class)),
-          new Role("~app:* &app:* +@all -@admin -@dangerous", EnumSet.allOf(Harm.class)),
+          new Role("~app:* &app:* +@all +@history -@admin -@dangerous", EnumSet.allOf(Harm.class)),
           new Role(
               "%R~* &* +@all -@admin -@history -@write +once",
               EnumSet.of(SHOWS_OLD_VALUE, RUNS_ADMIN_COMMAND)),

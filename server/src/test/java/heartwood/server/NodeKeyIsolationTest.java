@@ -55,7 +55,7 @@ class NodeKeyIsolationTest {
 
   @Test
   void limitedUserReachesNoOtherKey() throws IOException {
-    assertThat(send("ACL SETUSER alice on nopass ~a:* &* +@all", "SET b:1 " + SECRET))
+    assertThat(send("ACL SETUSER alice on nopass ~a:* &* +@all +@history", "SET b:1 " + SECRET))
         .isEqualTo("+OK\r\n".repeat(3));
     String history = send("HISTORY b:1");
     assertThat(send("SLOWLOG GET -1")).as("what a user with all keys sees").contains(SECRET);

@@ -140,9 +140,10 @@ class UserFileTest {
     }
   }
 
-  @Test
-  void usersOfANewDropInGetHistoryOnlyIfTheyNameIt() throws Exception {
-    isDropIn = true;
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void usersOfNewDataGetHistoryOnlyIfTheyNameIt(boolean isOfDropIn) throws Exception {
+    isDropIn = isOfDropIn;
     write(
         APP,
         "own on >pw ~code +@all",
@@ -159,13 +160,45 @@ class UserFileTest {
     }
   }
 
+  @Test
+  void allCommandsIncludeHistoryOnlyIfTheyAreGivenToAnOperator() throws Exception {
+    write();
+    List<String> changes =
+        List.of(
+            APP,
+            "own on >pw ~code ALLCOMMANDS",
+            "selected on >pw +ping (~code +@all)",
+            "named on >pw ~* +@all -@dangerous +@history",
+            "stepwise on >pw ~*",
+            "stepwise +@all",
+            "narrowed on >pw ~* +@all",
+            "narrowed -flushall",
+            "again on >pw ~* +@all",
+            "again +@all -flushall");
+
+    try (ServerNode node = start()) {
+      send(node, "SET code 4711", "DEL code");
+      for (String change : changes) {
+        assertThat(send(node, "ACL SETUSER " + change)).doesNotContain("-");
+      }
+
+      for (int round = 0; round < 2; round++) {
+        assertThat(Stream.of("app", "own", "selected", "named", "stepwise", "narrowed", "again"))
+            .filteredOn(name -> readsHistory(node, name))
+            .containsExactly("named", "stepwise", "narrowed");
+        assertThat(send(node, "ACL DRYRUN narrowed RAFT COPY")).startsWith("+OK");
+        assertThat(send(node, "ACL SAVE", "ACL LOAD")).doesNotContain("-");
+      }
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("long")
   void decisionOfTheFirstStartHoldsForEditsAndLoads(boolean beganAsServer) throws Exception {
     isDropIn = !beganAsServer;
     write(APP);
-    run("SET code 4711", "DEL code");
+    foundAtVersion12();
 
     isDropIn = true;
     write(APP + " -keys");
@@ -192,12 +225,21 @@ class UserFileTest {
 
   @Test
   @Tag("long")
-  void fileOfAServerKeepsHistoryInAllCommands() throws Exception {
+  void olderDataOfAServerKeepsHistoryInAllCommands() throws Exception {
     write(APP);
+    foundAtVersion12();
 
     try (ServerNode node = start()) {
+      Await.until("the raise", () -> node.core().engine.state().applied().clusterVersion() > 12);
+      assertThat(send(node, "ACL LOAD", "ACL SETUSER later on >pw ~code +@all"))
+          .doesNotContain("-");
+      assertThat(Stream.of("app", "later")).allMatch(name -> readsHistory(node, name));
+    }
+  }
+
+  private void foundAtVersion12() throws Exception {
+    try (ServerNode node = start("--cluster-version-max", "12")) {
       send(node, "SET code 4711", "DEL code");
-      assertThat(readsHistory(node, "app")).isTrue();
     }
   }
 

@@ -3,6 +3,7 @@ package heartwood.server.auth;
 import heartwood.engine.command.Connection;
 import heartwood.engine.command.acl.Logins;
 import heartwood.engine.command.acl.UserSpread;
+import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.raft.message.NodeId;
 import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.command.ClientRegistry;
@@ -119,9 +120,10 @@ public final class UserSharing implements UserSpread {
   }
 
   @Override
-  public boolean hasRedisUsers() {
+  public boolean guardsHistory() {
     ServerConfig now = config.current();
-    return now.isDropIn() && FirstValues.traits(now).hasRedisUsers();
+    DataTraits traits = FirstValues.traits(now);
+    return traits.guardsHistory() || (now.isDropIn() && traits.hasRedisUsers());
   }
 
   @Override

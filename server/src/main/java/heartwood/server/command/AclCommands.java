@@ -50,6 +50,7 @@ final class AclCommands {
 
   private final CommandTable table;
   private final Logins logins;
+  private final LiveConfig config;
   private final Clock clock;
   private final AclLog log;
   private final AclFile file;
@@ -66,6 +67,7 @@ final class AclCommands {
   AclCommands(CommandTable table, Logins logins, LiveConfig config, Clock clock) {
     this.table = table;
     this.logins = logins;
+    this.config = config;
     this.clock = clock;
     this.log = new AclLog(config, clock);
     this.file = new AclFile(config, table, logins);
@@ -142,7 +144,7 @@ final class AclCommands {
   }
 
   private void save(Arguments args, Connection connection, ReplySink reply) {
-    boolean isOfRedis = logins.spread().hasRedisUsers();
+    boolean isOfRedis = config.current().isDropIn() && logins.spread().guardsHistory();
     file.save(connection, () -> lines(user -> isOfRedis ? RedisRules.written(user) : user));
     reply.ok();
   }

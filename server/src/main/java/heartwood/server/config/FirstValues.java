@@ -95,7 +95,10 @@ public final class FirstValues {
       return known;
     }
     return new DataTraits(
-        ListenAddress.isStandalone(config) && !asksForClusterMode(config), config.isDropIn());
+            ListenAddress.isStandalone(config) && !asksForClusterMode(config),
+            config.isDropIn(),
+            true)
+        .at(config.get(Directives.CLUSTER_VERSION_MAX));
   }
 
   private static boolean asksForClusterMode(ServerConfig config) {

@@ -1,6 +1,5 @@
 package heartwood.server.config;
 
-import heartwood.engine.keyspace.settings.DataTraits;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -36,6 +35,6 @@ public final class ImportConfig {
 
   /** The private node founds the data for its owner. That data comes from a Redis. */
   private static ServerConfig withOwnersTraits(ServerConfig owner) {
-    return owner.withTraits(new DataTraits(FirstValues.traits(owner).isPlain(), true));
+    return owner.withTraits(FirstValues.traits(owner).withRedisUsers());
   }
 }

@@ -46,7 +46,7 @@ public final class UserRemoval {
   private record Inputs(
       UserTable table,
       Map<String, List<String>> lines,
-      boolean hasRedisUsers,
+      boolean guardsHistory,
       boolean isCurrent,
       Set<Long> ofPeers) {}
 
@@ -111,7 +111,7 @@ public final class UserRemoval {
         new Inputs(
             table,
             sharing.lines(),
-            sharing.hasRedisUsers(),
+            sharing.guardsHistory(),
             sharing.standing() == Standing.CURRENT,
             sharing.removableAtAnyPeer());
     if (now.equals(reviewed)) {
@@ -119,7 +119,7 @@ public final class UserRemoval {
     }
     if (reviewed == null
         || !now.lines().equals(reviewed.lines())
-        || now.hasRedisUsers() != reviewed.hasRedisUsers()) {
+        || now.guardsHistory() != reviewed.guardsHistory()) {
       granted = sharing.granted(now.lines());
     }
     reviewed = now;

@@ -146,7 +146,7 @@ abstract class DataBrowserDeletion extends DataBrowserJob {
   @Test
   void userDeletesNoKeyOfAPatternThatCoversAForbiddenOne() {
     run("MSET app:1 v app:2 v apple v");
-    logIn("~app:* +@all");
+    logIn("~app:* +@all +@history");
 
     count("app*");
     browser.awaitText(STATUS, "No key was deleted. You may not delete apple");

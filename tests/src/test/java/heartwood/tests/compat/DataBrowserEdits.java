@@ -174,7 +174,7 @@ abstract class DataBrowserEdits extends DataBrowserJob {
   @ParameterizedTest
   @CsvSource({"scratch:1, +@all, history-exclude-pattern", "kept, -rewind, lack the right"})
   void aChangeThatCannotBeUndoneWarnsFirstAndOffersNoUndo(String key, String rule, String warning) {
-    run("ACL SETUSER clerk reset on >pw ~* +@all " + rule);
+    run("ACL SETUSER clerk reset on >pw ~* +@all +@history " + rule);
     run("CONFIG SET history-exclude-pattern scratch:*", "SET " + key + " v", "SET other 1");
     try {
       load("key=" + key);

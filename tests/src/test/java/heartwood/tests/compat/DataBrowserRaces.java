@@ -252,7 +252,7 @@ abstract class DataBrowserRaces extends DataBrowserJob {
 
   @Test
   void withoutTheRightToRepeatItAnEditSaysThatItsOutcomeIsUnknown() {
-    run("ACL SETUSER clerk reset on >pw ~* +@all -once", "RPUSH k a");
+    run("ACL SETUSER clerk reset on >pw ~* +@all +@history -once", "RPUSH k a");
     load("");
     browser.enter("#line", "AUTH clerk pw");
     page.awaitTexts("#reply", "OK");

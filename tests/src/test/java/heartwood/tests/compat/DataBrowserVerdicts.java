@@ -44,7 +44,10 @@ abstract class DataBrowserVerdicts extends DataBrowserJob {
 
   @Test
   void withoutASummaryARestoreShowsItsKeysOneByOne() {
-    run("ACL SETUSER clerk reset on >pw ~* +@all -timeline|summary", "SET id 500", "FLUSHALL");
+    run(
+        "ACL SETUSER clerk reset on >pw ~* +@all +@history -timeline|summary",
+        "SET id 500",
+        "FLUSHALL");
     long flush = lastRevisionOf("id");
     run("INCR id");
     load("");

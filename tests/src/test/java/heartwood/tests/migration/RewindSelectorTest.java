@@ -142,7 +142,7 @@ class RewindSelectorTest extends MigrationRig {
 
   @Test
   void onlyAddressesNeedTheRightForClientList() throws IOException {
-    heartwood.run("ACL SETUSER operator on >pw ~* +@all -client|list", "SET a 1");
+    heartwood.run("ACL SETUSER operator on >pw ~* +@all +@history -client|list", "SET a 1");
     String before = now(heartwood);
     heartwood.run("SET a 2");
     String options = " --user operator --pass pw --to " + before;

@@ -95,7 +95,7 @@ class RewindToolTest {
     int node = cluster.awaitLeader();
     try (RawConnection client = cluster.connect(node)) {
       for (String user : List.of("ann", "bob")) {
-        client.call("ACL", "SETUSER", user, "on", ">pw", "~*", "+@all", "-@admin");
+        client.call("ACL", "SETUSER", user, "on", ">pw", "~*", "+@all", "+@history", "-@admin");
       }
       client.call("SET", "k", "old");
       String before = now(client);

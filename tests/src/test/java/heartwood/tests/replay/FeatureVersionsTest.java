@@ -67,7 +67,11 @@ class FeatureVersionsTest {
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED = "YIELDING_RETENTION";
+  private static final String UNRELEASED =
+      """
+      YIELDING_RETENTION
+      GUARDED_HISTORY
+      """;
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

@@ -177,7 +177,7 @@ class CopyTest {
   @Test
   void missingRightStopsTheCopyBeforeItsFirstWrite() {
     source.run("MSET order:1 a price:1 b");
-    target.run("ACL SETUSER app reset on >p ~order:* +@all");
+    target.run("ACL SETUSER app reset on >p ~order:* +@all +@history");
     Object[] all = copy("--match", "*", "--user", "app", "-a", "p", "--yes");
     assertThat(failing(all)).contains("ACL SETUSER: ~heartwood:copy:*");
     target.run("ACL SETUSER app ~heartwood:copy:*");
@@ -216,7 +216,9 @@ class CopyTest {
 
   @Test
   void userWithKeyPatternsCopiesExactExpiries() {
-    source.run("ACL SETUSER narrow reset on >p ~order:* +@all", "SET order:1 a PXAT 9999999999999");
+    source.run(
+        "ACL SETUSER narrow reset on >p ~order:* +@all +@history",
+        "SET order:1 a PXAT 9999999999999");
     String url = "redis://narrow:p@127.0.0.1:" + source.port();
 
     succeeding("copy", url, "-p", target.port(), "--match", "order:*", "--at", "now", "--yes");
@@ -304,7 +306,8 @@ class CopyTest {
   @Tag("long")
   void userThatMayNotPurgeGetsTheCommand(String rules) {
     source.call("EVAL", LARGE_LIST, "1", "private");
-    target.run("CONFIG SET cache-keys private", "ACL SETUSER app reset on >p ~* +@all " + rules);
+    target.run(
+        "CONFIG SET cache-keys private", "ACL SETUSER app reset on >p ~* +@all +@history " + rules);
     String before = target.now();
 
     String text = succeeding(copy("--match", "*", "--user", "app", "-a", "p", "--yes"));
@@ -334,7 +337,7 @@ class CopyTest {
   @Tag("long")
   void failedRunPurgesItsPartialKeyOrLeavesThatToTheNext() {
     source.call("EVAL", LARGE_LIST, "1", "large");
-    target.run("ACL SETUSER app reset on >p ~* +@all -persist");
+    target.run("ACL SETUSER app reset on >p ~* +@all +@history -persist");
     Object[] command = copy("--match", "*", "--user", "app", "-a", "p", "--yes");
     String before = target.now();
     failing(command);

@@ -315,6 +315,8 @@ public enum Feature {
 
   /** A failed script or transaction can write nothing. */
   ROLLBACK_ON_ERROR(11),
+  /** In data that begins at this version, +@all includes history only with all other rights. */
+  GUARDED_HISTORY(13),
   /** A deletion of users can depend on the revision of their last change. */
   CONDITIONAL_DELUSER(12),
   /** The state has the number and size of the users, so a change reads only those that it names. */

@@ -95,7 +95,8 @@ public final class ClusterUpgrade {
   private void found() {
     int version = Math.max(FLOOR, members.maxVersion());
     ConfigEntry entry =
-        ConfigEntry.founding(User.RESCUE.number(), members.maxBudgetBytes(), firstTraits);
+        ConfigEntry.founding(
+            User.RESCUE.number(), members.maxBudgetBytes(), firstTraits.at(version));
     firstValues.forEach(
         (setting, text) -> entry.add(setting.commandIn(table), setting.request(text)));
     propose(entry, version);

@@ -213,7 +213,7 @@ class EraseTest {
     try (LocalCluster cluster = LocalCluster.of(1);
         var connection = cluster.connect(1)) {
       cluster.awaitVersion();
-      cluster.call(1, "ACL", "SETUSER", "short", "on", "nopass", "+@all", "~?");
+      cluster.call(1, "ACL", "SETUSER", "short", "on", "nopass", "+@all", "+@history", "~?");
       connection.call("AUTH", "short", "any");
 
       assertThat(Words.error(connection.call("TIMELINE", "PURGE", "*"))).isNull();

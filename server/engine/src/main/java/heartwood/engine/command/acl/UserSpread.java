@@ -48,13 +48,13 @@ public interface UserSpread {
   }
 
   /** Whether {@link RedisRules} apply to the users in this node's files. */
-  default boolean hasRedisUsers() {
+  default boolean guardsHistory() {
     return false;
   }
 
   /** The rules that the users of a file get. */
   default Map<String, List<String>> granted(Map<String, List<String>> written) {
-    return hasRedisUsers() ? RedisRules.granted(written) : written;
+    return guardsHistory() ? RedisRules.granted(written) : written;
   }
 
   /** Called before ACL LOAD logs the users of the ACL file. May block. */

@@ -11,6 +11,7 @@ import heartwood.engine.command.Errors;
 import heartwood.engine.command.InternalCommand;
 import heartwood.engine.command.Login;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.engine.users.PasswordChange;
 import heartwood.engine.version.Feature;
 import heartwood.resp.ReplySink;
@@ -145,7 +146,11 @@ public final class UserWrites {
     PasswordChange requirepass = decode(args.text(3));
     try {
       user = requirepass == null ? user : user.under(requirepass);
-      edit.put(user.with(UserFormat.rules(args, FIRST_RULE)));
+      DataTraits traits =
+          keyspace.has(Feature.GUARDED_HISTORY)
+              ? DataTraits.read(keyspace.reads())
+              : DataTraits.NONE;
+      edit.put(RedisRules.changed(user, UserFormat.rules(args, FIRST_RULE), traits));
     } catch (RuleException e) {
       throw new CommandException("ERR " + e.reason());
     }
