@@ -392,8 +392,9 @@
             </configurationParameters>
           </properties>
           <systemPropertyVariables>
-            <!-- Of nodes that tests start as processes: they live for seconds, so only hot code is compiled. -->
-            <heartwood.node.flags>${jvm.opens} ${jvm.extra} -ea:heartwood... -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1 -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=1000 -XX:Tier3CompileThreshold=8000 -XX:-UsePerfData -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=${test.leaks} -Dio.netty.leakDetection.samplingInterval=32</heartwood.node.flags>
+            <!-- Of nodes that tests start as processes: they live for seconds, so only hot code is compiled.
+                 They verify no class, because the JVM of the tests does that. -->
+            <heartwood.node.flags>${jvm.opens} ${jvm.extra} -ea:heartwood... -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1 -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=1000 -XX:Tier3CompileThreshold=8000 -XX:-UsePerfData -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=${test.leaks} -Dio.netty.leakDetection.samplingInterval=32</heartwood.node.flags>
             <!-- Logs go to files here. NodeLogs, which JUnit detects, prints their ends when a test fails. -->
             <heartwood.node.logs>${project.build.directory}/node-logs</heartwood.node.logs>
             <test.long>${test.long}</test.long>

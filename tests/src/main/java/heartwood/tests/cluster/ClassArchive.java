@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A JVM only uses an archive if its class path begins like that of the JVM that created it. That
  * part must not contain directories, so the jars come first.
  */
-final class ClassArchive {
+public final class ClassArchive {
   private static final Duration BOUND = Duration.ofMinutes(1);
   private static final @Nullable Path FILE = make();
 
   private ClassArchive() {}
 
   /** The additional flags for a node's JVM. */
-  static List<String> flags() {
+  public static List<String> flags() {
     return FILE == null ? List.of() : List.of("-XX:SharedArchiveFile=" + FILE);
   }
 
   /** The class path of this process, with the jars first. */
-  static String classPath() {
+  public static String classPath() {
     return Stream.concat(entries(false), entries(true))
         .collect(Collectors.joining(File.pathSeparator));
   }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Processes are killed and paused while clients write. {@code -Dseed=…} repeats the commands. */
+/** Nodes are killed and paused while clients write. {@code -Dseed=…} repeats the commands. */
 @Tag("slow")
 @Tag("long")
 @Tag("disk")
@@ -58,7 +58,7 @@ class KillTest {
   @Test
   void deepPipelinesAreAnsweredInOrderWhileLeadersChange() throws IOException {
     long seed = Seeds.of("seed");
-    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().withOwnElections().start()) {
+    try (LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start()) {
       FaultLoop.run(
           List.of(PAUSE_LEADER, STOP_LEADER, KILL_LEADER),
           new DeepPipeline(cluster, cluster.awaitLeader(), false, 4000, seed),

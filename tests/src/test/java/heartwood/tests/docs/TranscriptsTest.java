@@ -3,6 +3,7 @@ package heartwood.tests.docs;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.cluster.ClassArchive;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Installed;
 import heartwood.tools.cluster.ClusterFiles;
@@ -32,7 +33,7 @@ class TranscriptsTest {
   private static final String LAUNCHER =
       """
       #!/bin/sh
-      exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -Dheartwood.terminals=out \\
+      exec "$JAVA_HOME/bin/java" $NODE_FLAGS -Dheartwood.terminals=out \\
         -Dheartwood.node.flags="$NODE_FLAGS" -cp "$CLASSES" heartwood.tools.Main "$@"
       """;
 
@@ -108,8 +109,12 @@ class TranscriptsTest {
     environment.put("PATH", checkout + ":" + environment.get("PATH"));
     environment.put("TZ", "UTC");
     environment.put("JAVA_HOME", System.getProperty("java.home"));
-    environment.put("CLASSES", System.getProperty("java.class.path"));
-    environment.put("NODE_FLAGS", System.getProperty("heartwood.node.flags", ""));
+    environment.put("CLASSES", ClassArchive.classPath());
+    environment.put(
+        "NODE_FLAGS",
+        System.getProperty("heartwood.node.flags", "")
+            + " "
+            + String.join(" ", ClassArchive.flags()));
     Process shell = builder.redirectOutput(out.toFile()).redirectError(err.toFile()).start();
     try {
       shell.getOutputStream().close();
