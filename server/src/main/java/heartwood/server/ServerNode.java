@@ -277,7 +277,8 @@ public final class ServerNode implements AutoCloseable {
     toGossip.connect(
         new GossipExchange(core, password, users, sentinel, observability.clusterState));
     NodeServices services = observability.services(password, this::onShutdownCommand);
-    ReportCommand.register(core.table, observability.admin.reportParts());
+    ReportCommand.register(
+        core.table, core.engine.logins().users(), observability.admin.reportParts());
     NodeCommands.register(core.table, services);
     sentinel.register(services.withClients(core.network.sentinelClients()));
   }

@@ -7,6 +7,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
+import heartwood.server.report.ClientDetails;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.NodeStatistics.Blocking;
@@ -68,13 +69,12 @@ final class NodeSections {
     lines.put("sizing_busy_poll_us", sizing.pollMicros());
     // For a node without an admin port. Clients would parse a value with "=" as a list of fields.
     NodeServices.Warnings warnings = node.warnings().get();
-    warnings
-        .shown()
-        .forEach(
-            each ->
-                lines.put(
-                    "warning_" + each.name(),
-                    (each.text() + " " + each.remedy()).replace('=', ' ')));
+    for (Warning each : warnings.shown()) {
+      boolean showsClients =
+          node.logins().users().rightsOf(connection.userNumber(), null).maySeeAddresses();
+      String text = showsClients ? each.text() : ClientDetails.removeFrom(each.text());
+      lines.put("warning_" + each.name(), (text + " " + each.remedy()).replace('=', ' '));
+    }
     List<String> critical =
         warnings.shown().stream()
             .filter(each -> each.severity() == Warning.Severity.CRITICAL)

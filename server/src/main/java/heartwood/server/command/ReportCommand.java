@@ -2,6 +2,7 @@ package heartwood.server.command;
 
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
+import heartwood.engine.command.acl.Users;
 import heartwood.server.threads.Daemons;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -9,29 +10,35 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** RAFT REPORT part: a part of a bug report, also from a node without an admin port. Stateless. */
 public final class ReportCommand {
   private ReportCommand() {}
 
   /**
-   * @param parts the parts besides the threads, by their names in lower case. They may block
+   * @param parts the parts besides the threads, by their names in lower case. Each is told whether
+   *     the user may see clients, and may block
    */
-  public static void register(CommandTable table, Map<String, Supplier<String>> parts) {
+  public static void register(
+      CommandTable table, Users users, Map<String, Function<Boolean, String>> parts) {
     Executor worker = Daemons.worker("report", 0);
     table.connection(
         "raft|report",
         (args, connection, reply) -> {
-          Supplier<String> part =
+          Function<Boolean, String> part =
               args.is(2, "threads")
-                  ? ReportCommand::threads
+                  ? showsClients -> threads()
                   : parts.get(args.text(2).toLowerCase(Locale.ROOT));
           if (part == null) {
             throw Errors.syntax();
           }
+          boolean showsClients = users.rightsOf(connection.userNumber(), null).maySeeAddresses();
           String text =
-              connection.heldWork().await(() -> CompletableFuture.supplyAsync(part, worker));
+              connection
+                  .heldWork()
+                  .await(
+                      () -> CompletableFuture.supplyAsync(() -> part.apply(showsClients), worker));
           reply.bulk(text);
         });
   }

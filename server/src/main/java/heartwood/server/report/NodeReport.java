@@ -384,6 +384,7 @@ public record NodeReport(
   /**
    * A flush, a mass deletion, or a series of rewinds or purges by one user.
    *
+   * @param user empty for a reader who may not run CLIENT LIST
    * @param keys the number of keys that were deleted, rewound or purged
    * @param revision the last revision of the series
    * @param isUndone whether this is a flush or a mass deletion, and its keys were rewound past it

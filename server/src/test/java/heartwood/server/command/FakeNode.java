@@ -139,7 +139,7 @@ public final class FakeNode
     TrackingCommands.register(
         table, new TrackingTable(() -> 0, () -> 0, new KeptMemory(MAX_LISTENER_BYTES)), this);
     BackupCommands.register(table, new FakeBackups());
-    ReportCommand.register(table, Map.of());
+    ReportCommand.register(table, logins.users(), Map.of());
     DefragCommand.register(table, new Users(table), shortens -> true);
     DefragCommand.registerErase(
         table,

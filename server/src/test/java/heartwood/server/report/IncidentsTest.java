@@ -19,10 +19,12 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IncidentsTest {
@@ -46,6 +48,28 @@ class IncidentsTest {
   @BeforeEach
   void listen() {
     observer.incidents().attachTo("n1", (kind, text) -> events.add(text));
+  }
+
+  @AfterEach
+  void everyEventCanBeShownWithoutItsClient() {
+    assertThat(events)
+        .map(ClientDetails::removeFrom)
+        .noneMatch(text -> text.matches(".*(\\bada\\b|\\bjob\\b|127\\.0|probe:1).*"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          took 9 ms (user a), client (b) at [::1]:7), the longest | took 9 ms, the longest
+          is blocked by EVAL (user a, client /tmp/s:0). Others wait. | is blocked by EVAL. Others wait.
+          ran FLUSHALL (user a, client cut)off at 10.0 | ran FLUSHALL
+          User a(1) flushed 2 keys (revision @7) | A user flushed 2 keys (revision @7)
+          No password. It has refused 10.0.0.7. | No password. It has refused a client.
+          """)
+  void onlyTheClientIsRemovedFromAText(String text, String rest) {
+    assertThat(ClientDetails.removeFrom(text)).isEqualTo(rest);
   }
 
   @Test

@@ -228,9 +228,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       return unauthorized(refusal);
     }
     return switch (route) {
-      case STATUS -> ok(JSON, JsonText.of(reporter.report()) + "\n");
+      case STATUS ->
+          ok(JSON, JsonText.of(reporter.report(), showsClients(request.headers())) + "\n");
       case PAST -> ok(JSON, JsonText.of(reporter.past()) + "\n");
-      case DAYS -> ok(JSON, JsonText.of(reporter.days()) + "\n");
+      case DAYS -> ok(JSON, JsonText.of(reporter.days(), showsClients(request.headers())) + "\n");
       case EVENTS -> stream(context, request, uri.parameters().getOrDefault("node", List.of()));
       case METRICS -> ok(PrometheusTextFormatWriter.CONTENT_TYPE, metrics.get());
       default -> text(HttpResponseStatus.NOT_FOUND, "Not found.\n");
@@ -266,6 +267,12 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
    */
   private boolean needsLogin(HttpHeaders headers) {
     return rules.needsToken() ? !rules.hasToken(headers) : BasicLogin.isIn(headers);
+  }
+
+  /** Whether a request may see who the clients are. Only a login is restricted. */
+  private boolean showsClients(HttpHeaders headers) {
+    BasicLogin login = BasicLogin.of(headers);
+    return !needsLogin(headers) || (login != null && users.maySeeClients(login));
   }
 
   private String tokenProblem(HttpHeaders headers) {
@@ -400,7 +407,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
     if (node.isEmpty()) {
       beginStream(context, request);
-      events.subscribe(context.channel(), request.headers().get(LAST_EVENT_ID));
+      HttpHeaders headers = request.headers();
+      events.subscribe(context.channel(), headers.get(LAST_EVENT_ID), () -> showsClients(headers));
     } else {
       relay(context, request, node.get(0));
     }

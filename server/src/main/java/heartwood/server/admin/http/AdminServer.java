@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -211,14 +212,14 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /** The pages that a bug report needs. They work without the port too. */
-  public Map<String, Supplier<String>> reportParts() {
+  public Map<String, Function<Boolean, String>> reportParts() {
     return Map.of(
         "status",
-        () -> JsonText.of(reporter.report()),
+        showsClients -> JsonText.of(reporter.report(), showsClients),
         "days",
-        () -> JsonText.of(reporter.days()),
+        showsClients -> JsonText.of(reporter.days(), showsClients),
         "metrics",
-        metrics);
+        showsClients -> metrics.get());
   }
 
   /** The port that the server listens on, or 0 if it is not listening. */

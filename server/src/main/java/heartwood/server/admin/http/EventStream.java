@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +24,9 @@ import org.slf4j.LoggerFactory;
  * Sends server-sent events: first the whole report, then its changes, at most ten times a second.
  * Confined to the admin loop.
  *
- * <p>All subscribers get the same frames. Nothing waits for a slow subscriber: it misses frames,
- * and gets the whole report again when its socket accepts bytes. Without subscribers, no data is
- * collected.
+ * <p>All subscribers get the same frames, but some without the details of clients. Nothing waits
+ * for a slow subscriber: it misses frames, and gets the whole report again when its socket accepts
+ * bytes. Without subscribers, no data is collected.
  */
 final class EventStream {
   private static final Logger logger = LoggerFactory.getLogger(EventStream.class);
@@ -46,7 +47,7 @@ final class EventStream {
   private final String epoch = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
 
   private final List<Subscriber> subscribers = new ArrayList<>();
-  private final ArrayDeque<byte[]> frames = new ArrayDeque<>();
+  private final ArrayDeque<Frame> frames = new ArrayDeque<>();
 
   /** The sections of the report as they were sent last. */
   private final Map<String, JsonNode> sent = new LinkedHashMap<>();
@@ -55,12 +56,25 @@ final class EventStream {
   private int idleFrames;
   private @Nullable ScheduledFuture<?> ticker;
 
+  /**
+   * @param head the lines before the data
+   */
+  private record Frame(String head, String json) {}
+
   private static final class Subscriber {
     final Channel channel;
+    final BooleanSupplier showsClients;
     int missedFrames;
 
-    Subscriber(Channel channel) {
+    Subscriber(Channel channel, BooleanSupplier showsClients) {
       this.channel = channel;
+      this.showsClients = showsClients;
+    }
+
+    void write(Frame frame) {
+      String json = showsClients.getAsBoolean() ? frame.json : JsonText.withoutClients(frame.json);
+      byte[] bytes = (frame.head + "data: " + json + "\n\n").getBytes(StandardCharsets.UTF_8);
+      channel.write(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes)));
     }
   }
 
@@ -77,8 +91,10 @@ final class EventStream {
    * Adds a subscriber. The headers of its response are already sent.
    *
    * @param lastEventId the id of the last frame that it has; null if it has none
+   * @param showsClients is asked for each frame, because the rights of a user can change
    */
-  void subscribe(Channel channel, @Nullable String lastEventId) {
+  void subscribe(Channel channel, @Nullable String lastEventId, BooleanSupplier showsClients) {
+    Subscriber subscriber = new Subscriber(channel, showsClients);
     if (ticker == null) {
       reporter.watch(true);
       makeFrame();
@@ -87,15 +103,14 @@ final class EventStream {
     }
     long missed = missedFrames(lastEventId);
     if (missed < 0) {
-      write(channel, wholeReport());
+      subscriber.write(wholeReport());
       // Not a frame of its own, which the page of an older node would take for a change.
       JsonNode past = JsonText.fields(reporter.past()).putPOJO("days", reporter.days());
-      write(channel, frame("past", JsonText.of(past)));
+      subscriber.write(frame("past", JsonText.of(past)));
     } else {
-      frames.stream().skip(frames.size() - missed).forEach(frame -> write(channel, frame));
+      frames.stream().skip(frames.size() - missed).forEach(subscriber::write);
     }
     channel.flush();
-    Subscriber subscriber = new Subscriber(channel);
     subscribers.add(subscriber);
     channel.closeFuture().addListener(closed -> subscribers.remove(subscriber));
   }
@@ -131,8 +146,8 @@ final class EventStream {
       stop();
       return;
     }
-    byte[] frame = makeFrame();
-    byte[] whole = null;
+    Frame frame = makeFrame();
+    Frame whole = null;
     for (Subscriber subscriber : List.copyOf(subscribers)) {
       if (!subscriber.channel.isWritable()) {
         if (++subscriber.missedFrames > STUCK_FRAMES) {
@@ -141,9 +156,9 @@ final class EventStream {
       } else if (subscriber.missedFrames > 0) {
         subscriber.missedFrames = 0;
         whole = whole == null ? wholeReport() : whole;
-        write(subscriber.channel, whole);
+        subscriber.write(whole);
       } else if (frame != null) {
-        write(subscriber.channel, frame);
+        subscriber.write(frame);
       }
       subscriber.channel.flush();
     }
@@ -161,7 +176,7 @@ final class EventStream {
   }
 
   /** The sections that have changed since the last frame; null if none has. */
-  private byte @Nullable [] makeFrame() {
+  private @Nullable Frame makeFrame() {
     Map<String, Object> changed = new LinkedHashMap<>();
     JsonText.fields(reporter.report())
         .forEachEntry(
@@ -178,7 +193,7 @@ final class EventStream {
       return null; // Only time has passed.
     }
     lastFrame++;
-    byte[] frame = frame("change", JsonText.of(changed));
+    Frame frame = frame("change", JsonText.of(changed));
     frames.addLast(frame);
     if (frames.size() > KEPT_FRAMES) {
       frames.removeFirst();
@@ -187,16 +202,11 @@ final class EventStream {
   }
 
   /** The report as of the last frame, so that the changes in the next frame apply to it. */
-  private byte[] wholeReport() {
+  private Frame wholeReport() {
     return frame("state", JsonText.of(sent));
   }
 
-  private byte[] frame(String event, String data) {
-    String text = "id: " + epoch + "-" + lastFrame + "\nevent: " + event + "\ndata: " + data;
-    return (text + "\n\n").getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static void write(Channel channel, byte[] frame) {
-    channel.write(new DefaultHttpContent(Unpooled.wrappedBuffer(frame)));
+  private Frame frame(String event, String json) {
+    return new Frame("id: " + epoch + "-" + lastFrame + "\nevent: " + event + "\n", json);
   }
 }

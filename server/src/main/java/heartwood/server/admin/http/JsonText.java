@@ -5,8 +5,10 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.EnumNamingStrategies;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import heartwood.server.report.ClientDetails;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +28,28 @@ public final class JsonText {
 
   private JsonText() {}
 
+  /** Formats a part of the status for a reader who may see clients, or not. */
+  static String of(Record status, boolean showsClients) {
+    return showsClients ? of(status) : withoutClients(of(status));
+  }
+
   public static String of(@Nullable Object value) {
     try {
       return JSON.writeValueAsString(value);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A part of the status as JSON, without the {@link ClientDetails} of its events and warnings. */
+  static String withoutClients(String json) {
+    try {
+      JsonNode tree = JSON.readTree(json);
+      for (JsonNode each : tree.findParents("text")) {
+        ((ObjectNode) each).put("text", ClientDetails.removeFrom(each.get("text").asText()));
+      }
+      tree.findParents("user").forEach(change -> ((ObjectNode) change).put("user", ""));
+      return of(tree);
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UserAccess {
   private static final Arguments INFO = Arguments.of("info");
+  private static final Arguments CLIENT_LIST = Arguments.of("client", "list");
 
   private record HttpCaller(String address, String name) implements Caller {}
 
@@ -47,6 +48,12 @@ final class UserAccess {
     return user == null
         ? "The user or the password is wrong, or the user is disabled or has no password.\n"
         : "This user may not see the status: it needs the right +info, or the admin-token.\n";
+  }
+
+  /** Whether the user may see the names, users and addresses of clients. */
+  boolean maySeeClients(BasicLogin login) {
+    User user = logins.provenUser(login.user(), login.password());
+    return user != null && logins.users().check(user, CLIENT_LIST, false) == null;
   }
 
   /** Whether AUTH would accept a login. That is enough on a node without a token. */

@@ -1,8 +1,10 @@
 package heartwood.server.admin.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
@@ -11,17 +13,23 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.server.report.NodeReport.Member;
+import heartwood.server.report.NodeReport.Warning.Severity;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
+import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
 import heartwood.testsupport.SingleNode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +86,60 @@ class DashboardSettingTest {
 
       client.ask("CONFIG", "SET", "admin-token", "real");
       assertThat(call(Route.METRICS, "Bearer real").get().body()).contains("heartwood_");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void onlyAUserWithClientListLearnsWhoTheClientsAre(@TempDir Path directory) throws Exception {
+    List<String> flags =
+        SingleNode.flags(directory, "--dashboard", "yes", "--admin-port", "" + port);
+    try (ServerNode node = ServerNode.start(ConfigReader.read(flags), null);
+        RawConnection app = RawConnection.open(node.port(), BOUND);
+        RawConnection viewer = RawConnection.open(node.port(), BOUND)) {
+      app.ask("ACL", "SETUSER", "secret-app", "on", ">pw", "~*", "+@all");
+      app.ask("HELLO", "2", "AUTH", "secret-app", "pw", "SETNAME", "secret-job");
+      app.ask("ACL", "SETUSER", "viewer", "on", ">pw", "+info", "+raft|report");
+      app.ask("SET", "k", "v");
+      app.ask("FLUSHALL");
+      new NodeControl(node)
+          .warnings()
+          .put("Blocked", Severity.WARNING, "By EVAL (client secret-job at 10.0.0.7:1).", "Wait.");
+      viewer.ask("AUTH", "viewer", "pw");
+      String login = basic("viewer:pw");
+      Await.until("the event", () -> call(Route.DAYS, login).get().body().contains("flushed"));
+      Supplier<Stream<String>> views =
+          () ->
+              Stream.of(
+                  call(Route.STATUS, login).get().body(),
+                  call(Route.DAYS, login).get().body(),
+                  firstFrames(login),
+                  Replied.text(viewer.ask("RAFT", "REPORT", "status")),
+                  Replied.text(viewer.ask("RAFT", "REPORT", "days")));
+
+      assertThat(views.get())
+          .allSatisfy(
+              view ->
+                  assertThat(view)
+                      .doesNotContain("secret", "(user ", "(client ")
+                      .contains("n1 ran ACL SETUSER\"", "A user flushed 1 key"));
+      assertThat(Replied.text(viewer.ask("INFO"))).contains("By EVAL. Wait.");
+
+      app.ask("ACL", "SETUSER", "viewer", "+client|list");
+      assertThat(views.get())
+          .allSatisfy(
+              view ->
+                  assertThat(view)
+                      .contains("(user secret-app, client secret-job at ", "User secret-app"));
+      assertThat(Replied.text(viewer.ask("INFO"))).contains("10.0.0.7");
+    }
+  }
+
+  /** The whole status and the past, with which an event stream begins. */
+  private String firstFrames(String authorization) {
+    try (Stream<String> lines =
+        call(Route.EVENTS, authorization).stream(BodyHandlers.ofLines()).join().body()) {
+      return lines.filter(line -> line.startsWith("data: ")).limit(2).collect(joining());
     }
   }
 

@@ -19,7 +19,7 @@ class EventStreamTest {
 
   @Test
   void subscriberGetsTheFullStateAndThenDeltas() {
-    stream.subscribe(first, null);
+    stream.subscribe(first, null, () -> true);
     reporter.lastIndex = 2;
     pass(1);
 
@@ -33,7 +33,7 @@ class EventStreamTest {
 
   @Test
   void nothingIsSentWhileNothingChanges() {
-    stream.subscribe(first, null);
+    stream.subscribe(first, null, () -> true);
     frames(first);
 
     pass(5);
@@ -44,8 +44,8 @@ class EventStreamTest {
   @Test
   void slowSubscriberSkipsFramesAndGetsTheFullStateAgain() {
     EmbeddedChannel stuck = new EmbeddedChannel();
-    stream.subscribe(first, null);
-    stream.subscribe(stuck, null);
+    stream.subscribe(first, null, () -> true);
+    stream.subscribe(stuck, null, () -> true);
     frames(first);
     frames(stuck);
 
@@ -71,8 +71,8 @@ class EventStreamTest {
   @Test
   void stalledSubscriberIsDisconnected() {
     EmbeddedChannel stuck = new EmbeddedChannel();
-    stream.subscribe(first, null);
-    stream.subscribe(stuck, null);
+    stream.subscribe(first, null, () -> true);
+    stream.subscribe(stuck, null, () -> true);
     setWritable(stuck, false);
 
     pass(601);
@@ -83,7 +83,7 @@ class EventStreamTest {
 
   @Test
   void reconnectingSubscriberGetsMissedEvents() {
-    stream.subscribe(first, null);
+    stream.subscribe(first, null, () -> true);
     String id = idOf(frames(first).get(0));
     reporter.lastIndex = 2;
     pass(1);
@@ -91,7 +91,7 @@ class EventStreamTest {
     pass(1);
 
     EmbeddedChannel again = new EmbeddedChannel();
-    stream.subscribe(again, id);
+    stream.subscribe(again, id, () -> true);
 
     assertThat(frames(again))
         .hasSize(2)
@@ -103,12 +103,12 @@ class EventStreamTest {
 
   @Test
   void unknownLastEventIdGetsTheFullState() {
-    stream.subscribe(first, null);
+    stream.subscribe(first, null, () -> true);
     String id = idOf(frames(first).get(0));
 
     for (String unknown : List.of("", "x", id + "0", id.substring(0, id.indexOf('-')) + "-x")) {
       EmbeddedChannel again = new EmbeddedChannel();
-      stream.subscribe(again, unknown);
+      stream.subscribe(again, unknown, () -> true);
       assertThat(frames(again).get(0)).as(unknown).contains("event: state");
     }
   }
@@ -116,7 +116,7 @@ class EventStreamTest {
   @Test
   void collectionStopsWithoutSubscribers() {
     EmbeddedChannel reader = new EmbeddedChannel();
-    stream.subscribe(reader, null);
+    stream.subscribe(reader, null, () -> true);
     assertThat(reporter.isWatched).isTrue();
 
     reader.close();
@@ -129,7 +129,7 @@ class EventStreamTest {
   void subscribersAreBounded() {
     for (int i = 0; i < 32; i++) {
       assertThat(stream.isFull()).isFalse();
-      stream.subscribe(new EmbeddedChannel(), null);
+      stream.subscribe(new EmbeddedChannel(), null, () -> true);
     }
 
     assertThat(stream.isFull()).isTrue();
