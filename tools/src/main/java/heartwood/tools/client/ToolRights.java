@@ -1,5 +1,6 @@
 package heartwood.tools.client;
 
+import heartwood.engine.command.acl.CopyKeys;
 import heartwood.engine.command.feed.FeedName;
 import heartwood.resp.Reply;
 import heartwood.tools.console.Failure;
@@ -71,13 +72,10 @@ public final class ToolRights {
           "MSET key value",
           "HSET key field value");
 
-  /** The keys in which a copy keeps its own state begin with this. */
-  public static final String COPY_PREFIX = "heartwood:copy:";
-
   /** A few writes stand for their category. A copy also asks about each key that it writes. */
   public static final ToolRights COPY =
       new ToolRights(
-              "~" + COPY_PREFIX + "*",
+              "~" + CopyKeys.PREFIX + "*",
               "INFO",
               "TIME",
               "TIMELINE NOW",
@@ -99,7 +97,7 @@ public final class ToolRights {
                       "ZADD KEY 1 member",
                       "XADD KEY * field value",
                       "RESTORE KEY 0 payload")
-                  .map(request -> request.replace("KEY", COPY_PREFIX))
+                  .map(request -> request.replace("KEY", CopyKeys.PREFIX))
                   .toArray(String[]::new));
 
   /** An import that only lists what it would do. */

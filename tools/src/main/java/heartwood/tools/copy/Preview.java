@@ -1,8 +1,8 @@
 package heartwood.tools.copy;
 
+import heartwood.engine.command.acl.CopyKeys;
 import heartwood.resp.Reply;
 import heartwood.tools.client.ServerError;
-import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -14,15 +14,12 @@ import heartwood.tools.importing.ValuePages;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Finds what a copy would do with each chosen key, and whether it may. Confined to one thread. */
 final class Preview {
-  private static final byte[] OWN_PREFIX = Words.word(ToolRights.COPY_PREFIX);
-
   private final Source source;
   private final Target target;
   private final Journal journal;
@@ -71,15 +68,10 @@ final class Preview {
       cursor =
           RemoteValues.scan(
               source.server(shard), source.database(), cursor, Words.of("MATCH", pattern), page);
-      page.removeIf(Preview::isOfCopy);
+      page.removeIf(CopyKeys::has); // The source may itself have been the target of a copy.
       judge(shard, page, plan);
       progress.add(page.size());
     } while (cursor != 0);
-  }
-
-  /** The source may itself have been the target of a copy. */
-  private static boolean isOfCopy(byte[] key) {
-    return Arrays.mismatch(key, OWN_PREFIX) == OWN_PREFIX.length;
   }
 
   /** Each shard is asked for the keys that no earlier one has. */

@@ -1,12 +1,13 @@
 package heartwood.tools.copy;
 
+import heartwood.engine.command.Login;
+import heartwood.engine.command.acl.CopyKeys;
 import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.Member;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
-import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ final class Target implements AutoCloseable {
 
   private final int database;
   private final String runName;
+  private final String ownKey;
 
   /** The cluster's clock minus this machine's. Tokens and expiries are judged by the former. */
   private final long clockOffsetMillis;
@@ -34,6 +36,8 @@ final class Target implements AutoCloseable {
 
     this.database = database;
     this.runName = runName;
+    String user = cluster.options().user();
+    ownKey = CopyKeys.prefixOf(user.isEmpty() ? Login.DEFAULT_NAME : user) + runName;
     cluster.returnQuotaErrors();
     List<Reply> time = Words.list(call("TIME"));
     long millis =
@@ -81,7 +85,7 @@ final class Target implements AutoCloseable {
 
   /** The name of the journal. A key that is being built begins with it too. */
   String ownKey() {
-    return ToolRights.COPY_PREFIX + runName;
+    return ownKey;
   }
 
   /** Whether a key with this expiry would exist now. */

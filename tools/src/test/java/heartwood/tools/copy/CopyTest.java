@@ -190,6 +190,25 @@ class CopyTest {
   }
 
   @Test
+  void otherUserOfCopySeesNeitherALargeKeyNorTheJournal() {
+    String rights =
+        " reset on >p +@read +@write +@transaction +info +time +timeline|now +client|setname"
+            + " ~heartwood:copy:* +@history +select";
+    target.run("ACL SETUSER ann" + rights + " ~payroll", "ACL SETUSER bob" + rights + " ~bob:*");
+    source.call("EVAL", LARGE_LIST, "1", "payroll");
+    String before = target.now();
+
+    succeeding(copy("--match", "*", "--user", "ann", "-a", "p", "--yes"));
+    target.run("SET bob:1 own");
+
+    assertThat(target.call("LLEN", "payroll")).isEqualTo("1500");
+    String changes =
+        succeeding(
+            "changes", "--csv", "--from", before, "-p", target.port(), "--user", "bob", "-a", "p");
+    assertThat(changes.lines().skip(1)).singleElement().asString().contains("bob:1");
+  }
+
+  @Test
   void quotaStopsTheCopyBeforeItsFirstWrite() {
     source.run("SET small 1", "SETRANGE large 30000000 x");
     target.run("CONFIG SET max-data-bytes 30mb");

@@ -297,6 +297,29 @@ class UsersTest {
   }
 
   @Test
+  void keysOfACopyBelongToItsUser() {
+    ScriptedClient alice = alice("~heartwood:copy:* +@all");
+    String foreign = CopyKeys.prefixOf("bob") + "run";
+    String own = CopyKeys.prefixOf("alice") + "run";
+    ok("SET " + foreign + " secret");
+
+    assertThat(alice.ask("SET " + own + " v")).isEqualTo("+OK");
+    for (String request :
+        List.of(
+            "GET KEY",
+            "DEL KEY",
+            "RENAME KEY " + own,
+            "AT now GET KEY",
+            "EVAL return(redis.call('GET','KEY')) 0",
+            "FT.CREATE all PREFIX 1 heartwood:copy: SCHEMA f TAG")) {
+      assertThat(alice.ask(request.replace("KEY", foreign))).as(request).matches("-.*ermission.*");
+    }
+    ok("ACL SETUSER alice %R~*");
+    assertThat(alice.ask("GET " + foreign)).isEqualTo("$6 secret");
+    assertThat(alice.ask("DEL " + foreign)).isEqualTo(NO_KEY);
+  }
+
+  @Test
   void diffOmitsUnreadableKeys() {
     ScriptedClient alice = alice("~a:* %W~w:* +@all");
     String before = revision();

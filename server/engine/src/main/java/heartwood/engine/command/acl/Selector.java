@@ -8,6 +8,7 @@ import heartwood.engine.command.spec.CommandTrait;
 import heartwood.engine.command.spec.KeyFlags;
 import heartwood.engine.command.spec.KeyPositions;
 import heartwood.engine.command.spec.KeySpec;
+import heartwood.engine.version.Feature;
 import heartwood.resp.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,7 +28,12 @@ public final class Selector {
   private final Patterns keys = new Patterns("keys");
   private final Patterns channels = new Patterns("channels");
 
-  Selector() {}
+  /** The name of its user. */
+  private final String owner;
+
+  Selector(String owner) {
+    this.owner = owner;
+  }
 
   /** Applies a rule about commands, keys or channels. */
   void apply(String rule) {
@@ -85,7 +91,7 @@ public final class Selector {
     if (denial != null || !command.accepts(request.count())) {
       return denial;
     }
-    denial = keys.isAll() ? null : checkKeys(command, request);
+    denial = keys.isAll() ? null : checkKeys(command, request, version);
     return denial != null || channels.isAll() ? denial : checkChannels(command, request);
   }
 
@@ -95,15 +101,17 @@ public final class Selector {
         : new Denial(Reason.COMMAND, command.name(), 0);
   }
 
-  private @Nullable Denial checkKeys(CommandSpec command, Request request) {
+  private @Nullable Denial checkKeys(CommandSpec command, Request request, int version) {
     KeyPositions found = new KeyPositions();
     command.findKeys(request, found); // A request with inconsistent keys fails by itself.
     for (int i = 0; i < found.count(); i++) {
       KeySpec spec = found.spec(i);
       int position = found.position(i);
       if (!spec.flags().contains("not_key")
-          && !keys.allows(
-              Arguments.bytesOf(request, position), accessOf(KeyFlags.of(request, spec)))) {
+          && !allowsKey(
+              Arguments.bytesOf(request, position),
+              accessOf(KeyFlags.of(request, spec)),
+              version)) {
         return new Denial(Reason.KEY, shown(request, position), position);
       }
     }
@@ -150,12 +158,15 @@ public final class Selector {
   /**
    * @param access 0 for any access
    */
-  boolean allowsKey(byte[] key, int access) {
-    return keys.allows(key, access);
+  boolean allowsKey(byte[] key, int access, int version) {
+    boolean isForeign =
+        Feature.OWNED_COPY_KEYS.isIn(version) && CopyKeys.belongsToOther(key, owner);
+    return isForeign ? keys.allowsAny(access) : keys.allows(key, access);
   }
 
-  boolean allowsPrefix(byte[] prefix, int access) {
-    return keys.allowsPrefix(prefix, access);
+  boolean allowsPrefix(byte[] prefix, int access, int version) {
+    boolean isShared = Feature.OWNED_COPY_KEYS.isIn(version) && CopyKeys.has(prefix);
+    return isShared ? keys.allowsAny(access) : keys.allowsPrefix(prefix, access);
   }
 
   boolean mayReadAnyKey() {

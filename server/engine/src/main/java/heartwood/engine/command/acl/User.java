@@ -40,7 +40,7 @@ public final class User {
   private final Set<String> hashes = new LinkedHashSet<>();
 
   /** The first one has the rules outside parentheses. */
-  private final List<Selector> selectors = new ArrayList<>(List.of(new Selector()));
+  private final List<Selector> selectors = new ArrayList<>();
 
   private final boolean isUnrestricted;
 
@@ -59,6 +59,7 @@ public final class User {
     this.number = number;
     this.name = name;
     this.replacedChange = replacedChange;
+    selectors.add(new Selector(name));
     for (String rule : rules) {
       try {
         apply(rule);
@@ -106,7 +107,7 @@ public final class User {
       case "clearselectors" -> selectors.subList(1, selectors.size()).clear();
       case "reset" -> {
         List.of("resetpass", "off", "clearselectors").forEach(this::apply);
-        selectors.set(0, new Selector());
+        selectors.set(0, new Selector(name));
         payloadFlag = "";
       }
       default -> applyByPrefix(rule);
@@ -123,7 +124,7 @@ public final class User {
             "The password you are trying to remove from the user does not exist");
       }
     } else if (Rules.isSelector(rule)) {
-      Selector selector = new Selector();
+      Selector selector = new Selector(name);
       Rules.inside(rule).forEach(selector::apply);
       selectors.add(selector);
     } else {

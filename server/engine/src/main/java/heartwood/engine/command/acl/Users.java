@@ -265,7 +265,7 @@ public final class Users {
     @Override
     public boolean mayRead(Request request, byte[] key) {
       return selectorsAllowing(request)
-          .anyMatch(selector -> selector.allowsKey(key, Patterns.READ));
+          .anyMatch(selector -> selector.allowsKey(key, Patterns.READ, version));
     }
 
     @Override
@@ -273,7 +273,8 @@ public final class Users {
       int access = writes ? Patterns.READ_WRITE : Patterns.READ;
       return selectorsAllowing(request)
           .anyMatch(
-              selector -> prefixes.stream().allMatch(each -> selector.allowsPrefix(each, access)));
+              selector ->
+                  prefixes.stream().allMatch(each -> selector.allowsPrefix(each, access, version)));
     }
 
     @Override
@@ -306,7 +307,7 @@ public final class Users {
     @Override
     public void requireAccess(byte[] key) {
       for (Selector selector : user.selectors()) {
-        if (selector.allowsKey(key, 0)) {
+        if (selector.allowsKey(key, 0, version)) {
           return;
         }
       }
