@@ -202,7 +202,8 @@ final class NodeCore {
     node = newRaftNode(nodeClock, seed);
 
     toRaft.connect(node);
-    transfer = new LeadershipTransfer(self.id(), node, state.leadership(), raftLoop);
+    transfer =
+        new LeadershipTransfer(self.id(), node, state.leadership(), raftLoop, 1000 / TICK_MILLIS);
     disk = new DiskUpkeep(config, clock, data, state, node, raftLoop, threads.apply(), transfer);
     toDisk.connect(disk);
     engine = new CommandEngine(state, node, disk.freeSpace(), seed);

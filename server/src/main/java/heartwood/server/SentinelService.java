@@ -131,7 +131,8 @@ final class SentinelService {
     if (present.isSelf() && failover.takeTransfer(core.self.id())) {
       logger.info("transferring leadership for a Sentinel failover term={}", present.term());
       core.transfer.handOver(
-          voter -> core.contacts.isConnected(voter) && !choice.isSilent(voter.number()));
+          voter -> core.contacts.isConnected(voter) && !choice.isSilent(voter.number()),
+          (int) (failover.patienceMillis() / NodeSettings.TICK_MILLIS));
     }
     boolean isRefreshDue = refreshes.advance(count) || choice.master() != refreshedMaster;
     if (isRefreshDue && network.sentinelPort() != 0) {

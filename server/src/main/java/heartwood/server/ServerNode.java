@@ -525,6 +525,7 @@ public final class ServerNode implements AutoCloseable {
     if (hasFailed) {
       observability.status.onStopping();
     } else {
+      core.raftLoop.execute(core.watchdog::onStopping);
       if (transfersLeadership
           && !core.transfer.beforeTheEnd(core.network.transport()::isConnected)) {
         logger.warn("leadership transfer before stopping failed node={}", data.identity().nodeId());

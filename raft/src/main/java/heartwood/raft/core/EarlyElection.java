@@ -19,9 +19,11 @@ final class EarlyElection {
    * All followers see a process die at the same moment. If they all stood then, they would split
    * the vote. Random timeouts would prevent that, but are slow. So:
    *
-   *   1. The voters take turns, in the order of their ids. The first stands at once.
+   *   1. The voters take turns, in the order of their ids. The first stands at once. Voters that
+   *      are behind come last.
    *   2. A voter refuses a pre-vote if it is the better candidate, and then stands at once. The newer
-   *      log is better, and among equal logs the lower id.
+   *      log is better, and among equal logs the earlier turn. But the lower id is never refused for
+   *      being behind: it may not know that it is, and then each would refuse the other.
    *   3. A voter that grants a pre-vote gives up its own, and waits for a whole cycle of turns.
    *
    * The turns repeat, because other voters may see the refusal later, or have a promise to keep.
@@ -72,10 +74,15 @@ final class EarlyElection {
     for (NodeId peer : state.peers()) {
       boolean mayStand =
           state.configuration().isVoter(peer) && !state.isLedBy(peer) && !state.isLimping(peer);
-      if (mayStand && peer.compareTo(state.self()) < 0) {
+      if (mayStand && hasEarlierTurn(peer)) {
         ticksUntilTurn += turnTicks();
       }
     }
+  }
+
+  private boolean hasEarlierTurn(NodeId peer) {
+    boolean isBehind = state.isBehind(state.self());
+    return state.isBehind(peer) == isBehind ? peer.compareTo(state.self()) < 0 : isBehind;
   }
 
   void end() {
@@ -126,7 +133,7 @@ final class EarlyElection {
     boolean isEqual =
         request.lastLogIndex() == log.lastIndex() && request.lastLogTerm() == log.lastTerm();
     return isEqual
-        ? state.self().compareTo(candidate) < 0
+        ? state.self().compareTo(candidate) < 0 && !hasEarlierTurn(candidate)
         : !log.isUpToDate(request.lastLogIndex(), request.lastLogTerm());
   }
 

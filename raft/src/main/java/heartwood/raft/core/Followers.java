@@ -154,16 +154,22 @@ final class Followers {
 
   /**
    * The voter with the longest log, among those that answered recently if there are any. Never a
-   * limping one, which would decline to lead. A voter with all links is preferred, unless it is far
-   * behind.
+   * limping one, which would decline to lead, and one that is behind only if no other has answered.
    */
   @Nullable NodeId furthestVoter() {
+    NodeId ready = furthestRecentVoter(peer -> !state.isBehind(peer));
+    NodeId recent = ready != null ? ready : furthestRecentVoter(peer -> true);
+    return recent != null ? recent : furthestVoter(Integer.MAX_VALUE, peer -> true);
+  }
+
+  /** A voter with all links is preferred, unless its log is much shorter. */
+  private @Nullable NodeId furthestRecentVoter(Predicate<NodeId> isWanted) {
     int recentTicks = 2 * state.options().heartbeatTicks();
-    NodeId furthest = furthestVoter(recentTicks, peer -> true);
+    NodeId furthest = furthestVoter(recentTicks, isWanted);
     if (furthest == null) {
-      return furthestVoter(Integer.MAX_VALUE, peer -> true);
+      return null;
     }
-    NodeId linked = furthestVoter(recentTicks, peer -> !state.isPoorlyLinked(peer));
+    NodeId linked = furthestVoter(recentTicks, isWanted.and(peer -> !state.isPoorlyLinked(peer)));
     return linked != null && matchIndexOf(furthest) - matchIndexOf(linked) <= MAX_SUCCESSOR_LAG
         ? linked
         : furthest;

@@ -102,7 +102,7 @@ public sealed interface Input {
 
   /**
    * Hands the leadership over (thesis §3.10). If the target is null, the core chooses the most
-   * up-to-date voter.
+   * up-to-date voter, and prefers those that are not {@link Behind}.
    */
   record TransferLeadership(@Nullable NodeId target) implements Input {}
 
@@ -142,6 +142,9 @@ public sealed interface Input {
 
   /** These members are slow or stuck, and should lead only if no other can. */
   record Limping(Set<NodeId> members) implements Input {}
+
+  /** These members would not serve at once, mostly because they must first apply their logs. */
+  record Behind(Set<NodeId> members) implements Input {}
 
   /** These voters lack a link with a voter that this node has, so other successors are better. */
   record PoorlyLinked(Set<NodeId> voters) implements Input {}

@@ -184,6 +184,8 @@ public final class RaftCore {
       state.disk().setLow(low.isLow());
     } else if (input instanceof Input.Limping limping) {
       state.setLimping(limping.members());
+    } else if (input instanceof Input.Behind behind) {
+      state.setBehind(behind.members());
     } else if (input instanceof Input.PoorlyLinked poor) {
       state.setPoorlyLinked(poor.voters());
     } else {
@@ -671,6 +673,21 @@ public final class RaftCore {
   /** See {@link Input.Limping}. */
   public boolean isLimping(NodeId member) {
     return state.isLimping(member);
+  }
+
+  /** See {@link Input.Behind}. */
+  public boolean isBehind(NodeId member) {
+    return state.isBehind(member);
+  }
+
+  /** Whether a follower has answered this leader's last heartbeats. */
+  public boolean isAnswering(NodeId follower) {
+    return followers.isHealthy(follower);
+  }
+
+  /** The voter that a transfer without a target would choose now; null if there is none. */
+  public @Nullable NodeId bestSuccessor() {
+    return followers.furthestVoter();
   }
 
   /** See {@link Input.PoorlyLinked}. */

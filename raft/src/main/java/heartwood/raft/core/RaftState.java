@@ -65,6 +65,9 @@ final class RaftState {
   /** Volatile: see {@link Input.Limping}. */
   private Set<NodeId> limping = Set.of();
 
+  /** Volatile: see {@link Input.Behind}. */
+  private Set<NodeId> behind = Set.of();
+
   /** Volatile: see {@link Input.PoorlyLinked}. */
   private Set<NodeId> poorlyLinked = Set.of();
 
@@ -121,6 +124,14 @@ final class RaftState {
 
   boolean isLimping(NodeId member) {
     return limping.contains(member);
+  }
+
+  void setBehind(Set<NodeId> members) {
+    behind = members;
+  }
+
+  boolean isBehind(NodeId member) {
+    return behind.contains(member);
   }
 
   void setPoorlyLinked(Set<NodeId> voters) {

@@ -58,6 +58,7 @@ public final class RaftNode {
   private final Applier applier;
   private final OpenProposals proposals;
   private final OpenChange change;
+  private final PlannedTransfer plannedTransfer;
   private final DiskFailure diskFailure;
   private final LinearizableReads reads;
   private final RoundTrips roundTrips;
@@ -166,6 +167,7 @@ public final class RaftNode {
     }
     this.proposals = new OpenProposals(core, applier, options.unknownAfterTicks());
     this.change = new OpenChange(core);
+    this.plannedTransfer = new PlannedTransfer(this, options.core().electionTimeoutTicks());
     this.diskFailure = new DiskFailure(this, proposals, options.core().electionTimeoutTicks());
     this.reads = new LinearizableReads(this, applier, lease);
     this.roundTrips = new RoundTrips(core, lease.clock());
@@ -220,6 +222,7 @@ public final class RaftNode {
       stateDiscard.tick();
       tickSnapshotRequester();
       divergence.tick(count);
+      plannedTransfer.tick();
     }
     proposals.tick();
     compaction.tick(count);
@@ -249,6 +252,7 @@ public final class RaftNode {
             || stateDiscard.needsTicks()
             || divergence.needsTicks()
             || proposals.needsTicks()
+            || plannedTransfer.isWaiting()
             || repair.needsTicks()
             || applier.needsTicks();
     return isBusy ? 0 : core.idleTicks();
@@ -456,6 +460,25 @@ public final class RaftNode {
     step(new Input.TransferLeadership(target));
   }
 
+  /**
+   * Like {@link #transferLeadership}, but first waits until the successor can serve at once. The
+   * leader accepts proposals meanwhile. This replaces a transfer that waits already.
+   *
+   * @param isForced whether to transfer after {@code patienceTicks} anyway, instead of giving up
+   */
+  public void planTransfer(@Nullable NodeId target, int patienceTicks, boolean isForced) {
+    plannedTransfer.begin(target, patienceTicks, isForced);
+  }
+
+  /** Whether a transfer of {@link #planTransfer} has yet to begin. */
+  public boolean isTransferPlanned() {
+    return plannedTransfer.isWaiting();
+  }
+
+  public void cancelPlannedTransfer() {
+    plannedTransfer.cancel();
+  }
+
   /** Handles damage found by a read of the log. */
   public void foundDamage(LogException.Corrupt damage) {
     repair.onDamage(damage);
@@ -518,6 +541,14 @@ public final class RaftNode {
    */
   public void setLimping(Set<NodeId> members) {
     step(new Input.Limping(members));
+  }
+
+  /**
+   * Sets the members that would not serve at once as the leader, which may include this node.
+   * Transfers and early elections prefer other voters.
+   */
+  public void setBehind(Set<NodeId> members) {
+    step(new Input.Behind(members));
   }
 
   /** Sets the voters that lack a link which this node has. Transfers prefer other successors. */

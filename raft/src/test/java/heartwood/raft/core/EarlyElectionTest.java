@@ -130,6 +130,38 @@ class EarlyElectionTest {
   }
 
   @Test
+  void aNodeThatIsBehindYieldsToAnEqualLog() {
+    follower.step(new Input.Behind(nodes(1)));
+
+    assertThat(loseLeader()).isEmpty();
+    assertThat(grantsPreVote(2)).isTrue();
+  }
+
+  @Test
+  void aNodeThatIsBehindStandsAtOnceIfItsLogIsLonger() {
+    follower.step(new Input.Behind(nodes(1)));
+    loseLeader();
+
+    assertThat(sent(follower.receive(2, requestPreVote(2, 1, 1)), 2))
+        .containsExactly(new RequestVoteReply(1, true, false), requestPreVote(2, 2, 1));
+  }
+
+  @Test
+  void aNodeThatIsBehindStandsAfterTheOthersTurns() {
+    follower.step(new Input.Behind(nodes(1)));
+    loseLeader();
+
+    assertThat(sent(follower.tick(2), 2)).containsExactly(requestPreVote(2, 2, 1));
+  }
+
+  @Test
+  void nodesThatAreAllBehindLoseNoTime() {
+    follower.step(new Input.Behind(nodes(1, 2)));
+
+    assertThat(sent(loseLeader(), 2)).containsExactly(requestPreVote(2, 2, 1));
+  }
+
+  @Test
   void aSuspectNeitherVotesNorStands() {
     follower.step(new Input.LogSuspect(1));
     follower.receive(3, new Heartbeat(2, 0, 0, false));

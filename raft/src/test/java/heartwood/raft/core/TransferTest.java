@@ -122,6 +122,18 @@ class TransferTest {
   }
 
   @Test
+  void leaderChoosesASuccessorThatIsBehindOnlyIfNoOtherAnswers() {
+    TestNode leader = leaderOf(3, term(2)).build();
+    leader.step(new Input.Behind(Set.of(node(2))));
+
+    leader.receive(2, accepted(2, 1));
+    assertThat(leader.core().bestSuccessor()).isEqualTo(node(2));
+
+    leader.receive(3, new Message.HeartbeatReply(2, 0));
+    assertThat(leader.core().bestSuccessor()).isEqualTo(node(3));
+  }
+
+  @Test
   void limpingNodeDeclinesATransferButLeadsIfNoOtherCan() {
     TestCluster cluster = new TestCluster(3);
     cluster.elect(1);

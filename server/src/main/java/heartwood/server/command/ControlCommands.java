@@ -55,21 +55,20 @@ final class ControlCommands {
 
   /**
    * FAILOVER [TO host port [FORCE]] [ABORT] [TIMEOUT milliseconds]: begins a leadership transfer.
-   * Raft's own timeout ends one that does not succeed, and it never loses a write, so TIMEOUT and
-   * FORCE are only checked.
+   * TIMEOUT limits the wait for a successor that is not ready, and FORCE then transfers anyway.
    */
   private MembershipRequest failover(Arguments args) {
     if (args.count() == 2 && args.is(1, "abort")) {
-      return new MembershipRequest.Failover(null, true);
+      return new MembershipRequest.Failover(null, true, 0, false);
     }
-    boolean hasTimeout = false;
+    long timeoutMillis = 0;
     boolean isForced = false;
     String host = null;
     long port = 0;
     for (OptionCursor words = new OptionCursor(args, 1); words.hasNext(); ) {
-      if (!hasTimeout && words.tryTake("timeout", 1)) {
-        Errors.require(words.takeLong() > 0, "ERR FAILOVER timeout must be greater than 0");
-        hasTimeout = true;
+      if (timeoutMillis == 0 && words.tryTake("timeout", 1)) {
+        timeoutMillis = words.takeLong();
+        Errors.require(timeoutMillis > 0, "ERR FAILOVER timeout must be greater than 0");
       } else if (host == null && words.tryTake("to", 2)) {
         host = words.takeText();
         port = words.takeLong();
@@ -84,16 +83,16 @@ final class ControlCommands {
     if (followers.stream().noneMatch(each -> each.vote() == ClusterMember.Vote.VOTER)) {
       throw new CommandException("ERR FAILOVER requires connected replicas.");
     }
-    if (isForced && (!hasTimeout || host == null)) {
+    if (isForced && (timeoutMillis == 0 || host == null)) {
       throw new CommandException(
           "ERR FAILOVER with force option requires both a timeout and target HOST and IP.");
     }
     if (host == null) {
-      return new MembershipRequest.Failover(null, false);
+      return new MembershipRequest.Failover(null, false, timeoutMillis, false);
     }
     ClusterMember target = otherMemberAt(topology, host, port);
     Errors.require(followers.contains(target), "ERR FAILOVER target replica is not online.");
-    return new MembershipRequest.Failover(target.number(), false);
+    return new MembershipRequest.Failover(target.number(), false, timeoutMillis, isForced);
   }
 
   private static ClusterMember otherMemberAt(Topology topology, String host, long port) {

@@ -22,7 +22,7 @@ public sealed interface MembershipRequest {
   record Move(MemberAddress member) implements MembershipRequest {}
 
   /**
-   * @param node the new leader, or null for the voter with the most complete log
+   * @param node the new leader, or null for a voter that is ready
    */
   record Transfer(@Nullable Integer node) implements MembershipRequest {}
 
@@ -30,8 +30,11 @@ public sealed interface MembershipRequest {
    * A {@link Transfer} that FAILOVER requests, with Redis' errors.
    *
    * @param isAbort whether the request is to end the current transfer
+   * @param timeoutMillis how long to wait for the successor; 0 for as long as a {@link Transfer}
+   * @param isForced whether to transfer after that time anyway
    */
-  record Failover(@Nullable Integer node, boolean isAbort) implements MembershipRequest {}
+  record Failover(@Nullable Integer node, boolean isAbort, long timeoutMillis, boolean isForced)
+      implements MembershipRequest {}
 
   /** Reads the arguments of a command that changes the members. */
   @FunctionalInterface

@@ -68,7 +68,7 @@ final class Destinations {
             step -> raftLoop.execute(() -> writes.submit(step)),
             space::refusal,
             state.spaceLimiter()::use);
-    membership = new MembershipRequests(node, self, apply, completion);
+    membership = new MembershipRequests(node, self, apply, completion, CommandEngine.TICK_MILLIS);
   }
 
   /**

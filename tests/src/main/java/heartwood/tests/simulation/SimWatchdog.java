@@ -14,6 +14,7 @@ final class SimWatchdog implements NodeProgress {
   private static final int SAMPLE_TICKS = 10;
   private static final int GOSSIP_TICKS = 100;
   private static final int GOSSIP_DELAY_MICROS = 1000;
+  private static final int SLOW_TASK_MICROS = 500_000;
 
   final SimNode node;
   final KeyspaceProcess process;
@@ -22,6 +23,7 @@ final class SimWatchdog implements NodeProgress {
   private final EventQueue events;
   private final List<SimWatchdog> all;
   private long ticks;
+  private long busyUntilMicros;
 
   SimWatchdog(SimNode node, KeyspaceProcess process, EventQueue events, List<SimWatchdog> all) {
     this.node = node;
@@ -32,6 +34,19 @@ final class SimWatchdog implements NodeProgress {
         new Watchdog(
             process.raft(), this, node::monotonicNanos, TICK_MILLIS, SAMPLE_TICKS, this::gossip);
     onLoop(0, this::tick);
+  }
+
+  /** Occupies the apply thread with work, so that committed entries pile up in the log. */
+  void applySlowlyFor(long micros) {
+    busyUntilMicros = events.nowMicros() + micros;
+    process
+        .threads()
+        .apply()
+        .holdWhile(waitedMicros -> isBusy() && waitedMicros < SLOW_TASK_MICROS);
+  }
+
+  private boolean isBusy() {
+    return events.nowMicros() < busyUntilMicros;
   }
 
   private void tick() {
@@ -65,10 +80,10 @@ final class SimWatchdog implements NodeProgress {
     process.threads().apply().execute(task);
   }
 
-  /** Simulated work takes no CPU time. */
+  /** Simulated work takes no CPU time, except in {@link #applySlowlyFor}. */
   @Override
   public long applyCpuNanos() {
-    return 0;
+    return 1000 * Math.min(events.nowMicros(), busyUntilMicros);
   }
 
   @Override

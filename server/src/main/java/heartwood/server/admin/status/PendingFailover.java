@@ -88,6 +88,11 @@ public final class PendingFailover {
     return isDue;
   }
 
+  /** How long the transfer may wait for a successor, which must still find the request. */
+  public long patienceMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(lifeNanos) / 2;
+  }
+
   /** The request for the peers; null if this node has none of its own. */
   public synchronized @Nullable NamedMaster told(@Nullable NamedMaster present) {
     return isOwn && present != null && replaces(present.node()) ? present : null;

@@ -2,7 +2,8 @@ package heartwood.server.cluster.health;
 
 /**
  * Whether a node holds its leader's data: it must apply in time what the leader has applied. Its
- * own commit index cannot show that, because it ends where its log does. Confined to the raft loop.
+ * own commit index cannot show that, because it ends where its log does. With that index instead of
+ * the leader's, this class finds a backlog of unapplied entries. Confined to the raft loop.
  */
 final class CatchUp {
   static final long UNKNOWN = Long.MAX_VALUE;

@@ -6,8 +6,10 @@ import java.nio.ByteBuffer;
  * What a member reports about its progress. Immutable.
  *
  * <pre>
- *   problem(1) isPrompt(1) appliedIndex(8) waitMillis(8) usualSliceWaitMillis(8), big endian
+ *   problem(1) isPrompt(1) appliedIndex(8) waitMillis(8) usualSliceWaitMillis(8) readiness(1)
  * </pre>
+ *
+ * <p>Numbers are big endian. Release 0.12.0 neither sends nor reads the readiness.
  *
  * @param isPrompt whether hardly any of its recent work was late
  * @param waitMillis the age of its oldest unfinished log write, apply or checkpoint slice
@@ -18,24 +20,48 @@ public record Vitals(
     boolean isPrompt,
     long appliedIndex,
     long waitMillis,
-    long usualSliceWaitMillis) {
-  public static final int BYTES = 2 + 3 * Long.BYTES;
+    long usualSliceWaitMillis,
+    Readiness readiness) {
+  public static final int BYTES = 3 + 3 * Long.BYTES;
 
+  /** The report of a member that has no backlog and is not stopping. */
+  public Vitals(
+      Problem problem,
+      boolean isPrompt,
+      long appliedIndex,
+      long waitMillis,
+      long usualSliceWaitMillis) {
+    this(problem, isPrompt, appliedIndex, waitMillis, usualSliceWaitMillis, Readiness.READY);
+  }
+
+  @SuppressWarnings("EnumOrdinal") // Problem and Readiness keep their order.
   public void encode(ByteBuffer to) {
-    @SuppressWarnings("EnumOrdinal") // Problem keeps its order.
-    int code = problem.ordinal();
-    to.put((byte) code).put((byte) (isPrompt ? 1 : 0));
+    to.put((byte) problem.ordinal()).put((byte) (isPrompt ? 1 : 0));
     to.putLong(appliedIndex).putLong(waitMillis).putLong(usualSliceWaitMillis);
+    to.put((byte) readiness.ordinal());
   }
 
-  @SuppressWarnings("EnumOrdinal") // Problem keeps its order.
   public static Vitals decode(ByteBuffer from) {
-    int code = Byte.toUnsignedInt(from.get());
-    Problem problem = code < Problem.values().length ? Problem.values()[code] : Problem.UNKNOWN;
-    return new Vitals(problem, from.get() != 0, from.getLong(), from.getLong(), from.getLong());
+    return new Vitals(
+        decode(from, Problem.values(), Problem.UNKNOWN),
+        from.get() != 0,
+        from.getLong(),
+        from.getLong(),
+        from.getLong(),
+        from.hasRemaining()
+            ? decode(from, Readiness.values(), Readiness.BACKLOG)
+            : Readiness.READY);
   }
 
-  Vitals with(Problem other) {
-    return new Vitals(other, isPrompt, appliedIndex, waitMillis, usualSliceWaitMillis);
+  private static <T> T decode(ByteBuffer from, T[] known, T ofLaterRelease) {
+    int ordinal = Byte.toUnsignedInt(from.get());
+    return ordinal < known.length ? known[ordinal] : ofLaterRelease;
+  }
+
+  /** Whether the member has its leader's data, and is not stopping. */
+  boolean canServe() {
+    return readiness == Readiness.READY
+        && problem != Problem.BEHIND
+        && problem != Problem.LOST_STATE;
   }
 }

@@ -1,5 +1,6 @@
 package heartwood.server.cluster.health;
 
+import heartwood.raft.core.RaftCore;
 import heartwood.raft.core.Role;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds this node's {@link Problem}, collects those of its peers, and transfers leadership while
- * this node limps. Confined to the raft loop, except for {@link #vitals} and {@link #problems}.
+ * this node limps. It also tells Raft which members could not serve at once as the leader. Confined
+ * to the raft loop, except for {@link #vitals} and {@link #problems}.
  */
 public final class Watchdog {
   private static final Logger logger = LoggerFactory.getLogger(Watchdog.class);
@@ -47,6 +49,7 @@ public final class Watchdog {
   private final Runnable gossip;
   private final LimpDetector detector;
   private final CatchUp catchUp;
+  private final CatchUp backlog;
   private final VoterLinks links;
   private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
 
@@ -54,12 +57,15 @@ public final class Watchdog {
   private volatile long sampledNanos;
   private volatile Vitals sampled;
   private volatile boolean isBehind = true;
+  private volatile Readiness readiness = Readiness.READY;
 
   /** Whether all other voters that report have late work too. Then none could serve better. */
   private volatile boolean arePeersSlow;
 
   private Vitals announced;
+  private long announcedTerm;
   private Set<NodeId> limping = Set.of();
+  private Set<NodeId> behind = Set.of();
   private long nextTransferTick;
   private int transferCount;
 
@@ -84,6 +90,7 @@ public final class Watchdog {
     self = node.core().self();
     detector = new LimpDetector(work, (long) sampleTicks * tickMillis);
     catchUp = new CatchUp(BEHIND_SAMPLES * sampleTicks);
+    backlog = new CatchUp(sampleTicks);
     links = new VoterLinks(node, (long) UNHEARD_SAMPLES * sampleTicks, gossip);
     sampled = detector.vitals();
     announced = sampled;
@@ -103,22 +110,87 @@ public final class Watchdog {
     links.tick(count);
     catchUp.tick(work.appliedIndex(), leaderIndex());
     isBehind = catchUp.isBehind() || node.isReceivingSnapshot();
+    backlog.tick(work.appliedIndex(), node.core().commitIndex());
+    if (readiness != Readiness.STOPPING) {
+      readiness = backlog.isBehind() ? Readiness.BACKLOG : Readiness.READY;
+    }
     if (samples.advance(count) || tick == 0) {
       sample((count - 1L) * tickMillis);
     }
     ticks = tick + count;
     Vitals now = vitals();
-    if (now.problem() != announced.problem() || now.isPrompt() != announced.isPrompt()) {
+    maybeAnnounce(now);
+    reportBehindToRaft(now);
+    if (now.readiness() == Readiness.BACKLOG && hasInheritedBacklog(now.appliedIndex())) {
+      Map<NodeId, Vitals> peers = reportingVoters();
+      peers.values().removeIf(peer -> !peer.canServe() || !isFitOrUnlinked(peer));
+      peers.values().removeIf(peer -> peer.appliedIndex() <= now.appliedIndex());
+      maybeTransfer(peers.keySet(), Problem.BEHIND);
+    }
+  }
+
+  /** Tells the peers that they should not choose this node as a successor. */
+  public void onStopping() {
+    readiness = Readiness.STOPPING;
+    maybeAnnounce(vitals());
+  }
+
+  /** A new leader compares its progress with that of its peers, so each term needs a report. */
+  private void maybeAnnounce(Vitals now) {
+    long term = node.core().currentTerm();
+    if (now.problem() != announced.problem()
+        || now.isPrompt() != announced.isPrompt()
+        || now.readiness() != announced.readiness()
+        || term != announcedTerm) {
       announced = now;
+      announcedTerm = term;
       gossip.run();
     }
+  }
+
+  /**
+   * A long command gives all voters a backlog. Then no other would serve sooner than those that
+   * have come furthest, so these are not behind. A member whose reports are late stays behind.
+   */
+  private void reportBehindToRaft(Vitals own) {
+    Map<NodeId, Vitals> voters = reportingVoters();
+    voters.put(self, own);
+    boolean canAnyServe = false;
+    long furthestIndex = 0;
+    for (Vitals voter : voters.values()) {
+      canAnyServe |= voter.canServe();
+      furthestIndex = Math.max(furthestIndex, voter.appliedIndex());
+    }
+    reports.forEach((peer, report) -> voters.putIfAbsent(peer, report.vitals()));
+    Set<NodeId> found = new TreeSet<>();
+    for (Map.Entry<NodeId, Vitals> each : voters.entrySet()) {
+      Vitals voter = each.getValue();
+      boolean isOvertaken = canAnyServe || voter.appliedIndex() < furthestIndex;
+      if (voter.readiness() == Readiness.STOPPING || (!voter.canServe() && isOvertaken)) {
+        found.add(each.getKey());
+      }
+    }
+    if (!found.equals(behind)) {
+      behind = found;
+      node.setBehind(found);
+    }
+  }
+
+  /**
+   * Whether this node leads, and has yet to apply entries of earlier leaders. It may have won with
+   * the longest log, after an election timeout, or by a transfer that could not wait.
+   */
+  private boolean hasInheritedBacklog(long appliedIndex) {
+    RaftCore core = node.core();
+    long next = appliedIndex + 1;
+    return core.isLeader() && core.holds(next) && core.termAt(next) < core.currentTerm();
   }
 
   /**
    * How many ticks after the last one may be skipped. Ages count samples, so old work needs all.
    */
   public int idleTicks() {
-    if (catchUp.needsTicks()) {
+    if (catchUp.needsTicks() || backlog.needsTicks()) {
       return 0;
     }
     return detector.isIdle() && sampled.isPrompt() ? Integer.MAX_VALUE : samples.idleTicks();
@@ -136,9 +208,7 @@ public final class Watchdog {
   private void sample(long sleptMillis) {
     Map<NodeId, Vitals> peers = reportingVoters();
     arePeersSlow = !peers.isEmpty() && peers.values().stream().noneMatch(Vitals::isPrompt);
-    peers
-        .values()
-        .removeIf(peer -> peer.problem() != Problem.NONE && peer.problem() != Problem.UNLINKED);
+    peers.values().removeIf(peer -> !isFitOrUnlinked(peer));
     Problem before = sampled.problem();
     detector.sample(
         millisSinceSample() - sleptMillis,
@@ -157,13 +227,14 @@ public final class Watchdog {
     reportLimpingToRaft();
     if (problem.isLimping() && node.isLeader()) {
       peers.values().removeIf(peer -> !peer.isPrompt());
-      maybeTransfer(
-          peers.keySet().stream()
-              .sorted(Comparator.comparing(node.core()::isPoorlyLinked))
-              .toList());
-    } else {
+      maybeTransfer(peers.keySet(), problem);
+    } else if (!node.isLeader() || readiness != Readiness.BACKLOG) {
       transferCount = 0;
     }
+  }
+
+  private static boolean isFitOrUnlinked(Vitals peer) {
+    return peer.problem() == Problem.NONE || peer.problem() == Problem.UNLINKED;
   }
 
   private Map<NodeId, Vitals> reportingVoters() {
@@ -189,15 +260,25 @@ public final class Watchdog {
 
   /**
    * A successor may decline without a reply, so each attempt goes to the next one. The first
-   * attempts go to those with all links.
+   * attempts go to those that can serve at once, and have all links.
    */
-  private void maybeTransfer(List<NodeId> successors) {
-    if (successors.isEmpty() || ticks < nextTransferTick || node.core().isTransferring()) {
+  private void maybeTransfer(Set<NodeId> candidates, Problem cause) {
+    RaftCore core = node.core();
+    if (candidates.isEmpty() || ticks < nextTransferTick || core.isTransferring()) {
       return;
     }
+    List<NodeId> successors =
+        candidates.stream()
+            .sorted(Comparator.comparing(core::isBehind).thenComparing(core::isPoorlyLinked))
+            .toList();
     NodeId successor = successors.get(transferCount++ % successors.size());
     nextTransferTick = ticks + (long) TRANSFER_SAMPLES * sampleTicks;
-    logger.warn("limping leader transfers leadership node={} successor={}", self, successor);
+    if (cause.isLimping()) {
+      logger.warn("limping leader transfers leadership node={} successor={}", self, successor);
+    } else {
+      logger.info(
+          "leader with a backlog transfers leadership node={} successor={}", self, successor);
+    }
     node.transferLeadership(successor);
   }
 
@@ -205,10 +286,16 @@ public final class Watchdog {
   public Vitals vitals() {
     long stoodMillis = millisSinceSample();
     if (stoodMillis > (long) STANDSTILL_SAMPLES * sampleTicks * tickMillis) {
-      return new Vitals(work.loopProblem(), false, work.appliedIndex(), stoodMillis, 0);
+      return new Vitals(work.loopProblem(), false, work.appliedIndex(), stoodMillis, 0, readiness);
     }
     Vitals last = sampled;
-    return last.problem().isLimping() ? last : last.with(problemOf(node.status()));
+    return new Vitals(
+        last.problem().isLimping() ? last.problem() : problemOf(node.status()),
+        last.isPrompt(),
+        work.appliedIndex(),
+        last.waitMillis(),
+        last.usualSliceWaitMillis(),
+        readiness);
   }
 
   private long millisSinceSample() {

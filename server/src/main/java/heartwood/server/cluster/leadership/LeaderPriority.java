@@ -33,6 +33,9 @@ public final class LeaderPriority {
   /** After this node has led for this long, it is worth a reconnect of the Sentinel clients. */
   private static final int STABLE_SECONDS = 5;
 
+  /** How long a transfer waits for a peer that has a backlog just then. */
+  private static final int PATIENCE_SECONDS = 5;
+
   private static final class Peer {
     final NodeId id;
     int priority;
@@ -131,6 +134,7 @@ public final class LeaderPriority {
     return core.isLeader()
         && peer.priority > ownPriority.getAsInt()
         && !core.isTransferring()
+        && !node.isTransferPlanned()
         && core.isConfigurationSettled()
         && core.configuration().isVoter(peer.id)
         && core.matchIndex(peer.id) >= earlierCommitIndex
@@ -147,6 +151,6 @@ public final class LeaderPriority {
     peer.readySeconds = 0;
     peer.offeredTerm = node.core().currentTerm() + 1;
     peer.countTurn();
-    node.transferLeadership(peer.id);
+    node.planTransfer(peer.id, PATIENCE_SECONDS * ticksPerSecond, false);
   }
 }

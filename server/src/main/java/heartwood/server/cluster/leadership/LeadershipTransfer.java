@@ -21,16 +21,25 @@ public final class LeadershipTransfer {
   /** Leaves most of a supervisor's 90 seconds for the last checkpoint. */
   private static final int MAX_SECONDS = 30;
 
+  /** How long a stopping leader serves while no successor is ready. Then it takes the best one. */
+  private static final int STOP_PATIENCE_SECONDS = 20;
+
   private final NodeId self;
   private final RaftNode node;
   private final LeadershipView leadership;
   private final Executor raftLoop;
+  private final int ticksPerSecond;
 
   /** Confined to the raft loop. */
   private final SuccessorSearch successors = new SuccessorSearch();
 
   public LeadershipTransfer(
-      NodeId self, RaftNode node, LeadershipView leadership, Executor raftLoop) {
+      NodeId self,
+      RaftNode node,
+      LeadershipView leadership,
+      Executor raftLoop,
+      int ticksPerSecond) {
+    this.ticksPerSecond = ticksPerSecond;
     this.self = self;
     this.node = node;
     this.leadership = leadership;
@@ -54,23 +63,29 @@ public final class LeadershipTransfer {
     }
   }
 
-  /** Makes the best voter that is up take over, if there is one. Called on the raft loop. */
-  public void handOver(Predicate<NodeId> isUp) {
+  /**
+   * Makes the best voter that is up take over, if it becomes ready in time. Called on the raft
+   * loop.
+   */
+  public void handOver(Predicate<NodeId> isUp, int patienceTicks) {
     node.core().configuration().voters().stream()
-        .filter(voter -> !voter.equals(self) && isUp.test(voter) && !node.core().isLimping(voter))
+        .filter(voter -> maySucceed(voter, isUp))
         .max(Comparator.comparingLong(this::rank))
-        .ifPresent(node::transferLeadership);
+        .ifPresent(voter -> node.planTransfer(voter, patienceTicks, false));
   }
 
-  /** A voter that lacks a link is asked last. */
+  /** A voter that lacks a link is asked late, and one that is behind last. */
   private long rank(NodeId voter) {
+    if (node.core().isBehind(voter)) {
+      return -2;
+    }
     return node.core().isPoorlyLinked(voter) ? -1 : node.core().matchIndex(voter);
   }
 
   /**
    * Makes another node take over because this one is stopping. Blocks until this node no longer
-   * leads, or until Raft abandons the transfer, which it does later on slow disks. Must not be
-   * called on the raft loop.
+   * leads, or until Raft abandons the transfer, which it does later on slow disks. This node serves
+   * while it waits for a successor to become ready. Must not be called on the raft loop.
    *
    * @param isConnected whether a peer can be reached; called on the raft loop
    * @return false if this node still leads although there are others
@@ -88,7 +103,7 @@ public final class LeadershipTransfer {
         };
     leadership.onChange(look);
     look.run(); // Leadership may have changed before the listener was added.
-    raftLoop.execute(() -> node.transferLeadership(null));
+    raftLoop.execute(() -> node.planTransfer(null, STOP_PATIENCE_SECONDS * ticksPerSecond, true));
     try {
       for (int seconds = 1; !lost.await(1, TimeUnit.SECONDS); seconds++) {
         if (seconds >= MAX_SECONDS
@@ -107,8 +122,12 @@ public final class LeadershipTransfer {
   }
 
   private boolean maySucceed(Predicate<NodeId> isConnected) {
-    return node.core().isTransferring()
+    return (node.core().isTransferring() || node.isTransferPlanned())
         && node.core().configuration().voters().stream()
-            .anyMatch(voter -> !voter.equals(self) && isConnected.test(voter));
+            .anyMatch(voter -> maySucceed(voter, isConnected));
+  }
+
+  private boolean maySucceed(NodeId voter, Predicate<NodeId> isUp) {
+    return !voter.equals(self) && isUp.test(voter) && !node.core().isLimping(voter);
   }
 }

@@ -20,24 +20,29 @@ import org.jspecify.annotations.Nullable;
  * unknown: the next leader completes the change if it has it in its log.
  */
 public final class MembershipRequests {
+  /** How long a transfer waits for its successor. Then this node stays the leader. */
+  private static final long PATIENCE_MILLIS = 60_000;
+
   private final RaftNode node;
   private final NodeId self;
   private final Executor apply;
   private final BatchCompletion completion;
+  private final int tickMillis;
 
   public MembershipRequests(
-      RaftNode node, NodeId self, Executor apply, BatchCompletion completion) {
+      RaftNode node, NodeId self, Executor apply, BatchCompletion completion, int tickMillis) {
     this.node = node;
     this.self = self;
     this.apply = apply;
     this.completion = completion;
+    this.tickMillis = tickMillis;
   }
 
   public void submit(RaftLoopRequest ask, MembershipRequest request) {
     if (!node.isLeader()) {
       apply.execute(() -> completion.notExecuted(ask));
     } else if (request instanceof MembershipRequest.Transfer transfer) {
-      transfer(ask, transfer.node());
+      transfer(ask, transfer.node(), PATIENCE_MILLIS, false);
     } else if (request instanceof MembershipRequest.Failover failover) {
       failover(ask, failover);
     } else if (request instanceof MembershipRequest.Remove remove
@@ -57,12 +62,15 @@ public final class MembershipRequests {
       refuse(ask, refused, self);
       return;
     }
-    node.transferLeadership(null);
+    node.planTransfer(null, ticksOf(PATIENCE_MILLIS), false);
     answer(ask, "TRYAGAIN " + self + " is the leader and hands leadership over first");
   }
 
   private void failover(RaftLoopRequest ask, MembershipRequest.Failover failover) {
-    if (node.core().isTransferring()) {
+    if (failover.isAbort() && node.isTransferPlanned()) {
+      node.cancelPlannedTransfer();
+      answer(ask, null);
+    } else if (isTransferBegun()) {
       answer(
           ask,
           failover.isAbort()
@@ -71,11 +79,13 @@ public final class MembershipRequests {
     } else if (failover.isAbort()) {
       answer(ask, "ERR No failover in progress.");
     } else {
-      transfer(ask, failover.node());
+      long millis = failover.timeoutMillis() == 0 ? PATIENCE_MILLIS : failover.timeoutMillis();
+      transfer(ask, failover.node(), millis, failover.isForced());
     }
   }
 
-  private void transfer(RaftLoopRequest ask, @Nullable Integer number) {
+  private void transfer(
+      RaftLoopRequest ask, @Nullable Integer number, long patienceMillis, boolean isForced) {
     NodeId target = number == null ? null : new NodeId(number);
     Configuration configuration = node.core().configuration();
     if (target != null && (!configuration.isVoter(target) || target.equals(self))) {
@@ -86,9 +96,16 @@ public final class MembershipRequests {
       answer(ask, "TRYAGAIN " + target + " is slow or stuck, so it cannot take over");
       return;
     }
-    node.transferLeadership(target);
-    boolean hasBegun = node.core().isTransferring() || !node.isLeader();
-    answer(ask, hasBegun ? null : "ERR no other voter can take over");
+    node.planTransfer(target, ticksOf(patienceMillis), isForced);
+    answer(ask, isTransferBegun() || !node.isLeader() ? null : "ERR no other voter can take over");
+  }
+
+  private boolean isTransferBegun() {
+    return node.isTransferPlanned() || node.core().isTransferring();
+  }
+
+  private int ticksOf(long millis) {
+    return (int) Math.min(Integer.MAX_VALUE, millis / tickMillis);
   }
 
   private void change(RaftLoopRequest ask, MembershipRequest request) {

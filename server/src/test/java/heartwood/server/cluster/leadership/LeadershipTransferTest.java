@@ -38,14 +38,15 @@ class LeadershipTransferTest {
       }
     }
     view.set(new Leadership(true, 1, null, null, 0));
-    LeadershipTransfer transfer = new LeadershipTransfer(SELF, node, view, this::runAndLoseLate);
+    LeadershipTransfer transfer =
+        new LeadershipTransfer(SELF, node, view, this::runAndLoseLate, 100);
 
     assertThat(transfer.beforeTheEnd(peer -> true)).isTrue();
   }
 
   /** The successor wins only after the leader has checked on the running transfer. */
   private void runAndLoseLate(Runnable task) {
-    if (node.core().isTransferring()) {
+    if (node.isTransferPlanned()) {
       view.set(new Leadership(false, 2, null, null, 0));
     }
     task.run();

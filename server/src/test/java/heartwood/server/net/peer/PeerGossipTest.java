@@ -11,6 +11,7 @@ import heartwood.raft.message.Frame;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
 import heartwood.server.cluster.health.Problem;
+import heartwood.server.cluster.health.Readiness;
 import heartwood.server.cluster.health.Vitals;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PeerGossipTest {
-  private static final Vitals VITALS = new Vitals(Problem.STATE, true, 1L << 37, 800, 150);
+  private static final Vitals VITALS =
+      new Vitals(Problem.STATE, true, 1L << 37, 800, 150, Readiness.STOPPING);
   private static final NodeLimits LIMITS = new NodeLimits(12, 64 << 20, 1L << 33, OldData.RAISES);
 
   private static final PeerGossip NEWS =
@@ -54,6 +56,15 @@ class PeerGossipTest {
         null,
         false,
         0);
+  }
+
+  @Test
+  void vitalsOfTheLastReleaseHaveNoReadiness() {
+    ByteBuffer bytes = ByteBuffer.allocate(Vitals.BYTES);
+    VITALS.encode(bytes);
+
+    assertThat(Vitals.decode(bytes.slice(0, 26)))
+        .isEqualTo(new Vitals(Problem.STATE, true, 1L << 37, 800, 150, Readiness.READY));
   }
 
   @Test
