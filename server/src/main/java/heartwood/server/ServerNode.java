@@ -31,6 +31,7 @@ import heartwood.server.disk.directory.NodeData;
 import heartwood.server.disk.directory.SalvageAdvice;
 import heartwood.server.disk.directory.UnusableDirectoryException;
 import heartwood.server.disk.recovery.SelfRepair;
+import heartwood.server.net.ClientLoopLoad;
 import heartwood.server.reconcile.SharedSettingCheck;
 import heartwood.server.reconcile.TraitAdoption;
 import heartwood.server.reconcile.UserRemoval;
@@ -315,6 +316,7 @@ public final class ServerNode implements AutoCloseable {
     observability.admin.open();
     observability.status.open();
 
+    ClientLoopLoad.maybeWatch(core.threads.clients(), core.config.current(), data.warnings());
     ScheduledExecutorService clientLoops = core.threads.clients();
     core.startTicks(this::tick, () -> sentinel.needsTicks() || users.needsTicks());
     timers.add(

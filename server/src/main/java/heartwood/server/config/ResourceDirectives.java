@@ -47,8 +47,11 @@ public interface ResourceDirectives {
                   + " uses at most a quarter of its heap.");
   Directive<Integer> IO_THREADS =
       RESOURCE_GROUP
-          .atStart("io-threads", integer(0, 128), "0")
-          .help("Number of event loops for clients; 0: depends on the number of CPUs.");
+          .atStart("io-threads", ValueType.loopCount(128), "0")
+          .help(
+              "Number of event loops for clients. 0: one, which is the raft loop with one or two"
+                  + " CPUs. auto: one for every two CPUs. As in Redis, several loops keep no order between"
+                  + " connections, so a write that has timed out can overtake a later one.");
   Directive<String> PARALLEL_READS =
       RESOURCE_GROUP
           .live("parallel-reads", choice("auto", "always", "never"), "auto")

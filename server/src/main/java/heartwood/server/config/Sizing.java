@@ -33,6 +33,9 @@ public record Sizing(
   public static final String MEMORY_SOURCE_PROPERTY = "heartwood.memory.source";
   public static final String CPU_QUOTA_PROPERTY = "heartwood.cpu.quota";
 
+  /** The value of {@code io-threads auto}. */
+  static final int AUTO_LOOPS = -1;
+
   private static final int SHARED_LOOP_PROCESSORS = 2;
   private static final int MIN_PARALLEL_PROCESSORS = 4;
   private static final int MIN_BATCH_READERS = 2;
@@ -52,7 +55,6 @@ public record Sizing(
   }
 
   static Sizing of(ServerConfig config, int processors, boolean hasCpuQuota) {
-    int loops = config.get(Directives.IO_THREADS);
     // With one processor, polling takes time from the threads that the loop waits for. Under a
     // quota it uses up the CPU time, and the kernel then pauses the whole node.
     boolean polls = processors > 1 && (!hasCpuQuota || config.isGiven(Directives.BUSY_POLL_US));
@@ -62,12 +64,23 @@ public record Sizing(
         Runtime.getRuntime().maxMemory(),
         MAX_DIRECT_BYTES,
         processors,
-        loops > 0 ? loops : clientLoopsFor(processors),
+        clientLoopsFor(config.get(Directives.IO_THREADS), processors),
         polls ? config.get(Directives.BUSY_POLL_US) : 0);
   }
 
-  private static int clientLoopsFor(int processors) {
-    return processors <= SHARED_LOOP_PROCESSORS ? 0 : processors / 2;
+  /** Only a single loop keeps the order in which the commands of different clients arrived. */
+  private static int clientLoopsFor(int ioThreads, int processors) {
+    if (ioThreads > 0) {
+      return ioThreads;
+    } else if (processors <= SHARED_LOOP_PROCESSORS) {
+      return 0;
+    }
+    return ioThreads == AUTO_LOOPS ? processors / 2 : 1;
+  }
+
+  /** Whether {@code io-threads auto} would start several event loops for clients. */
+  public boolean hasProcessorsForLoops() {
+    return clientLoopsFor(AUTO_LOOPS, processors) > 1;
   }
 
   /** The number of threads for batches of reads. Even one processor can wait for several pages. */

@@ -162,6 +162,14 @@ abstract class ValueType<T> {
         value -> value == Directives.AUTO ? "auto" : value.toString());
   }
 
+  /** A number of event loops, or {@code auto}. */
+  static ValueType<Integer> loopCount(int max) {
+    return oneWord(
+        "N|auto",
+        word -> word.equalsIgnoreCase("auto") ? Sizing.AUTO_LOOPS : (int) requireLong(word, 0, max),
+        value -> value == Sizing.AUTO_LOOPS ? "auto" : value.toString());
+  }
+
   /** Sixteen hexadecimal digits, or nothing. */
   static ValueType<String> clusterIdentity() {
     return oneWord(

@@ -2,8 +2,11 @@ package heartwood.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SizingTest {
   private static final ServerConfig DEFAULTS = ServerConfig.defaults();
@@ -22,12 +25,16 @@ class SizingTest {
         .isZero();
   }
 
-  @Test
-  void eventLoopsFollowTheProcessorsUnlessTheyAreConfigured() {
-    assertThat(Sizing.of(DEFAULTS, 2, false).clientLoops()).isZero();
-    assertThat(Sizing.of(DEFAULTS, 8, false).clientLoops()).isEqualTo(4);
-    assertThat(Sizing.of(DEFAULTS.with(Directives.IO_THREADS, 3), 8, false).clientLoops())
-        .isEqualTo(3);
+  @ParameterizedTest
+  @CsvSource({"1, 0, 0", "2, 0, 0", "3, 1, 1", "4, 1, 2", "8, 1, 4", "64, 1, 32"})
+  void oneLoopReadsAllClientsUnlessMoreAreConfigured(int processors, int byDefault, int withAuto)
+      throws ConfigException {
+    ServerConfig auto = ConfigReader.read(List.of("--io-threads", "auto"));
+    ServerConfig three = DEFAULTS.with(Directives.IO_THREADS, 3);
+
+    assertThat(Sizing.of(DEFAULTS, processors, false).clientLoops()).isEqualTo(byDefault);
+    assertThat(Sizing.of(auto, processors, false).clientLoops()).isEqualTo(withAuto);
+    assertThat(Sizing.of(three, processors, false).clientLoops()).isEqualTo(3);
   }
 
   @Test

@@ -114,7 +114,7 @@ public final class ChaosCommand implements Subcommand {
       names = "--io-threads",
       paramLabel = "N",
       description =
-          "Event loops for clients on each node, whose reads then always run on readers; 0: both depend on the CPUs.")
+          "Event loops for clients on each node, whose reads then always run on readers; 0: the defaults of the server.")
   private int ioThreads;
 
   @Option(

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
  * before the start. After that, any thread may read it.
  *
  * <p>The nodes size their threads for 2, 4 or 8 processors, as the seed draws them for each test.
+ * Half of the draws also set {@code io-threads auto}.
  */
 public final class ClusterLayout {
   /** The logs of processes stay here after their cluster is deleted. */
@@ -104,13 +105,14 @@ public final class ClusterLayout {
 
   /** Processes on JDK 25. They start without an archive of classes, and so cost more. */
   public ClusterLayout onJava25() {
-    machine = new NodeMachine(machine.processors(), RealServer.JAVA_25.program());
+    machine =
+        new NodeMachine(machine.processors(), machine.hasAutoLoops(), RealServer.JAVA_25.program());
     return asProcesses();
   }
 
-  /** Replaces the seed's draw, for a test of the threads that a certain machine gets. */
+  /** Replaces the seed's draw, for a test of the threads that a machine gets by default. */
   public ClusterLayout withProcessors(int count) {
-    machine = new NodeMachine(count, machine.java25());
+    machine = new NodeMachine(count, false, machine.java25());
     return this;
   }
 
@@ -249,6 +251,9 @@ public final class ClusterLayout {
     }
     if (elections != Elections.DEFAULT) {
       flags.addAll(List.of(elections.flags.split(" ", -1)));
+    }
+    if (machine.hasAutoLoops() && builds.isEmpty()) { // Another build may not know the value.
+      flags.addAll(List.of("--io-threads", "auto"));
     }
     flags.addAll(moreFlags);
     flags.addAll(ownFlags.apply(node));

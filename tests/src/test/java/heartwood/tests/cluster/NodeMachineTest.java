@@ -28,6 +28,16 @@ class NodeMachineTest {
   }
 
   @Test
+  void largeMachinesAreDrawnWithOneLoopAndWithSeveral() {
+    assertThat(
+            IntStream.range(0, 40)
+                .mapToObj(test -> "Test" + test)
+                .filter(test -> NodeMachine.drawProcessors(1, test) == 8)
+                .map(test -> NodeMachine.drawsAutoLoops(1, test)))
+        .containsOnly(true, false);
+  }
+
+  @Test
   void aClusterGetsTheDrawOfItsTest() {
     int drawn =
         NodeMachine.drawProcessors(
@@ -38,9 +48,10 @@ class NodeMachineTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 0", "8, 4"})
-  void theCountDecidesTheClientLoops(int processors, String loops) {
-    assertThat(serverInfo(ClusterLayout.of(1).withProcessors(processors)))
+  @CsvSource({"2, 0, 0", "8, 0, 1", "8, auto, 4"})
+  void theCountDecidesTheClientLoops(int processors, String ioThreads, String loops) {
+    assertThat(
+            serverInfo(ClusterLayout.of(1, "--io-threads", ioThreads).withProcessors(processors)))
         .containsEntry("sizing_io_threads", loops);
   }
 

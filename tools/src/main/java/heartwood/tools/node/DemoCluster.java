@@ -93,13 +93,9 @@ final class DemoCluster implements AutoCloseable {
         : config;
   }
 
-  /** The nodes share one heap and the processors, so each gets a part of what one node may use. */
+  /** The nodes share one heap, so each gets a part of what one node may use. */
   static ServerConfig shared(ServerConfig config, int nodeCount) {
-    int loops = Sizing.of(config).clientLoops();
-    ServerConfig shared = HeapShare.within(config, Runtime.getRuntime().maxMemory() / nodeCount);
-    return loops == 0 || config.isGiven(Directives.IO_THREADS)
-        ? shared
-        : shared.with(Directives.IO_THREADS, Math.max(1, loops / nodeCount));
+    return HeapShare.within(config, Runtime.getRuntime().maxMemory() / nodeCount);
   }
 
   private ServerNode start(ServerConfig config, NodeFiles files, Clock clock) {

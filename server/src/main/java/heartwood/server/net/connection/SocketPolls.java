@@ -8,13 +8,16 @@ import heartwood.server.threads.Loop;
  *
  * <p>A socket reports only the input that it has. That it had none shows only when the loop has
  * polled all sockets without reading from it. The loop polls between any two timers. But a long
- * turn may skip sockets ({@code ClientRounds}), so only short turns count.
+ * turn may skip sockets ({@code ReadyClients}), so only short turns count.
  */
 final class SocketPolls {
   /** A mark that is always reached. */
   static final long NO_MARK = 0;
 
-  /** One turn may finish an earlier round, and one may have more events than epoll returns. */
+  /**
+   * One turn may serve the clients of an earlier one, and one may have more events than epoll
+   * returns.
+   */
   private static final int TURNS = 3;
 
   private static final long TIMER_NANOS = 1_000_000;

@@ -47,6 +47,7 @@ final class BusyPoll {
   private long lastWaitNanos;
   private long pauseEndNanos;
   private int closeWaits;
+  private long spentNanos;
 
   /**
    * @param pollNanos how long to poll; 0: never
@@ -57,6 +58,11 @@ final class BusyPoll {
     this.offerProcessor = offerProcessor;
     this.lastWaitNanos = clockNanos.getAsLong();
     this.pauseEndNanos = lastWaitNanos;
+  }
+
+  /** The total time of the polls that have found no work. */
+  long spentNanos() {
+    return spentNanos;
   }
 
   /** Called after each turn of the loop, with the number of sockets that had events. */
@@ -84,6 +90,7 @@ final class BusyPoll {
       offerProcessor.run();
       long absentNanos = clockNanos.getAsLong() - now;
       now += absentNanos;
+      spentNanos += absentNanos;
       if (absentNanos > CROWDED_NANOS) {
         pauseEndNanos = now + Math.min(PAUSE_FACTOR * absentNanos, MAX_PAUSE_NANOS);
       }

@@ -1,5 +1,7 @@
 package heartwood.server.net.socket;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.channel.Channel;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoHandle;
@@ -8,11 +10,14 @@ import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Netty's epoll handler, changed to keep watching a socket that is registered for no events.
@@ -23,8 +28,12 @@ import java.time.Duration;
  * That happens to a client that has closed its sending side and is still being answered. So such a
  * socket waits for errors instead, which epoll always reports.
  *
- * <p>It also asks {@link BusyPoll} before it sleeps, and {@link ClientRounds} before it serves a
- * client.
+ * <p>The sockets of clients are edge-triggered, so that epoll reports them in the order of their
+ * oldest unread input. It would keep a level-triggered socket in its ready list from one poll to
+ * the next. After a pause between the two, that socket's input would overtake all older input.
+ *
+ * <p>It also asks {@link BusyPoll} before it sleeps, and leaves it to {@link ReadyClients} when a
+ * client is served.
  */
 final class EpollWatch implements IoHandler {
   private static final IoHandlerContext WITHOUT_WAITING =
@@ -47,7 +56,7 @@ final class EpollWatch implements IoHandler {
 
   private final IoHandler epoll;
   private final BusyPoll busyPoll;
-  private final ClientRounds rounds = new ClientRounds(System::nanoTime);
+  private final ReadyClients ready = new ReadyClients(System::nanoTime);
 
   /** The number of events that the last poll handled. */
   private int handled;
@@ -70,19 +79,28 @@ final class EpollWatch implements IoHandler {
 
   @Override
   public int run(IoHandlerContext context) {
-    boolean hasWork = context.canBlock() && busyPoll.poll(() -> findsWork(context));
-    if (!hasWork) {
-      rounds.beginTurn();
-      handled = epoll.run(context);
+    if (ready.hasWaiting()) {
+      runTurn(WITHOUT_WAITING);
+    } else if (!context.canBlock() || !busyPoll.poll(() -> findsWork(context))) {
+      runTurn(context);
     }
     busyPoll.onEvents(handled);
     return handled;
   }
 
   private boolean findsWork(IoHandlerContext context) {
-    rounds.beginTurn();
-    handled = epoll.run(WITHOUT_WAITING);
+    runTurn(WITHOUT_WAITING);
     return handled > 0 || !context.canBlock();
+  }
+
+  private void runTurn(IoHandlerContext context) {
+    ready.beginTurn();
+    handled = epoll.run(context);
+  }
+
+  /** How long the loop has polled without finding work. */
+  long pollingNanos() {
+    return busyPoll.spentNanos();
   }
 
   @Override
@@ -97,12 +115,16 @@ final class EpollWatch implements IoHandler {
 
   @Override
   public IoRegistration register(IoHandle handle) throws Exception {
-    boolean isClient =
-        handle instanceof Channel.Unsafe socket
-            && socket.voidPromise().channel().hasAttr(Sockets.OF_CLIENTS);
-    return new Registration(
-        epoll.register(
-            isClient ? new ClientHandle((EpollIoHandle) handle, rounds.new Client()) : handle));
+    if (handle instanceof Channel.Unsafe socket) {
+      Channel channel = socket.voidPromise().channel();
+      if (channel.hasAttr(Sockets.OF_CLIENTS)) {
+        ClientHandle client = new ClientHandle((EpollIoHandle) handle, channel);
+        client.registration =
+            new Registration(epoll.register(client), !(channel instanceof ServerChannel));
+        return client.registration;
+      }
+    }
+    return new Registration(epoll.register(handle), false);
   }
 
   @Override
@@ -116,13 +138,41 @@ final class EpollWatch implements IoHandler {
   }
 
   @SuppressWarnings("try") // Netty declares close so.
-  private record ClientHandle(EpollIoHandle socket, ClientRounds.Client client)
-      implements EpollIoHandle {
+  private final class ClientHandle implements EpollIoHandle, ReadyClients.Client {
+    private final EpollIoHandle socket;
+    private final Channel channel;
+    private @Nullable Registration registration;
+
+    /** Each event has the socket's whole state, so it replaces an earlier one that still waits. */
+    private @Nullable IoEvent event;
+
+    ClientHandle(EpollIoHandle socket, Channel channel) {
+      this.socket = socket;
+      this.channel = channel;
+    }
+
     @Override
-    public void handle(IoRegistration registration, IoEvent event) {
-      if (client.tryServe()) {
-        socket.handle(registration, event);
+    public void handle(IoRegistration same, IoEvent latest) {
+      event = latest;
+      ready.onReady(this);
+    }
+
+    @Override
+    public void serve() {
+      Registration watched = requireNonNull(registration);
+      if (watched.isCancelled) {
+        return; // It was closed while it waited.
       }
+      socket.handle(watched, requireNonNull(event));
+      if (watched.awaitsEdge() && hasFilledBuffer()) {
+        watched.rearm(); // Netty reads only so much in one turn, and the rest brings no new edge.
+      }
+    }
+
+    @SuppressWarnings("deprecation") // Netty still returns that type.
+    private boolean hasFilledBuffer() {
+      RecvByteBufAllocator.Handle reads = channel.unsafe().recvBufAllocHandle();
+      return reads.lastBytesRead() > 0 && reads.lastBytesRead() == reads.attemptedBytesRead();
     }
 
     @Override
@@ -148,10 +198,29 @@ final class EpollWatch implements IoHandler {
 
   private static final class Registration implements IoRegistration {
     private final IoRegistration registration;
-    private boolean isWatched;
+    private final boolean isEdgeTriggered;
 
-    Registration(IoRegistration registration) {
+    /** The events that epoll watches; null until it has the socket. */
+    private @Nullable EpollIoOps watched;
+
+    private volatile boolean isCancelled;
+
+    Registration(IoRegistration registration, boolean isEdgeTriggered) {
       this.registration = registration;
+      this.isEdgeTriggered = isEdgeTriggered;
+    }
+
+    /** Whether only new input would make epoll report the socket as readable. */
+    boolean awaitsEdge() {
+      return isEdgeTriggered
+          && !isCancelled
+          && watched != null
+          && watched.contains(EpollIoOps.EPOLLIN);
+    }
+
+    /** Makes epoll report the socket again, if it is still ready. */
+    void rearm() {
+      registration.submit(requireNonNull(watched));
     }
 
     @Override
@@ -163,8 +232,12 @@ final class EpollWatch implements IoHandler {
     @Override
     public long submit(IoOps ops) {
       boolean isNothing = EpollIoOps.NONE.equals(ops);
-      isWatched |= !isNothing;
-      return registration.submit(isNothing && isWatched ? EpollIoOps.EPOLLERR : ops);
+      if (isNothing && watched == null) {
+        return registration.submit(ops);
+      }
+      EpollIoOps wanted = isNothing ? EpollIoOps.EPOLLERR : (EpollIoOps) ops;
+      watched = isEdgeTriggered ? wanted.with(EpollIoOps.EPOLLET) : wanted;
+      return registration.submit(watched);
     }
 
     @Override
@@ -174,6 +247,7 @@ final class EpollWatch implements IoHandler {
 
     @Override
     public boolean cancel() {
+      isCancelled = true;
       return registration.cancel();
     }
   }

@@ -27,6 +27,7 @@ import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.lang.management.ManagementFactory;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -174,6 +175,12 @@ public record Sockets(
     ((ClosingLoop) group.next()).beforeWaiting = task;
   }
 
+  /** The CPU time of a {@link #group}'s only loop, without its polling. Call it on that loop. */
+  public static long workNanos(EventLoopGroup group) {
+    return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime()
+        - ((ClosingLoop) group.next()).pollingNanos();
+  }
+
   /**
    * An event loop that always closes its sockets when it stops. Netty closes them only if the
    * shutdown began before the loop's last tasks ran. Otherwise a port would stay bound.
@@ -183,6 +190,10 @@ public record Sockets(
 
     ClosingLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory factory) {
       super(group, executor, factory);
+    }
+
+    long pollingNanos() {
+      return ioHandler() instanceof EpollWatch watch ? watch.pollingNanos() : 0;
     }
 
     @Override
