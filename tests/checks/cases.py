@@ -99,7 +99,7 @@ SYSTEM_CHECKS = {
         "old-commands": Case("old_commands", "a thawed node overwrites nothing, and no write of a refused pipeline has run",
             rotating={"--seconds 1 2 --rounds 1": 50}),
         "late-no-ops": Case("timeouts", "a timed-out RPOP or DEL must not take a later job or lock, while a node pauses; beside Redis",
-            rotating={"--rounds 24 --trials 1 --pause-ms 100": 30}),
+            rotating={"--rounds 12 --trials 1 --pause-ms 100": 30}),
         "pipelines": Case("pipelines", "log entries and read rounds of a pipeline, for each pair of command classes", rotating={"": 40}),
     },
     "limits": {

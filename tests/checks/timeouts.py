@@ -61,7 +61,7 @@ def late_no_ops(rig: Rig) -> None:
             program = ["env", f"HEARTWOOD_OPTS={flags}", *rig.heartwood, "server"]
             alone = start_server(part, "alone", *tls.flags, program=program)
             compare(rig, f"a lone node, {processors} processors", losses_of(alone, alone.port, tls, options), limits)
-            alone.process.stop()
+            alone.process.kill()
             nodes = distant_members(part, program, *tls.flags)
             leader = nodes.leader()
             losses = losses_of(leader, leader.port, tls, options, lambda: nodes.make_leader(leader))
