@@ -480,6 +480,7 @@ public final class CommandEngine {
             isAsBefore ? former.sinceNanos() : clock.monotonicNanos()));
     if (role == Role.LEADER && !former.isSelf()) {
       writes.proposeTime(0); // A new leader's first entry sets log time.
+      threads.apply().execute(local.exchange::poll); // So its first publisher need not wait.
     }
     if (former.isSelf() && role != Role.LEADER) {
       destinations.waits.onLeadershipLost();

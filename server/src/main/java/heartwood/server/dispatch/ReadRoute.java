@@ -54,8 +54,9 @@ record ReadRoute(
     InFlightCommands inFlight = client.inFlight();
     boolean needsEntry = needsEntry(spec) && leader.present().isSelf();
     Lane lane = needsEntry || client.lane() == Lane.LOG ? Lane.LOG : Lane.READ;
+    // A reply behind a message may have to be kept until the next leader has sent that message.
     boolean hasEntered =
-        lane == Lane.READ
+        lane == Lane.READ && !inFlight.hasCountedMessage()
             ? inFlight.tryEnter(lane, request)
             : (needsEntry || !inFlight.isLeavingLog())
                 && inFlight.tryEnterPaced(lane, spec, request);

@@ -37,7 +37,8 @@
  *       its replies are lost, this node's log answers them: {@code ForwardOutcomes}.
  *   <li>Commands that a leader did not execute are always the last ones that their client has
  *       unanswered. They come back after all answers, and go to the next leader before anything
- *       newer: {@code ReturnedCommands}.
+ *       newer: {@code ReturnedCommands}. Only a message can come back before later answers, which
+ *       are then kept until it has its own.
  * </ul>
  *
  * <p>This package knows Raft and commands, but not Netty. {@code CommandEngine} runs on the raft

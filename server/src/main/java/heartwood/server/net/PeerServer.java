@@ -167,6 +167,11 @@ final class PeerServer {
     accepted.close().syncUninterruptibly();
   }
 
+  /** Whether a peer has a link on which it may forward commands. */
+  boolean hasForwardLinks() {
+    return !newestForwards.isEmpty();
+  }
+
   private final class Handler extends PeerFrameDecoder {
     private PeerFrames.@Nullable Hello hello;
     private @Nullable ForwardServer forwards;

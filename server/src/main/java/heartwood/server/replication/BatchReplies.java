@@ -152,14 +152,17 @@ public final class BatchReplies {
     }
   }
 
-  /** Answers an operation that only the leader may run, after this node has lost its leadership. */
-  public void notExecuted(CommandBatch batch, int operation) {
-    observer.returned(
-        batch.spec(operation), batch.client(operation), NoResult.NOT_EXECUTED.error());
-    if (batch.isSilent(operation)) {
-      replies.none(batch.client(operation));
+  /**
+   * Returns an operation that only the leader may run, after this node has lost its leadership. The
+   * client's own node sends it to the next leader.
+   */
+  public void giveBack(CommandBatch batch, int operation) {
+    Client client = batch.client(operation);
+    if (client.isForwarded()) {
+      observer.returned(batch.spec(operation), client, NoResult.NOT_EXECUTED.error());
+      replies.noResult(client, NoResult.NOT_EXECUTED);
     } else {
-      replies.noResult(batch.client(operation), NoResult.NOT_EXECUTED);
+      replies.unsent(batch, operation);
     }
   }
 

@@ -57,6 +57,14 @@ public interface Client extends Caller {
     return Sender.UNKNOWN;
   }
 
+  /**
+   * The term of the leader to which the client's unanswered commands were sent. Any thread that has
+   * one of them.
+   */
+  default long leaderTerm() {
+    return 0;
+  }
+
   /** The ticket with which another node has forwarded the next command. */
   default Ticket ticket() {
     return Ticket.NONE;

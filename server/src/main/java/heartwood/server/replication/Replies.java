@@ -38,6 +38,9 @@ public interface Replies {
     ready(client, reply, 0, reply.length);
   }
 
+  /** Returns a message that was not sent to its client on this node, in place of its reply. */
+  void unsent(CommandBatch batch, int operation);
+
   /** Begins a reply that another thread writes. Later replies to the client wait for it. */
   DeferredReply defer(Client client, RespVersion version);
 

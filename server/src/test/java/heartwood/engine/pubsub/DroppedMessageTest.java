@@ -11,8 +11,6 @@ import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.replication.Ticket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** PUBLISH does not count a subscriber whose node drops the message. */
 class DroppedMessageTest {
@@ -53,19 +51,18 @@ class DroppedMessageTest {
     assertThat(rig.engine.exchange().uncertain().count()).isEqualTo(1);
   }
 
-  @ParameterizedTest
-  @CsvSource({"false, -CLUSTERDOWN", "true, :0"})
-  void deposedLeaderSendsNoMessageButStillCounts(boolean repliesZero, String expected) {
-    rig.repliesZeroIfUncertain = repliesZero;
+  @Test
+  void deposedLeaderForwardsAMessageButStillCounts() {
     rig.isApplyStuck = true;
     ScriptedClient client = rig.proxiedClient().run("PUBLISH news late", "PUBSUB NUMSUB news");
 
     rig.follow();
     rig.isApplyStuck = false;
     rig.settle();
+    rig.leader.reply(":7");
 
-    assertThat(client.heard).hasSize(2).endsWith("*2 $4 news :1");
-    assertThat(client.heard.get(0)).startsWith(expected);
+    assertThat(rig.leader.received()).containsExactly("publish");
+    assertThat(client.heard).containsExactly(":7", "*2 $4 news :1");
   }
 
   @Test

@@ -114,17 +114,6 @@ class FailoverTest {
   }
 
   @Test
-  void unsentMessageBeforeAnAnsweredReadRepliesZero() {
-    rig.repliesZeroIfUncertain = true;
-    send("PUBLISH news a", "EXISTS n");
-
-    leader.reply(NoResult.NOT_EXECUTED);
-    leader.reply(":1");
-
-    assertThat(client.heard).containsExactly(":0", ":1");
-  }
-
-  @Test
   void followersSettingAlsoReplacesTheErrorOfADeposedLeaderButNotThatOfAScript() {
     String error = "-UNCERTAIN The leader changed";
     send("PUBLISH news a", "PUBLISH news b", "EVAL script 0");

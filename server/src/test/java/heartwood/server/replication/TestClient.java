@@ -89,6 +89,11 @@ public final class TestClient implements Client, Recipient {
   }
 
   @Override
+  public void onUnsent(CommandBatch batch, int operation) {
+    answers.add(name + " unsent");
+  }
+
+  @Override
   public void flushLoop() {}
 
   @Override

@@ -32,7 +32,7 @@ final class SimMessageLinks implements MessageExchange.OtherNodes {
 
   @Override
   public void broadcast(PubSubRequest request, Consumer<SubscriberCounts> onAnswers) {
-    if (!request.isMessage()) {
+    if (request.kind() == PubSubRequest.Kind.NUMSUB) {
       simulation.coverage().hit("publishers wait for another node");
     }
     workload.messages().onRequest(process, request);

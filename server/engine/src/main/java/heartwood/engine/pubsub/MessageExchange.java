@@ -3,6 +3,8 @@ package heartwood.engine.pubsub;
 import heartwood.engine.keyspace.limit.KeptMemory;
 import heartwood.engine.keyspace.limit.LongReadException;
 import heartwood.engine.pubsub.PubSubRequest.Place;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -14,9 +16,15 @@ import java.util.function.LongSupplier;
  * <p>A node answers each message at once, and adds to its answer whether it is behind. Publishers
  * then wait, and the leader polls until no node is behind. A delayed answer would slow them too.
  * But the leader could not tell that from a frozen peer, which it must not wait for.
+ *
+ * <p>A node drops a message that arrives after one of a later leader. So a new leader lets its
+ * publishers wait until no other node leads or has messages in flight.
  */
 public final class MessageExchange {
   private static final int MANY_NAMES = 1000;
+
+  /** An old leader that is stuck holds up the new leader's publishers for at most this long. */
+  private static final long MAX_TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The other nodes of the cluster. */
   public interface OtherNodes {
@@ -42,10 +50,20 @@ public final class MessageExchange {
   private final UncertainMessages uncertain;
   private final MessagePace pace;
   private final LongSupplier leaderTerm;
+  private final LongSupplier clockNanos;
+
+  /** The messages that this node is sending, or that other nodes have not answered. Any thread. */
+  private final AtomicInteger inFlightCount = new AtomicInteger();
+
   private OtherNodes others = NONE;
   private long term;
   private long lastNumber;
   private boolean isPolling;
+
+  /** The last term in which this node has asked for the old leader's messages, and since when. */
+  private long takeoverTerm;
+
+  private long takeoverNanos;
 
   /**
    * @param leaderTerm the term in which this node leads, or 0 if it does not
@@ -60,8 +78,9 @@ public final class MessageExchange {
     this.uncertain = new UncertainMessages(repliesZero);
     this.registry = SubscriberRegistry.within(kept);
     this.inbox = new MessageInbox(registry, clockNanos);
-    this.pace = new MessagePace(clockNanos, () -> leaderTerm.getAsLong() > 0);
+    this.pace = new MessagePace(clockNanos, leaderTerm);
     this.leaderTerm = leaderTerm;
+    this.clockNanos = clockNanos;
   }
 
   /** Connects this node with the others. Must be called before the first request. */
@@ -95,6 +114,23 @@ public final class MessageExchange {
   }
 
   /**
+   * Runs an action that may send a message, if this node leads in a term. Otherwise returns false.
+   */
+  public boolean tryAsLeader(long wantedTerm, Runnable action) {
+    inFlightCount.incrementAndGet(); // First, because a new leader may ask at any time.
+    try {
+      boolean leads = wantedTerm > 0 && leaderTerm.getAsLong() == wantedTerm;
+      if (leads) {
+        enter(wantedTerm);
+        action.run();
+      }
+      return leads;
+    } finally {
+      inFlightCount.decrementAndGet();
+    }
+  }
+
+  /**
    * Sends a request to all nodes, this one included. A message gets its number and is delivered.
    *
    * @param revision the last one that this node has applied
@@ -105,11 +141,15 @@ public final class MessageExchange {
     PubSubRequest placed = request.isMessage() ? request.at(nextPlace(revision)) : request;
     SubscriberCounts sum = answer(placed);
     inbox.advanceTo(revision);
+    if (placed.isMessage()) {
+      inFlightCount.incrementAndGet();
+    }
     others.broadcast(
         placed,
         answers -> {
           sum.addAll(answers);
           if (placed.isMessage()) {
+            inFlightCount.decrementAndGet();
             pace.onCounted(sum.receiverCount());
             pace.setOthersBehind(answers.isBehind());
           }
@@ -119,13 +159,18 @@ public final class MessageExchange {
 
   /** Whether only a {@link #poll} can end the wait of publishers. Any thread. */
   public boolean needsPoll() {
-    return pace.areOthersBehind();
+    return pace.areOthersBehind() || pace.awaitsOldLeader();
   }
 
-  /** Asks the other nodes whether they are still behind, unless that request is in flight. */
+  /** Asks the other nodes whether publishers must still wait, unless that request is in flight. */
   public void poll() {
-    if (!isPolling) {
-      isPolling = true;
+    if (isPolling) {
+      return;
+    }
+    isPolling = true;
+    if (pace.awaitsOldLeader()) {
+      pollOldLeader(leaderTerm.getAsLong());
+    } else {
       others.broadcast(
           PubSubRequest.POLL,
           answers -> {
@@ -133,6 +178,21 @@ public final class MessageExchange {
             pace.setOthersBehind(answers.isBehind());
           });
     }
+  }
+
+  private void pollOldLeader(long newTerm) {
+    if (newTerm != takeoverTerm) {
+      takeoverTerm = newTerm;
+      takeoverNanos = clockNanos.getAsLong();
+    }
+    others.broadcast(
+        PubSubRequest.TAKEOVER,
+        answers -> {
+          isPolling = false;
+          if (!answers.isBehind() || clockNanos.getAsLong() - takeoverNanos >= MAX_TAKEOVER_NANOS) {
+            pace.onTakenOver(newTerm);
+          }
+        });
   }
 
   /** Whether there is no other node to ask. */
@@ -170,12 +230,15 @@ public final class MessageExchange {
   }
 
   private Place nextPlace(long revision) {
-    long present = leaderTerm.getAsLong();
-    if (present > 0 && present != term) {
-      term = present;
+    enter(leaderTerm.getAsLong());
+    return new Place(term, ++lastNumber, revision);
+  }
+
+  private void enter(long newTerm) {
+    if (newTerm > term) {
+      term = newTerm;
       lastNumber = 0;
     }
-    return new Place(term, ++lastNumber, revision);
   }
 
   /**
@@ -201,6 +264,9 @@ public final class MessageExchange {
     // In other answers, the mark could be taken for a channel.
     boolean mayMark = place != null || request.equals(PubSubRequest.POLL);
     if (mayMark && (pace.isBehind() || inbox.isBehind())) {
+      counts.markBehind();
+    } else if (request.equals(PubSubRequest.TAKEOVER)
+        && (mayPublish() || inFlightCount.get() > 0)) {
       counts.markBehind();
     }
     return counts;

@@ -4,20 +4,20 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * Decides whether this node takes another PUBLISH now. It is the backpressure that keeps the queues
  * of messages short on all nodes, so that none of them overflows. Thread-safe.
  *
- * <p>Publishers wait for any of three reasons:
+ * <p>Publishers wait for any of four reasons:
  *
  * <ol>
  *   <li>The node's unanswered messages fill its <i>window</i>. That bounds what is in flight to
  *       other nodes, and what can still arrive after a node has said that it is behind.
  *   <li>One of its event loops is behind.
  *   <li>Another node has said that it is behind: see {@link MessageExchange}.
+ *   <li>This node is a new leader, and the old leader's messages may still be in flight.
  * </ol>
  *
  * <p>Messages count by their <i>weight</i>: their bytes, and more if they have many subscribers. So
@@ -75,7 +75,7 @@ public final class MessagePace {
   }
 
   private final LongSupplier clockNanos;
-  private final BooleanSupplier isLeader;
+  private final LongSupplier leaderTerm;
   private final List<Backlog> backlogs = new CopyOnWriteArrayList<>();
   private final AtomicLong unansweredWeight = new AtomicLong();
   private final AtomicLong delayedCount = new AtomicLong();
@@ -88,8 +88,14 @@ public final class MessagePace {
 
   private volatile boolean areOthersBehind;
 
-  MessagePace(LongSupplier clockNanos, BooleanSupplier isLeader) {
-    this.isLeader = isLeader;
+  /** The last term in which this node has stopped waiting for the old leader's messages. */
+  private volatile long takenOverTerm;
+
+  /**
+   * @param leaderTerm the term in which this node leads, or 0 if it does not
+   */
+  MessagePace(LongSupplier clockNanos, LongSupplier leaderTerm) {
+    this.leaderTerm = leaderTerm;
     this.clockNanos = clockNanos;
   }
 
@@ -106,7 +112,7 @@ public final class MessagePace {
 
   /** Whether a message may be sent now. It may be of any size. */
   public boolean isOpen() {
-    return unansweredWeight.get() < windowWeight && !areOthersBehind && !isBehind();
+    return unansweredWeight.get() < windowWeight && !areOthersBehind && !awaitsOldLeader() && !isBehind();
   }
 
   /** Whether a message fits into the first half of the window. */
@@ -123,7 +129,7 @@ public final class MessagePace {
 
   /** Only a leader sees the counts of subscribers, so a former leader's estimate is outdated. */
   private long expectedWeightOf(long bytes) {
-    return weightOf(bytes, isLeader.getAsBoolean() ? recentReceiverCount : 0);
+    return weightOf(bytes, leaderTerm.getAsLong() > 0 ? recentReceiverCount : 0);
   }
 
   public void onAnswered(long weight) {
@@ -173,5 +179,13 @@ public final class MessagePace {
 
   boolean areOthersBehind() {
     return areOthersBehind;
+  }
+
+  void onTakenOver(long term) {
+    takenOverTerm = term;
+  }
+
+  boolean awaitsOldLeader() {
+    return leaderTerm.getAsLong() > takenOverTerm;
   }
 }

@@ -16,6 +16,12 @@ public record PubSubRequest(Kind kind, @Nullable Place place, List<byte[]> words
   /** Asks only whether a node is still behind. Nodes of any release can answer it. */
   static final PubSubRequest POLL = new PubSubRequest(Kind.NUMSUB, null, List.of());
 
+  /**
+   * A new leader asks whether messages of an earlier leader may still be in flight. A node before
+   * release 0.13.0 takes it for a count of no channels, and so denies that.
+   */
+  static final PubSubRequest TAKEOVER = new PubSubRequest(Kind.SHARDNUMSUB, null, List.of());
+
   /** The kinds of requests. Their order is part of the peer protocol. */
   public enum Kind {
     PUBLISH,

@@ -25,14 +25,6 @@ public final class UncertainMessages {
     return repliesZero.getAsBoolean();
   }
 
-  /**
-   * For a message that a deposed leader has not sent, and that cannot go to the next one in its
-   * order. Returns whether its publisher gets 0 instead of CLUSTERDOWN, and counts it only then.
-   */
-  public boolean tryDropUnsent() {
-    return repliesZero.getAsBoolean() && countAndReplyZero();
-  }
-
   public long count() {
     return count.sum();
   }

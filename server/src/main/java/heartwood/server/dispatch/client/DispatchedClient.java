@@ -112,7 +112,7 @@ public abstract class DispatchedClient implements Client {
    */
   public abstract void fail(Throwable fault);
 
-  /** All commands that came back were sent again or answered, so held commands may follow. */
+  /** Commands that came back were sent again or answered, so what is held may be able to follow. */
   protected abstract void onRetried();
 
   /** The client may dispatch its held commands again. */
@@ -199,6 +199,11 @@ public abstract class DispatchedClient implements Client {
   @Override
   public int database() {
     return state().database();
+  }
+
+  @Override
+  public final long leaderTerm() {
+    return inFlight.term();
   }
 
   @Override
@@ -291,13 +296,31 @@ public abstract class DispatchedClient implements Client {
     guard(() -> maybeTakeBack(command));
   }
 
-  private void maybeTakeBack(UnexecutedCommand command) {
+  /** Takes back the next command in place of its reply. It is a message that was not sent. */
+  public final void takeBackUnsent(UnexecutedCommand message) {
+    guard(
+        () -> {
+          if (!tryDropReturned()) {
+            inFlight.takeBackUnsent(message);
+          }
+        });
+  }
+
+  /** Drops a command that came back, if the client waits for no reply. */
+  private boolean tryDropReturned() {
     if (hasGivenUp) {
       connection().close();
     }
     if (isGone()) {
       inFlight.discharge();
-      return; // The client waits for no reply.
+      return true;
+    }
+    return false;
+  }
+
+  private void maybeTakeBack(UnexecutedCommand command) {
+    if (tryDropReturned()) {
+      return;
     }
     if (isAsking()) { // The held command will ask again.
       query.end();

@@ -229,6 +229,11 @@ public final class InFlightCommands {
     messages.onSent(enteredCount, messageBytes);
   }
 
+  /** Whether a command of {@link #countMessage} is unanswered. */
+  public boolean hasCountedMessage() {
+    return messages != null && messages.count() > 0;
+  }
+
   /** Whether {@link #countMessage} has counted each command in flight. True if there is none. */
   public boolean hasOnlyMessages() {
     return count == (messages == null ? 0 : messages.count());
@@ -420,12 +425,37 @@ public final class InFlightCommands {
   // ---- Commands that came back ----
 
   void takeBack(UnexecutedCommand command) {
+    beginReturn().add(command);
+  }
+
+  /** Takes back a message in place of its reply. */
+  void takeBackUnsent(UnexecutedCommand message) {
+    beginReturn().keep(message);
+  }
+
+  /** Whether an unsent message precedes the next reply, which must then go to {@link #keep}. */
+  public boolean keepsReplies() {
+    return returned != null && returned.keepsReplies();
+  }
+
+  public void keep(KeptReply reply) {
+    requireNonNull(returned).keep(reply);
+  }
+
+  /** The next reply is that of a command which may have published. Unsent messages then fail. */
+  public void onMessagesOvertaken() {
+    if (returned != null) {
+      returned.onMessagesOvertaken();
+    }
+  }
+
+  private ReturnedCommands beginReturn() {
     client.ensure(count > 0, "only a command in flight comes back");
     if (returned == null) {
       requireNonNull(dispatcher).onReturning(1);
       returned = new ReturnedCommands(client, dispatcher);
     }
-    returned.add(command);
+    return returned;
   }
 
   /** Whether commands that came back must be sent before any other. */
@@ -445,6 +475,7 @@ public final class InFlightCommands {
   /** All commands that came back were sent again or answered. */
   void endReturn() {
     if (returned != null) {
+      returned.release();
       returned = null;
       requireNonNull(dispatcher).onReturning(-1);
     }

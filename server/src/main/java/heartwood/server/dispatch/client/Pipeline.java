@@ -119,8 +119,11 @@ public final class Pipeline {
     }
   }
 
-  /** Records that a PUBLISH has come back which may have run. It counts as such a write. */
-  void onMessageLost() {
+  /**
+   * Records that a command may have run although it is among the returned ones: a lost message, or
+   * a command after an unsent one. It counts as such a write.
+   */
+  public void onMayHaveRun() {
     firstWrite = 0;
   }
 

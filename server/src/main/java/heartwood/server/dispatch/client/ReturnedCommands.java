@@ -1,6 +1,7 @@
 package heartwood.server.dispatch.client;
 
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * The commands of one client that came back because their leader lost its leadership before it
@@ -15,6 +16,15 @@ import java.util.ArrayDeque;
  *
  * <p>Invariant: the commands that come back are the last ones of the client's unanswered commands.
  * So every reply that still arrives belongs to an earlier command.
+ *
+ * <p>Messages are the exception. A leader sends a message when it applies its entry, and may have
+ * been deposed by then. So an <i>unsent</i> message comes back in place of its reply, and the
+ * replies after it are kept until the next leader has answered it:
+ *
+ * <pre>
+ *   unanswered    w1   m2      w3    m4      w5
+ *                 OK   unsent  kept  unsent  back
+ * </pre>
  */
 final class ReturnedCommands {
   private final DispatchedClient client;
@@ -26,8 +36,17 @@ final class ReturnedCommands {
    */
   private final ArrayDeque<UnexecutedCommand> arrived = new ArrayDeque<>();
 
-  /** Commands to be dispatched next. */
-  private final ArrayDeque<UnexecutedCommand> waiting = new ArrayDeque<>();
+  /**
+   * An unsent message, and the replies and unsent messages after it. Invariant: these are the first
+   * of the client's commands in flight.
+   */
+  private final ArrayDeque<Returned> kept = new ArrayDeque<>();
+
+  /** Commands to be dispatched next, and the replies between them. */
+  private final ArrayDeque<Returned> waiting = new ArrayDeque<>();
+
+  /** Whether a later message was sent, so that the unsent ones would be out of order. */
+  private boolean areMessagesOvertaken;
 
   /** How often commands came back since the last reply. */
   private int rounds;
@@ -51,16 +70,43 @@ final class ReturnedCommands {
 
   void add(UnexecutedCommand command) {
     if (command.isLostMessage()) {
-      client.pipeline().onMessageLost();
+      client.pipeline().onMayHaveRun();
     }
     arrived.addLast(command);
     ensureInFlight();
     maybeBegin();
   }
 
+  /** Takes an unsent message, or a reply after one. */
+  void keep(Returned next) {
+    kept.addLast(next);
+    ensureInFlight();
+    maybeBegin();
+  }
+
+  boolean keepsReplies() {
+    return !kept.isEmpty();
+  }
+
+  void onMessagesOvertaken() {
+    areMessagesOvertaken |= keepsReplies();
+  }
+
   /** Whether no command has to be sent again. */
   boolean isEmpty() {
-    return arrived.isEmpty() && waiting.isEmpty();
+    return arrived.isEmpty() && kept.isEmpty() && waiting.isEmpty();
+  }
+
+  /** Frees the replies that the client will not get. */
+  void release() {
+    for (ArrayDeque<Returned> queue : List.of(kept, waiting)) {
+      for (Returned each : queue) {
+        if (each instanceof KeptReply reply) {
+          reply.release().run();
+        }
+      }
+      queue.clear();
+    }
   }
 
   /** Another command was answered, so there is a leader that executes commands. */
@@ -78,17 +124,20 @@ final class ReturnedCommands {
 
   private void ensureInFlight() {
     client.ensure(
-        arrived.size() <= client.inFlight().count(), "no command is both answered and returned");
+        arrived.size() + kept.size() <= client.inFlight().count(), "no command is both answered and returned");
   }
 
   private void maybeBegin() {
-    if (client.inFlight().count() != arrived.size()) {
+    if (client.inFlight().count() != arrived.size() + kept.size()) {
       return;
     }
     client.pipeline().onReturned();
     client.inFlight().leaveLane();
     while (!arrived.isEmpty()) {
       waiting.addFirst(arrived.removeLast());
+    }
+    while (!kept.isEmpty()) {
+      waiting.addFirst(kept.removeLast());
     }
     if (client.isWaitingForElements()
         && (client.inFlight().term() != lastTerm
@@ -113,7 +162,7 @@ final class ReturnedCommands {
    * are sent.
    */
   void dispatchNext() {
-    if (waiting.isEmpty() || !arrived.isEmpty()) {
+    if (waiting.isEmpty() || !arrived.isEmpty() || !kept.isEmpty()) {
       return;
     }
     if (client.isGone()) {
@@ -121,13 +170,18 @@ final class ReturnedCommands {
       return;
     }
     boolean isTooLate = rounds > 1 && dispatcher.leaderWait().isOver(sinceNanos);
+    boolean hasReplied = false;
     while (!waiting.isEmpty()) {
-      if (dispatcher.dispatchAgain(client, waiting.getFirst(), isTooLate).isHeld()) {
+      boolean isReply = waiting.getFirst() instanceof KeptReply;
+      if (!tryDispatchFirst(isTooLate)) {
+        if (hasReplied) {
+          client.onRetried();
+        }
         return;
       }
-      waiting.removeFirst();
+      hasReplied |= isReply;
       if (!client.awaitsReplies()) {
-        client.replies().onSent(1); // This loop has answered it, with an error.
+        client.replies().onSent(1); // This loop has answered it.
       }
     }
     lastSentNanos = dispatcher.leaderWait().nowNanos();
@@ -136,5 +190,26 @@ final class ReturnedCommands {
       client.inFlight().endReturn();
     }
     client.onRetried();
+  }
+
+  /** Dispatches the first waiting command, or sends the first kept reply, unless it must wait. */
+  private boolean tryDispatchFirst(boolean isTooLate) {
+    if (waiting.getFirst() instanceof UnexecutedCommand command) {
+      boolean mustFail = isTooLate || (areMessagesOvertaken && command.spec().publishes());
+      if (dispatcher.dispatchAgain(client, command, mustFail).isHeld()) {
+        return false;
+      }
+      waiting.pollFirst(); // It is empty if the connection has closed meanwhile.
+    } else if (client.awaitsReplies()) {
+      return false;
+    } else {
+      KeptReply reply = (KeptReply) waiting.removeFirst();
+      try {
+        reply.send().run();
+      } finally {
+        reply.release().run();
+      }
+    }
+    return true;
   }
 }

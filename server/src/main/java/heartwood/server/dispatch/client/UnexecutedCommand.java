@@ -25,7 +25,7 @@ public record UnexecutedCommand(
     int database,
     RespVersion version,
     boolean isSilent,
-    boolean isLostMessage) {
+    boolean isLostMessage) implements Returned {
   public UnexecutedCommand(
       CommandSpec spec,
       Request request,

@@ -4,11 +4,14 @@ import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.EncodedReply;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.KeptReply;
 import heartwood.server.dispatch.client.Pipeline;
 import heartwood.server.dispatch.client.ReplyQueue;
+import heartwood.server.dispatch.client.UnexecutedCommand;
 import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.net.reply.Recipient;
 import heartwood.server.net.reply.ReplyAccount;
+import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.NoResult;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.threads.Loop;
@@ -17,6 +20,7 @@ import heartwood.server.trace.Tracer;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +103,9 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
 
   @Override
   public final void deliver(byte[] bytes, int[] ends, int from, int to) {
+    if (inFlight().keepsReplies()) {
+      pipeline().onMayHaveRun();
+    }
     Pipeline.Replies other = isForwarded() ? null : pipeline().check(bytes, ends, from, to);
     if (other == null) {
       deliverChecked(bytes, ends, from, to);
@@ -111,6 +118,11 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
 
   private void deliverChecked(byte[] bytes, int[] ends, int from, int to) {
     int start = from == 0 ? 0 : ends[from - 1];
+    if (inFlight().keepsReplies()) {
+      account.onTaken(ends[to - 1] - start); // Later reads must not wait for this memory.
+      guard(() -> keep(bytes, ends, from, to));
+      return;
+    }
     try {
       beforeReply();
       for (int next = from; next < to; ) {
@@ -134,6 +146,39 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
     }
   }
 
+  private void keep(byte[] bytes, int[] ends, int from, int to) {
+    for (int i = from; i < to; i++) {
+      byte[] reply = Arrays.copyOfRange(bytes, i == 0 ? 0 : ends[i - 1], ends[i]);
+      keep(() -> write(reply, 0, reply.length, 1), () -> {});
+    }
+  }
+
+  private void keep(CompositeByteBuf large) {
+    int length = large.readableBytes();
+    account.onTaken(length);
+    pipeline().onMayHaveRun();
+    keep(
+        () -> {
+          account.onArrived(length);
+          send(large);
+        },
+        large::release);
+  }
+
+  private void keep(Runnable send, Runnable release) {
+    Runnable inTurn =
+        () -> {
+          beforeReply();
+          send.run();
+        };
+    inFlight().keep(new KeptReply(inTurn, release));
+  }
+
+  @Override
+  public final void onUnsent(CommandBatch batch, int operation) {
+    takeBackUnsent(UnexecutedCommand.of(batch, operation));
+  }
+
   private void sendUnlessStopped(byte[] bytes, int offset, int length, int count) {
     if (isWaitStopped
         && "UNBLOCKED".equals(CommandMeter.errorWord(bytes, offset, offset + length))) {
@@ -145,6 +190,10 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
 
   @Override
   public final void deliver(CompositeByteBuf large) {
+    if (inFlight().keepsReplies()) {
+      guard(() -> keep(large));
+      return;
+    }
     try {
       beforeReply();
       onAnswered(1, large.readableBytes());

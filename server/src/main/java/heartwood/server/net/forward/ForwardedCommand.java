@@ -103,6 +103,17 @@ final class ForwardedCommand {
     return spec.publishes();
   }
 
+  /** Whether it is a message, or a write that can contain one. */
+  boolean mayPublish() {
+    return isMessage()
+        || (spec.isWrite() && (spec.carried() != null || spec.has(CommandTrait.RUNS_SCRIPT)));
+  }
+
+  /** Whether it is a message that the leader has certainly not sent. */
+  boolean isUnsentMessage() {
+    return state == State.REFUSED && isMessage();
+  }
+
   /** Whether this node derives something from the command that its client may notice. */
   boolean mustBeAppliedHere(DispatchedClient client) {
     if (!spec.isWrite()) {

@@ -9,6 +9,7 @@ import heartwood.resp.EncodedReply;
 import heartwood.server.cluster.leadership.LeaderWait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.UnexecutedCommand;
 import heartwood.server.net.forward.ForwardedCommand.State;
 import heartwood.server.net.forward.ReplyRecord.Kind;
 import heartwood.server.replication.NoResult;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * command has an answer, that would change their order, so the client is told that the earlier one
  * was not executed. A message whose lost reply is replaced by 0 has no such effect: it is given
  * back with the earlier commands, and answered after them.
+ *
+ * <p>A message that the leader did not send need only keep its order among the client's messages.
+ * So it is given back also if a later command has an answer, unless that command may have published.
  */
 final class ForwardingClient {
   /** What the clients of one event loop share. */
@@ -86,6 +90,9 @@ final class ForwardingClient {
 
   /** Since when writes are in doubt, by the monotonic clock. */
   private long doubtSinceNanos;
+
+  /** Whether a message was given back although a later command has an answer. */
+  private boolean hasPassedUnsent;
 
   ForwardingClient(DispatchedClient client, HeldReplies replies, Shared shared) {
     this.client = client;
@@ -261,6 +268,9 @@ final class ForwardingClient {
 
   /** Handles the result of one command, and releases it. */
   void onLargeReply(CompositeByteBuf large) {
+    while (commands.getFirst().isUnsentMessage()) {
+      passUnsent();
+    }
     ForwardedCommand first = commands.getFirst();
     if (first.state != State.SENT) { // It would have to wait on the heap for an earlier outcome.
       large.release();
@@ -459,8 +469,27 @@ final class ForwardingClient {
     }
   }
 
-  /** Passes on the replies to the first commands, which all have an outcome. */
+  /** Passes on the first commands, which all have an outcome. */
   private void deliver(int count) {
+    for (int left = count; left > 0; ) {
+      int replyCount =
+          (int) commands.stream().limit(left).takeWhile(each -> !each.isUnsentMessage()).count();
+      if (replyCount == 0) {
+        passUnsent();
+      } else {
+        deliverReplies(replyCount);
+      }
+      left -= Math.max(1, replyCount);
+    }
+  }
+
+  private void passUnsent() {
+    UnexecutedCommand message = removeFirst().unexecuted();
+    hasPassedUnsent = true;
+    replies.add(() -> client.takeBackUnsent(message));
+  }
+
+  private void deliverReplies(int count) {
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     int[] ends = new int[count];
     boolean mustCatchUp = false;
@@ -468,9 +497,7 @@ final class ForwardingClient {
       ForwardedCommand first = commands.getFirst();
       byte[] reply = first.reply != null ? first.reply : first.ownReply();
       boolean hasRun = reply != null && !first.hasNoResult;
-      if (reply == null && first.isMessage() && shared.uncertain().tryDropUnsent()) {
-        reply = ZERO;
-      } else if (reply == null) {
+      if (reply == null) {
         shared.observer().abandoned(first.spec);
         reply = NoResult.NOT_EXECUTED.reply();
       }
@@ -518,6 +545,10 @@ final class ForwardingClient {
 
   private ForwardedCommand takeFirst(EncodedReply reply, int replyBytes) {
     ForwardedCommand first = removeFirst();
+    boolean hasResult = !first.hasNoResult && !first.isLostMessage && first.state != State.REFUSED;
+    if (hasPassedUnsent && hasResult && first.mayPublish()) {
+      replies.add(client.inFlight()::onMessagesOvertaken);
+    }
     if (first.span != null) {
       shared.transport().finish(first.span.end());
     }

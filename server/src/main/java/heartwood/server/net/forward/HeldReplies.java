@@ -68,6 +68,12 @@ final class HeldReplies {
     deliverDue();
   }
 
+  /** Runs an action once the earlier replies are passed on, and before the later ones. */
+  void add(Runnable action) {
+    hold(new Run(action), false);
+    deliverDue();
+  }
+
   private void hold(Run run, boolean mustCatchUp) {
     run.isDue = !mustCatchUp;
     held.addLast(run);

@@ -4,6 +4,7 @@ import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.replication.Client;
+import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.DeferredReply;
 import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Replies;
@@ -168,6 +169,14 @@ public final class Outboxes implements Replies {
     outbox.add(receiver, null, why);
   }
 
+  @Override
+  public void unsent(CommandBatch batch, int operation) {
+    Client to = batch.client(operation);
+    Outbox outbox = (Outbox) defer(to, batch.version(operation));
+    outbox.instead = () -> ((Recipient) to).onUnsent(batch, operation);
+    end(outbox);
+  }
+
   /** The outbox's last reply answers the client's next operation. */
   private void add(Outbox outbox, Recipient receiver) {
     outbox.sink.finish();
@@ -265,7 +274,7 @@ public final class Outboxes implements Replies {
       return outbox(receiver.loop());
     }
     Outbox last = deferred.getLast();
-    if (last.awaiting != null || last.bytes.writerIndex() > MAX_BYTES) {
+    if (last.awaiting != null || last.instead != null || last.bytes.writerIndex() > MAX_BYTES) {
       deferred.addLast(small(receiver.loop()));
     }
     return deferred.getLast();
@@ -329,6 +338,9 @@ public final class Outboxes implements Replies {
      * The client of a deferred reply that has not ended. The outbox has nothing else until then.
      */
     private @Nullable Recipient awaiting;
+
+    /** If not null, the loop runs this in place of the outbox's only reply, which is empty. */
+    private @Nullable Runnable instead;
 
     Outbox(ReplyMemory memory, @Nullable SpareOutboxes spares, int initialBytes, int initialRuns) {
       this.spares = spares;
@@ -423,6 +435,10 @@ public final class Outboxes implements Replies {
     /** On the event loop. */
     @Override
     public void run() {
+      if (instead != null) {
+        instead.run();
+        return;
+      }
       int from = 0;
       for (int i = 0; i < runs; i++) {
         NoResult why = noResults[i];

@@ -1,5 +1,6 @@
 package heartwood.server.net.reply;
 
+import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.NoResult;
 import heartwood.server.threads.Loop;
 import io.netty.buffer.CompositeByteBuf;
@@ -26,6 +27,9 @@ public interface Recipient {
 
   /** Answers the next {@code count} commands, which have no result. */
   void deliver(NoResult why, int count);
+
+  /** Takes back the next command, which is a message that this node has not sent. */
+  void onUnsent(CommandBatch batch, int operation);
 
   /** Sends the replies that were delivered to any client of this loop. */
   void flushLoop();

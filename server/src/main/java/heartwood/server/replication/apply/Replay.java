@@ -9,6 +9,7 @@ import heartwood.raft.message.LogEntry;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.replication.Client;
+import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.DeferredReply;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.ReplyCapture;
@@ -123,6 +124,11 @@ public final class Replay {
 
     @Override
     public void ready(Client client, byte[] bytes, int offset, int length) {
+      throw unexpected();
+    }
+
+    @Override
+    public void unsent(CommandBatch batch, int operation) {
       throw unexpected();
     }
 

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * Runs PUBLISH, SPUBLISH and PUBSUB, which the leader answers with the help of all nodes. The
  * client's later replies wait for the answer, and nothing else does. Confined to the apply thread.
  *
+ * <p>A message is sent only in the term for which it was dispatched. After that term, it goes back
+ * to its client's node, which sends it to the next leader.
+ *
  * <p>A waiting PUBLISH above 64 KB keeps its place in the node's queue of large requests.
  */
 public final class PublishRunner {
@@ -66,17 +69,18 @@ public final class PublishRunner {
       replies.reject(batch, operation, e.reply());
       return;
     }
-    // A deposed leader can still count for its own clients. Other nodes ask the next leader.
-    boolean isForwarded = batch.client(operation).isForwarded();
-    if (!exchange.mayPublish() && (isForwarded || call.request().isMessage())) {
-      if (!isForwarded && exchange.uncertain().tryDropUnsent()) {
-        replies.begin(batch, operation).integer(0);
-        replies.end(batch, operation, arguments, begin);
-      } else {
-        replies.notExecuted(batch, operation);
-      }
-      return;
+    Client client = batch.client(operation);
+    Runnable action = () -> execute(batch, operation, arguments, call, begin);
+    if (!client.isForwarded() && !call.request().isMessage()) {
+      action.run(); // A deposed leader can still count for its own clients.
+    } else if (!exchange.tryAsLeader(client.leaderTerm(), action)) {
+      // If this node leads in a later term, earlier messages of the client may be unsent.
+      replies.giveBack(batch, operation);
     }
+  }
+
+  private void execute(
+      CommandBatch batch, int operation, Arguments arguments, Call call, long begin) {
     if (exchange.isAlone() && !exchange.isLarge(call.request())) {
       SubscriberCounts counts = exchange.runAlone(call.request(), state.revision());
       call.reply().accept(counts, replies.begin(batch, operation));
@@ -99,7 +103,7 @@ public final class PublishRunner {
           boolean isZero =
               call.request().isMessage()
                   && tally.hasMissed()
-                  && !isForwarded
+                  && !batch.client(operation).isForwarded()
                   && exchange.uncertain().countAndReplyZero();
           if (!batch.isSilent(operation)) {
             call.reply().accept(isZero ? new SubscriberCounts() : tally, reply.sink());
