@@ -241,11 +241,11 @@ public final class ClusterCommand implements Runnable {
 
   @Command(
       name = "add",
-      description = "Adds a node to the cluster, and returns when the node has become a voter.",
+      description = "Adds a node to the cluster, and returns when it is a voter and has the data.",
       mixinStandardHelpOptions = true)
   @Page(examples = "heartwood cluster add --dir cluster")
   int add(@Mixin Place place) {
-    return said(place.cluster().add(), "was added and is a voter");
+    return said(place.cluster().add(), "was added and is a voter. It has the data");
   }
 
   @Command(

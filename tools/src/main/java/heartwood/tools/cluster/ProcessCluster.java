@@ -20,7 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -184,7 +186,7 @@ final class ProcessCluster {
     }
   }
 
-  /** Adds a node. Returns its number once it is a voter. */
+  /** Adds a node. Returns its number once it is a voter, and has the data. */
   int add() {
     ToolRights.ADD.require(files.clients());
     requireLeader();
@@ -206,8 +208,28 @@ final class ProcessCluster {
                 + " was added but has not caught up with the log yet. It continues by itself; RAFT"
                 + " MEMBERS shows its progress",
         () -> membership.isVoterForGood(node.number()));
-    new ProcessCluster(grown).awaitFit(node);
+    ProcessCluster cluster = new ProcessCluster(grown);
+    cluster.awaitData(node, List.of(node));
+    cluster.awaitFit(node);
     return node.number();
+  }
+
+  /**
+   * Waits until a node has applied all that the leader has committed by now. A node can vote long
+   * before that.
+   */
+  void awaitData(NodeFiles node, List<NodeFiles> started) {
+    long index = awaitLeader(started).commitIndex();
+    ClientOptions address = files.client(node).withTimeout(ASK_TIMEOUT);
+    AtomicLong applied = new AtomicLong();
+    await(
+        started,
+        () ->
+            "node %d is a voter, but has applied only %d of %d log entries"
+                .formatted(node.number(), applied.get(), index),
+        () ->
+            applied.accumulateAndGet(MemberStatus.ask(address).appliedIndex(), Math::max) >= index,
+        applied::get);
   }
 
   /** Removes a node from the cluster and stops it. Renames its directory. */
@@ -278,6 +300,18 @@ final class ProcessCluster {
    * it prints once what it is waiting for.
    */
   private void await(List<NodeFiles> started, Supplier<String> complaint, BooleanSupplier attempt) {
+    await(started, complaint, attempt, () -> 0);
+  }
+
+  /**
+   * @param progress the time begins again whenever this number changes
+   */
+  private void await(
+      List<NodeFiles> started,
+      Supplier<String> complaint,
+      BooleanSupplier attempt,
+      LongSupplier progress) {
+    long reached = progress.getAsLong();
     long start = System.nanoTime();
     int warmUp = started.stream().mapToInt(this::warmUpSeconds).max().orElse(0);
     Duration timeout = READY_TIMEOUT.plusSeconds(warmUp);
@@ -303,7 +337,10 @@ final class ProcessCluster {
                   + NodeProcess.lastLines(node, LAST_LINE_COUNT));
         }
       }
-      if (System.nanoTime() > deadline) {
+      if (progress.getAsLong() != reached) {
+        reached = progress.getAsLong();
+        deadline = System.nanoTime() + timeout.toNanos();
+      } else if (System.nanoTime() > deadline) {
         throw Failure.unhealthy(
             complaint.get()
                 + " after "

@@ -131,6 +131,24 @@ class ProcessClusterTest {
   }
 
   @Test
+  void aNodeThatDoesNotAnswerDoesNotCountAsHavingTheData() throws IOException {
+    inJvm.startAll();
+    inJvm.crash(3);
+    assertThat(call("SET", "key", "one")).isEqualTo(new Reply.SimpleString("OK"));
+    long index = Objects.requireNonNull(ClusterStatus.of(files).leader()).commitIndex();
+
+    CompletableFuture<Long> applied =
+        NewThread.supply(
+            () -> {
+              cluster.awaitData(files.node(3), List.of());
+              return MemberStatus.ask(files.client(files.node(3))).appliedIndex();
+            });
+    inJvm.start(3);
+
+    assertThat(applied.join()).isGreaterThanOrEqualTo(index);
+  }
+
+  @Test
   void aNodeThatLostItsDataCannotReturnUnderItsOldNumber() throws IOException {
     inJvm.startAll();
     inJvm.stopAll();
