@@ -43,7 +43,6 @@ public final class ToolRights {
           "HISTORY key",
           "RAFT MEMBERS",
           "RAFT APPLIED",
-          "RAFT TRANSFER",
           "RAFT ERASE 1");
 
   public static final ToolRights CHANGES =

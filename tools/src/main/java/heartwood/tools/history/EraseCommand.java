@@ -133,7 +133,8 @@ public final class EraseCommand implements Callable<Integer> {
       String noMatch = pattern == null || found.hasMatch ? "" : noMatchWarning(purge, cluster);
       out.append(noMatch).flush();
       if (isDryRun) {
-        return exitCode(found);
+        requireMatch(found);
+        return ExitCode.OK;
       } else if (!silent.isEmpty() && !isForced) {
         throw Failure.unhealthy(
             "nothing was erased. Start or remove "
@@ -149,23 +150,23 @@ public final class EraseCommand implements Callable<Integer> {
       }
       out.println("Purged the history of " + Tally.keys(purged.keyCount) + ".");
       out.flush();
+      requireMatch(purged);
       Map<String, String> left = files.run();
       report(purged, files.orphansObstacle(), left, out);
       out.append(purged.hasMatch ? "" : noMatch).flush();
-      return left.isEmpty() ? exitCode(purged) : ExitCode.FAILED;
+      return left.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
   }
 
   /**
-   * Returns OK, but fails if no key matched and --allow-missing was not given. A mistyped name must
-   * not look like an erasure that has succeeded.
+   * Fails if no key matched and --allow-missing was not given. A mistyped name must not look like
+   * an erasure that has succeeded, nor make the nodes rewrite and delete files.
    */
-  private int exitCode(Purge.Count count) {
+  private void requireMatch(Purge.Count count) {
     if (count.keyCount == 0 && !allowsMissing) {
       throw Failure.failed(
-          "no key matched. If the keys were purged before, or have left the history, add --allow-missing.");
+          "no key matched, so no file was rewritten. If the keys were purged before, or have left the history, add --allow-missing.");
     }
-    return ExitCode.OK;
   }
 
   private List<Integer> databases() {

@@ -142,7 +142,6 @@ final class NodeErasures {
     reached.sort(Comparator.comparing(member -> member.node().equals(leader)));
     passArchiveProof();
     for (Member member : reached) {
-      moveLeadershipFrom(member);
       // It may have returned or joined since the preview.
       oldFolders.computeIfAbsent(member.node(), any -> oldFoldersOf(member));
       erase(member, purged, left);
@@ -239,7 +238,6 @@ final class NodeErasures {
             if (step.equals(Erasure.DONE)) {
               return;
             } else if (!step.equals(shown)) {
-              moveLeadershipFrom(member); // It may have been elected since.
               out.println(member.node() + ": " + STEPS.getOrDefault(step, step));
               out.flush();
             }
@@ -262,18 +260,6 @@ final class NodeErasures {
           return;
         }
       }
-    }
-  }
-
-  /** A leader would hold up all writes while it rewrites its log. A single voter must stay. */
-  private void moveLeadershipFrom(Member member) {
-    if (members.stream().filter(Member::isVoter).count() == 1) {
-      return;
-    }
-    long began = System.nanoTime();
-    while (member.node().equals(leader()) && System.nanoTime() - began < TIMEOUT.toNanos()) {
-      cluster.call("RAFT", "TRANSFER");
-      LockSupport.parkNanos(5 * POLL.toNanos());
     }
   }
 

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   sweep     the logged sweeps have deleted the rows of purged values
  *   orphans   the node offers pages of {@link Orphan}s, and the caller purges them through the log
- *   log       the entries up to the index go; a new LMDB file and empty journal files follow
+ *   log       the entries up to the index go; a new LMDB file and empty journal files follow.
+ *             A leader with many later entries first transfers leadership
  *   history   each run is rewritten without the versions below its floors or the horizon
  *   state     a defragmentation leaves the free pages behind
  *   copies    old snapshots go, and each {@link OldFolder}; a drop-in rewrites its dumps
@@ -48,6 +49,12 @@ public final class Erasure {
 
   /** How long an erasure waits for the archive, a peer or a backup. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  /** Writes wait while a leader copies its log. Up to this size, a transfer would be no quicker. */
+  private static final long MAX_LEADER_LOG_BYTES = 16 << 20;
+
+  /** A leader waits ten seconds for a ready successor, and then copies a larger log anyway. */
+  private static final int TRANSFER_PATIENCE_TICKS = 1000;
 
   /** A round of the search for orphans takes at most about a sixteenth of the heap. */
   private static final int OBJECTS_PER_ROUND =
@@ -196,6 +203,9 @@ public final class Erasure {
       defrag.checkpoint(progress);
       awaitOthers(
           () -> on(raftLoop, () -> node.dropLog(index, request.isForced), progress), progress);
+      if (data.log().sizeBytes() > MAX_LEADER_LOG_BYTES) {
+        transferLeadership(progress);
+      }
       data.log().rewriteFiles();
       step = "history";
       store.rewriteHistory();
@@ -204,6 +214,16 @@ public final class Erasure {
       if (request.shortensHistory) {
         defrag.shortenHistory(progress); // The steps since then may have taken space.
       }
+    }
+
+    /** Returns when another node leads, or none has taken over in time. */
+    private void transferLeadership(DefragProgress progress) {
+      raftLoop.execute(() -> node.planTransfer(null, TRANSFER_PATIENCE_TICKS, false));
+      await(() -> !on(raftLoop, this::isTransferPending, progress), progress);
+    }
+
+    private boolean isTransferPending() {
+      return node.isTransferPlanned() || node.core().isTransferring();
     }
 
     private void awaitSweeps(DefragProgress progress) {

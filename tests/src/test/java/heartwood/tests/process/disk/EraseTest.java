@@ -125,6 +125,31 @@ class EraseTest {
   }
 
   @Test
+  void leadershipMovesOnlyIfTheLeaderHasALargeLogToCopy() {
+    try (LocalCluster cluster = LocalCluster.of(3)) {
+      cluster.allowElections();
+      cluster.awaitVersion();
+      int leader = cluster.awaitLeader();
+      cluster.call(1, "SET", "k", MARKER);
+
+      assertThat(run(cluster, "erase", "typo", "--yes")).isOne();
+      assertThat(output.toString()).doesNotContain("are rewritten");
+      assertThat(run(cluster, "erase", "k", "--delete", "--yes")).isZero();
+      assertThat(cluster.awaitLeader()).isEqualTo(leader);
+
+      cluster.call(leader, "SET", "k", "again");
+      String index = "" + cluster.raft(leader, "applied_index");
+      for (int i = 0; i < 17; i++) {
+        cluster.call(leader, "SET", "large", String.valueOf((char) ('a' + i)).repeat(1 << 20));
+      }
+      Await.until(
+          "the erasure",
+          () -> Replied.plain(cluster.call(leader, "RAFT", "ERASE", index)).equals("done"));
+      assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
+    }
+  }
+
+  @Test
   void aRunningArchiveGetsNoGap(@TempDir Path archive) {
     try (LocalCluster cluster = LocalCluster.of(1)) {
       cluster.awaitVersion();
