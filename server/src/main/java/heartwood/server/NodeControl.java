@@ -41,6 +41,11 @@ public record NodeControl(ServerNode node) {
     node.core().sendGossip();
   }
 
+  /** Delays all that the node sends to its peers; 0: not at all. It needs the directive dev. */
+  public void delayPeers(int millis) {
+    node.core().network.faults().setDelayMillis(millis);
+  }
+
   /** Whether the node's link to a peer is open. A request for a vote is lost otherwise. */
   public boolean isConnectedTo(NodeId peer) {
     NodeCore core = node.core();

@@ -505,6 +505,7 @@ public final class CommandEngine {
   private void follow(Configuration configuration) {
     logClock.follow(configuration.voters());
     leadership.setMembership(configuration.isVoter(self), configuration.members().size());
+    leadership.setMember(configuration.isMember(self));
     logClock.setAlone(leadership.isAlone());
   }
 

@@ -56,7 +56,7 @@ record ReadRoute(
     Lane lane = needsEntry || client.lane() == Lane.LOG ? Lane.LOG : Lane.READ;
     // A reply behind a message may have to be kept until the next leader has sent that message.
     boolean hasEntered =
-        lane == Lane.READ && !inFlight.hasCountedMessage()
+        (lane == Lane.READ && !inFlight.hasCountedMessage())
             ? inFlight.tryEnter(lane, request)
             : (needsEntry || !inFlight.isLeavingLog())
                 && inFlight.tryEnterPaced(lane, spec, request);

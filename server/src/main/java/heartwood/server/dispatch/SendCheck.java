@@ -21,6 +21,10 @@ record SendCheck(
     LocalReplies localReplies) {
   /** Refuses or holds a command, or returns null if it may be sent. */
   @Nullable Outcome refuse(DispatchedClient client, CommandSpec spec, Request request) {
+    if (leader.view().isRemoved() && !client.isForwarded()) {
+      client.dropRest(); // After an error, a library would stay on this node.
+      return Outcome.AWAITS_CLOSE;
+    }
     try {
       ListCheck.requireReadable(spec, request);
     } catch (CommandException e) {

@@ -11,6 +11,7 @@ import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.Cadence;
 import heartwood.server.cluster.founding.ProbeResponder;
+import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.command.ClientRegistry;
 import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
@@ -81,6 +82,7 @@ public final class NodeNetwork {
   private final PeerNetwork peers;
   private final EventLoop raftLoop;
   private final LiveConfig config;
+  private final LeadershipView leadership;
   private final FrameCompressor compressor;
   private final PushMemory pushMemory = new PushMemory(MemoryBounds.MAX_PUSH_BYTES);
   private final TrafficCounters traffic = new TrafficCounters();
@@ -96,6 +98,9 @@ public final class NodeNetwork {
   private final StandstillDetector standstills;
   private final Cadence loopTicks = new Cadence(TICKS_PER_CHECK);
   private final Cadence seconds = new Cadence(TICKS_PER_SECOND);
+
+  /** Whether this node was removed, and has closed the connections that it had then. */
+  private boolean hasDismissedClients;
 
   // Any thread may ask for the ports.
   private volatile int redirectPort;
@@ -136,6 +141,7 @@ public final class NodeNetwork {
       Tracer tracer,
       long maxSilenceMillis) {
     this.config = config;
+    leadership = engine.leadership();
     peers = outgoing.peers;
     faults = outgoing.faults;
     compressor = outgoing.compressor;
@@ -430,19 +436,21 @@ public final class NodeNetwork {
   }
 
   private boolean isIdle() {
-    for (Map.Entry<EventExecutor, LoopContext> each : contexts.entrySet()) {
-      try {
+    try {
+      for (Map.Entry<EventExecutor, LoopContext> each : contexts.entrySet()) {
         if (!each.getKey().submit(each.getValue()::isIdle).get()) {
           return false;
         }
-      } catch (ExecutionException | RejectedExecutionException e) {
-        return true; // The loop has ended, and can answer no client.
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return true;
       }
+      // A follower closes its link when it knows the new leader, and has all replies of this one.
+      // Until then it may forward a message, and could not find out that it was never sent.
+      return leadership.present().isSelf() || !raftLoop.submit(peerServer::hasForwardLinks).get();
+    } catch (ExecutionException | RejectedExecutionException e) {
+      return true; // The loop has ended, and can answer no client.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
     }
-    return true;
   }
 
   /** On the raft loop, once a tick. */
@@ -454,12 +462,29 @@ public final class NodeNetwork {
         context.loop().execute(context::tick);
       }
     }
-    if (seconds.advance(count)) {
+    boolean isSecondOver = seconds.advance(count);
+    maybeDismissClients(isSecondOver);
+    if (isSecondOver) {
       transport.sendGossip();
 
       clients.check(System.nanoTime());
       sentinelClients.check(System.nanoTime());
     }
+  }
+
+  /**
+   * Closes all connections when this node is removed, so that their clients look for another node.
+   * Later connections are closed if they need the cluster, so an operator can still inspect it.
+   */
+  private void maybeDismissClients(boolean isRepeatDue) {
+    boolean isRemoved = leadership.isRemoved();
+    if (isRemoved && !hasDismissedClients) {
+      clients.dismiss(true);
+      sentinelClients.dismiss(true);
+    } else if (isRemoved && isRepeatDue) {
+      clients.dismiss(false);
+    }
+    hasDismissedClients = isRemoved;
   }
 
   /** No more ticks will come. Any thread. */

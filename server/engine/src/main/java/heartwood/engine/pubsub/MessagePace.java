@@ -112,7 +112,10 @@ public final class MessagePace {
 
   /** Whether a message may be sent now. It may be of any size. */
   public boolean isOpen() {
-    return unansweredWeight.get() < windowWeight && !areOthersBehind && !awaitsOldLeader() && !isBehind();
+    return unansweredWeight.get() < windowWeight
+        && !areOthersBehind
+        && !awaitsOldLeader()
+        && !isBehind();
   }
 
   /** Whether a message fits into the first half of the window. */

@@ -12,6 +12,11 @@ public final class LeadershipView {
   private final AtomicLong lostNanos = new AtomicLong();
   private volatile boolean isVoter;
   private volatile boolean isAlone;
+  private volatile boolean isRemoved;
+
+  /** Whether this node has been a member since its start. Confined to the raft loop. */
+  private boolean hasBeenMember;
+
   private volatile IntPredicate ownSlots = slot -> present().isSelf();
 
   public LeadershipView(long nowNanos) {
@@ -49,6 +54,16 @@ public final class LeadershipView {
   public void setMembership(boolean votes, int memberCount) {
     isVoter = votes;
     isAlone = votes && memberCount == 1;
+  }
+
+  /** Whether this node has been a member since its start, and no longer is one. */
+  public boolean isRemoved() {
+    return isRemoved;
+  }
+
+  public void setMember(boolean isMember) {
+    hasBeenMember |= isMember;
+    isRemoved = hasBeenMember && !isMember;
   }
 
   /** Whether this node is a slot's primary under {@code cluster-primaries all}. */

@@ -124,7 +124,8 @@ final class ReturnedCommands {
 
   private void ensureInFlight() {
     client.ensure(
-        arrived.size() + kept.size() <= client.inFlight().count(), "no command is both answered and returned");
+        arrived.size() + kept.size() <= client.inFlight().count(),
+        "no command is both answered and returned");
   }
 
   private void maybeBegin() {

@@ -25,7 +25,8 @@ public record UnexecutedCommand(
     int database,
     RespVersion version,
     boolean isSilent,
-    boolean isLostMessage) implements Returned {
+    boolean isLostMessage)
+    implements Returned {
   public UnexecutedCommand(
       CommandSpec spec,
       Request request,

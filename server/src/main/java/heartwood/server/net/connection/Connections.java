@@ -160,6 +160,17 @@ public final class Connections implements ClientRegistry {
     }
   }
 
+  /**
+   * Closes the connections once their commands are answered, because this node was removed.
+   *
+   * @param includesAll if false, only clients that need the cluster are disconnected
+   */
+  public void dismiss(boolean includesAll) {
+    for (SocketClient client : clients.values()) {
+      client.loop().execute(() -> client.leaveRemovedNode(includesAll));
+    }
+  }
+
   FrameLimits frameLimits() {
     return FrameLimits.DEFAULT
         .withMaxBulkBytes(bounded(config.get(Directives.PROTO_MAX_BULK_LEN)))

@@ -344,18 +344,31 @@ final class SocketClient extends LoopClient implements Connection {
     socket.close();
   }
 
+  /** Disconnects the client if it {@link #mustLeave}, because this node reaches no leader. */
+  void leaveIsolatedNode(boolean includesAll) {
+    if (mustLeave(includesAll)) {
+      flushLast();
+      cut("this node reaches no leader");
+    }
+  }
+
+  /** Closes the connection after its replies if it {@link #mustLeave}. */
+  void leaveRemovedNode(boolean includesAll) {
+    if (mustLeave(includesAll) && !isClosing()) {
+      stopWaiting();
+      closeAfterReply();
+    }
+  }
+
   /**
-   * Disconnects the client because this node reaches no leader. A client that is frozen at a fixed
+   * Whether the client must leave a node that cannot serve. A client that is frozen at a fixed
    * revision stays: it needs no leader, and a new connection would not be frozen.
    *
    * @param includesAll if false, a client that has only inspected the node stays too
    */
-  void leaveIsolatedNode(boolean includesAll) {
+  private boolean mustLeave(boolean includesAll) {
     boolean isDependent = hasUsedCluster || state.subscriptions().isAny();
-    if ((includesAll || isDependent) && !(state.frozenAt() instanceof Moment.Resolved)) {
-      flushLast();
-      cut("this node reaches no leader");
-    }
+    return (includesAll || isDependent) && !(state.frozenAt() instanceof Moment.Resolved);
   }
 
   void cutAtOutputLimit(String reason) {

@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * back with the earlier commands, and answered after them.
  *
  * <p>A message that the leader did not send need only keep its order among the client's messages.
- * So it is given back also if a later command has an answer, unless that command may have published.
+ * So it is given back also if a later command has an answer, unless that command may have
+ * published.
  */
 final class ForwardingClient {
   /** What the clients of one event loop share. */
