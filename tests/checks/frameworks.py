@@ -1,7 +1,7 @@
 """The matrix of libraries: a second start on the same data, kills of the leader beside a follower, and cluster mode.
 
 All libraries share one cluster and its kills. No program may exit or get an error, and each job must run exactly once.
-The programs handle no errors, so the nodes have publish-uncertain zero. Flags after -- go to the nodes. A new library needs a line
+The programs handle no errors. Flags after -- go to the nodes. A new library needs a line
 in rig/libraries.py, and a program that prints "step" after each checked step until its input closes.
 """
 from __future__ import annotations
@@ -30,7 +30,6 @@ def frameworks(rig: Rig) -> None:
     rig.option("--kills", 5, "of the leader")
     known = [*LIBRARIES, CACHE, *CASES]
     rig.option("--only", known, "the libraries and further cases to run", choices=known)
-    rig.option("--publish-uncertain", "zero", "the nodes' setting", choices=["zero", "default"])
     options = rig.parse("more flags for the nodes")
     commands = {name: command_of(rig, name) for name in LIBRARIES if name in options.only}
     cache_python = peer("redis-py", "python") if CACHE in options.only else None
@@ -46,7 +45,7 @@ def frameworks(rig: Rig) -> None:
 def run_matrix(rig: Rig, commands: dict[str, Sequence[object]], cache_python: str | None,
                options: argparse.Namespace) -> dict[tuple[str, str], str]:
     """Returns the failure of each library in each of its columns, which is empty after a success."""
-    nodes = three_members(rig, *["--publish-uncertain", "zero"] * (options.publish_uncertain == "zero"), *options.rest).start()
+    nodes = three_members(rig, *options.rest).start()
     home = nodes[0]  # The node of the libraries. It is never killed.
     nodes.make_leader(nodes[1])
     failures = {(name, SECOND_START): Run(rig, name, "first", command, home.port).finish() for name, command in commands.items()}

@@ -142,10 +142,11 @@ public interface ClusterDirectives {
                   + " limit.");
   Directive<String> PUBLISH_UNCERTAIN =
       CLUSTER_GROUP
-          .live("publish-uncertain", choice("error", "zero"), "error")
+          .live("publish-uncertain", choice("error", "zero"), "zero")
           .help(
               "The reply to a client of this node whose PUBLISH or SPUBLISH may have been lost in a"
-                  + " failover: the error UNCERTAIN, or 0 for libraries that never handle an error.");
+                  + " failover: the error UNCERTAIN, or 0 for libraries that never handle an error."
+                  + " If it is not set, it is error for data that began below cluster version 13.");
   Directive<Integer> ASOF_MAX_WAIT =
       CLUSTER_GROUP
           .live("asof-max-wait", integer(0, 600_000), "1000")

@@ -97,6 +97,7 @@ public final class FirstValues {
     return new DataTraits(
             ListenAddress.isStandalone(config) && !asksForClusterMode(config),
             config.isDropIn(),
+            true,
             true)
         .at(config.get(Directives.CLUSTER_VERSION_MAX));
   }

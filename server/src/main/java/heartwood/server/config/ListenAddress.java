@@ -24,6 +24,10 @@ public final class ListenAddress {
       DataTraits traits = config.traits();
       return traits == null || !traits.isPlain();
     }
+    if (directive == Directives.PUBLISH_UNCERTAIN) {
+      DataTraits traits = config.traits();
+      return traits == null || traits.repliesZero() ? "zero" : "error";
+    }
     if (directive == Directives.NODE_ID && hasPeers(config)) {
       return Directives.AUTO;
     }

@@ -147,7 +147,8 @@ final class Messages {
           "PUBLISH at most once",
           seen.add(number) && outcome != Outcome.NOT_EXECUTED,
           message.result);
-      if (outcome == Outcome.OK) {
+      // This subscriber has got it, so a plain PUBLISH that counts none has an unknown outcome.
+      if (outcome == Outcome.OK && (message.isLogged || message.count() > 0)) {
         long latest = latestByClient.merge(message.result.client(), number, Math::max);
         // PUBLISH does not wait for a slow node, so the log can overtake its message there.
         boolean mayBeLate =

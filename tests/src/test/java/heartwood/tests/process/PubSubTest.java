@@ -226,10 +226,10 @@ class PubSubTest {
         wasLast = isLast;
         String message = getName() + " " + (wasLast ? "end" : i);
         String reply = say(connection.ask("PUBLISH", "numbers", message));
-        if (reply.matches("[0-9]+")) {
-          acknowledged.add(message);
-        } else if (reply.contains("UNCERTAIN")) {
+        if (reply.equals("0")) { // The channel has subscribers.
           uncertain.add(message);
+        } else if (reply.matches("[0-9]+")) {
+          acknowledged.add(message);
         }
       }
     }

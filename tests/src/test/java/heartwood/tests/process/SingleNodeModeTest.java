@@ -63,6 +63,19 @@ class SingleNodeModeTest {
     assertThat(modeOf("data", "--port 0")).isEqualTo(CLUSTER);
   }
 
+  @ParameterizedTest
+  @CsvSource({"--port 0, zero", "--port 0 --cluster-version-max 12, error"})
+  @Tag("long")
+  void lostMessageRepliesZeroOnlyInDataThatBeganAtVersion13(String firstFlags, String value)
+      throws Exception {
+    for (String flags : List.of(firstFlags, "--port 0")) {
+      try (ServerNode node = start("data", flags)) {
+        assertThat(Replied.plain(RawConnection.askAt(node.port(), "CONFIG", "GET", "publish-unc*")))
+            .contains(value);
+      }
+    }
+  }
+
   @Test
   @Tag("long")
   void directiveOverridesTheDataAndDoesNotChangeIt() throws Exception {

@@ -70,7 +70,7 @@ class FeatureVersionsTest {
   private static final String UNRELEASED =
       """
       YIELDING_RETENTION
-      GUARDED_HISTORY OWNED_COPY_KEYS
+      GUARDED_HISTORY ZERO_FOR_LOST_MESSAGES OWNED_COPY_KEYS
       """;
 
   @Test

@@ -317,6 +317,8 @@ public enum Feature {
   ROLLBACK_ON_ERROR(11),
   /** In data that begins at this version, +@all includes history only with all other rights. */
   GUARDED_HISTORY(13),
+  /** In data that begins at this version, {@code publish-uncertain} is zero by default. */
+  ZERO_FOR_LOST_MESSAGES(13),
   /** The journal and the partial keys of a copy belong to its user. */
   OWNED_COPY_KEYS(13),
   /** A deletion of users can depend on the revision of their last change. */
