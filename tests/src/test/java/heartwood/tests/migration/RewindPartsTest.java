@@ -140,6 +140,52 @@ class RewindPartsTest extends UndoRig {
   }
 
   @Test
+  void misreadLinesOfAListAreNamed() throws IOException {
+    heartwood.run("MSET u:1 1 u:2 1 u:3 1 u:é 1 u:App\\User 1 u:right 1 u:deleted 1 u:old 1");
+    heartwood.run("DEL u:old");
+    String before = now();
+    heartwood.run("MSET u:1 0 u:2 0 u:3 0 u:é 0 u:App\\User 0 u:created 0", "DEL u:deleted");
+    String lines =
+        "u:1\nu:2 \n1) \"u:3\"\nu:é\n\"u:App\\User\"\nu:right\nu:deleted\nu:created\nu:old\n";
+    Path file = Files.writeString(directory.resolve("keys"), lines, StandardCharsets.ISO_8859_1);
+    String list = " -p " + heartwood.port + " --match u:* --keys '" + file + "' ";
+    String undo = "rewind --yes --to " + before;
+
+    for (String tool : List.of("diff --from " + before, undo + " --dry-run", undo, undo)) {
+      assertThat(run("heartwood " + tool + list).expect(4))
+          .contains("5 listed keys")
+          .contains("\"1) \\\"u:3\\\"\" \"u:2 \" \"u:AppUser\" \"u:old\" \"u:\\xe9\"");
+    }
+
+    assertThat(texts("MGET u:1 u:2 u:deleted")).containsExactly("1", "0", "1");
+  }
+
+  @Test
+  void listedKeyOfAnyChosenDatabaseIsKnownAlsoAfterAFlush() throws IOException {
+    heartwood.run("SET a 1", "SELECT 3", "SET b 1", "SELECT 0");
+    Path file = Files.writeString(directory.resolve("keys"), "a\nb\n");
+    String options = "--dry-run --keys '" + file + "'" + damage("FLUSHALL");
+
+    rewind(options + " --all").expect(0);
+    assertThat(rewind(options).expect(4)).contains("1 listed key", "\"b\"");
+  }
+
+  @Test
+  void diffSaysIfItsUserMayNotCheckTheList() throws IOException {
+    heartwood.run("ACL SETUSER viewer reset on >p +timeline|summary +select %R~*");
+    String before = now();
+    heartwood.run("SET a 1");
+    Path file = Files.writeString(directory.resolve("keys"), "a\n");
+    String diff =
+        "heartwood diff --user viewer -a p --names --keys '" + file + "' --from " + before;
+
+    assertThat(run(diff + " -p " + heartwood.port).expect(4)).contains("\"a\"", "+history");
+    heartwood.run("ACL SETUSER viewer +history");
+    run(diff + " -p " + heartwood.port).expect(0);
+    heartwood.run("ACL DELUSER viewer");
+  }
+
+  @Test
   void keysOnStandardInputNeedNoQuestion() {
     heartwood.run("MSET a 1 b 1");
     String line = "heartwood rewind -p " + heartwood.port + " --keys -" + damage("DEL a b");

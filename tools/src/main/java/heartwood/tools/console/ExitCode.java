@@ -7,7 +7,7 @@ public final class ExitCode {
   public static final int USAGE = 2;
   public static final int UNHEALTHY = 3;
 
-  /** An undo has run, but has left a key possibly wrong. */
+  /** A command has run, but an undo has left a key possibly wrong, or a listed key is unknown. */
   public static final int POSSIBLY_WRONG = 4;
 
   private ExitCode() {}

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "It shows what it would write, and asks. If it is interrupted, repeat the same command. It prints the command that takes the copy back.",
       "To copy from a backup or an archive, first serve that with heartwood sandbox.",
-      "The exit code is 1 if the source has no such key, or if a key could not be copied."
+      "The exit code is 1 if the source has no such key, or if a key could not be copied. It is 4 if neither side has a listed key."
     })
 @Page(
     examples = {
@@ -104,8 +104,8 @@ public final class CopyCommand implements Callable<Integer> {
         out.println("Nothing was written. To copy without this question, add --yes.");
         return ExitCode.FAILED;
       }
-      return Math.max(
-          preview.exitCode(), copy(new Copier(source, target, journal, replaces), plan, out));
+      int exitCode = copy(new Copier(source, target, journal, replaces), plan, out);
+      return exitCode == ExitCode.OK ? preview.exitCode() : exitCode;
     } finally {
       out.flush();
     }

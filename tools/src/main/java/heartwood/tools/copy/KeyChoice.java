@@ -1,7 +1,6 @@
 package heartwood.tools.copy;
 
 import heartwood.engine.keyspace.Keyspace;
-import heartwood.engine.keyspace.name.GlobPattern;
 import heartwood.storage.Hash64;
 import heartwood.tools.cli.KeyFile;
 import heartwood.tools.console.Escapes;
@@ -59,15 +58,9 @@ final class KeyChoice {
     return escapes.pattern(pattern == null ? "*" : pattern);
   }
 
-  /** The listed keys that match, in pages; null if there is no list. */
+  /** All listed keys, also those that do not match, in pages; null if there is no list. */
   @Nullable List<List<byte[]>> listed() {
-    if (file == null) {
-      return null;
-    }
-    GlobPattern glob = new GlobPattern(pattern());
-    return file.batches().stream()
-        .map(page -> page.stream().filter(glob::matches).toList())
-        .toList();
+    return file == null ? null : file.batches();
   }
 
   /** Equal for equal choices. */

@@ -1,7 +1,9 @@
 package heartwood.tools.copy;
 
 import heartwood.engine.command.acl.CopyKeys;
+import heartwood.engine.keyspace.name.GlobPattern;
 import heartwood.resp.Reply;
+import heartwood.tools.cli.UnknownKeys;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
@@ -34,6 +36,7 @@ final class Preview {
   private final KeyCount absent = new KeyCount();
   private final KeyCount unreadable = new KeyCount();
   private final KeyCount forbidden = new KeyCount();
+  private final List<byte[]> unknown = new ArrayList<>();
   private long bytes;
 
   Preview(Source source, Target target, Journal journal, boolean replaces) {
@@ -52,8 +55,9 @@ final class Preview {
           scan(shard, choice.pattern(), plan, progress);
         }
       } else {
+        GlobPattern glob = new GlobPattern(choice.pattern());
         for (List<byte[]> page : listed) {
-          lookUp(page, plan);
+          lookUp(page, glob, plan);
           progress.add(page.size());
         }
       }
@@ -74,8 +78,11 @@ final class Preview {
     } while (cursor != 0);
   }
 
-  /** Each shard is asked for the keys that no earlier one has. */
-  private void lookUp(List<byte[]> keys, Plan plan) throws IOException {
+  /**
+   * Each shard is asked for the keys that no earlier one has. That includes those outside the
+   * pattern, because a misread line may not match it.
+   */
+  private void lookUp(List<byte[]> keys, GlobPattern glob, Plan plan) throws IOException {
     List<byte[]> left = keys;
     for (int shard = 0; shard < source.shardCount(); shard++) {
       List<Reply> replies = askSource(shard, "EXISTS", left);
@@ -87,14 +94,23 @@ final class Preview {
           elsewhere.add(left.get(i));
         } else if (error.message().isEmpty()) {
           found.add(left.get(i));
-        } else {
+        } else if (glob.matches(left.get(i))) {
           unreadable.add(left.get(i), error.message());
+        } else {
+          elsewhere.add(left.get(i));
         }
       }
-      judge(shard, found, plan);
+      judge(shard, found.stream().filter(glob::matches).toList(), plan);
       left = elsewhere;
     }
-    left.forEach(absent::add);
+    List<Reply> counts = target.callAll(left.stream().map(key -> Words.of("EXISTS", key)).toList());
+    for (int i = 0; i < left.size(); i++) {
+      if (!counts.get(i).equals(new Reply.IntegerReply(1))) {
+        unknown.add(left.get(i));
+      } else if (glob.matches(left.get(i))) {
+        absent.add(left.get(i));
+      }
+    }
   }
 
   private void judge(int shard, List<byte[]> page, Plan plan) throws IOException {
@@ -230,6 +246,8 @@ final class Preview {
       out.println("The copy writes about " + Progress.bytesText(bytes) + ".");
     }
     out.flush();
+    UnknownKeys.report(unknown, "neither in the source nor in the cluster").forEach(out::println);
+    out.flush();
   }
 
   /** Fails if the copy would stop halfway, or if the choice is probably mistyped. */
@@ -252,6 +270,9 @@ final class Preview {
   }
 
   int exitCode() {
-    return unreadable.count() > 0 ? ExitCode.FAILED : ExitCode.OK;
+    if (unreadable.count() > 0) {
+      return ExitCode.FAILED;
+    }
+    return unknown.isEmpty() ? ExitCode.OK : ExitCode.POSSIBLY_WRONG;
   }
 }

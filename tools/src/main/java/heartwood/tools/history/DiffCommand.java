@@ -38,6 +38,7 @@ import picocli.CommandLine.Spec;
         "Shows what has changed, by key pattern and field, each row with its undo command.",
     customSynopsis = "heartwood diff --from MOMENT [--to MOMENT] [OPTIONS]",
     footer = {
+      "The exit code is 4 if a key of --keys does not exist.",
       "A moment is a time ago (-5m), a revision (@48213), a timestamp (2026-11-21T03:15:55Z) or the name of a pin (#before-deploy).",
       "Without an address, it uses the local cluster if nothing listens on 6379."
     })
@@ -113,40 +114,39 @@ public final class DiffCommand implements Callable<Integer> {
     (selection.hasAddresses() ? rights.and("CLIENT LIST") : rights).require(connect.all());
     PrintWriter out = Stdio.outWriter();
     List<String> notes;
+    List<String> listWarnings;
     try (RetryingClient cluster = RetryingClient.connectToNode(connect.all())) {
       cluster.waitWhileAlive(RetryingClient.TIMEOUT);
       SummaryPages pages = new SummaryPages(cluster, from, to, selection, List.of());
-      notes =
-          isNames
-              ? printNames(pages, out)
-              : isList ? printList(pages, out) : printRows(pages.table(), out);
+      SummaryTable table =
+          isNames ? printNames(pages, out) : isList ? printList(pages, out) : pages.table();
+      notes = isNames || isList ? table.notes() : printRows(table, out);
+      listWarnings = ListedKeys.warnings(cluster, selection, table.number("from"), "--from");
     }
     out.flush();
     notes.forEach(Stdio.err()::println);
-    return ExitCode.OK;
+    listWarnings.forEach(Stdio.err()::println);
+    return listWarnings.isEmpty() ? ExitCode.OK : ExitCode.POSSIBLY_WRONG;
   }
 
-  private List<String> printList(SummaryPages pages, PrintWriter out) {
-    return pages
-        .list(each -> out.println(isJson ? lineOf(each.json()) : each.line(each.number("db") != 0)))
-        .notes();
+  private SummaryTable printList(SummaryPages pages, PrintWriter out) {
+    return pages.list(
+        each -> out.println(isJson ? lineOf(each.json()) : each.line(each.number("db") != 0)));
   }
 
   /** The changes of a key follow each other. */
-  private static List<String> printNames(SummaryPages pages, PrintWriter out) {
+  private static SummaryTable printNames(SummaryPages pages, PrintWriter out) {
     byte[][] last = {null};
-    return pages
-        .list(
-            each -> {
-              byte[] key = requireNonNull(each.bytes("key"));
-              if (key.length >= Listing.MAX_VALUE_BYTES && each.number("cut") != 0) {
-                throw Failure.failed("the name " + KeyText.quote(key) + " is too long for a list");
-              } else if (!Arrays.equals(key, last[0])) {
-                out.println('"' + ByteText.QUOTED.of(key) + '"');
-              }
-              last[0] = key;
-            })
-        .notes();
+    return pages.list(
+        each -> {
+          byte[] key = requireNonNull(each.bytes("key"));
+          if (key.length >= Listing.MAX_VALUE_BYTES && each.number("cut") != 0) {
+            throw Failure.failed("the name " + KeyText.quote(key) + " is too long for a list");
+          } else if (!Arrays.equals(key, last[0])) {
+            out.println('"' + ByteText.QUOTED.of(key) + '"');
+          }
+          last[0] = key;
+        });
   }
 
   private List<String> printRows(SummaryTable table, PrintWriter out) {

@@ -107,6 +107,7 @@ final class RewindRun {
   private final Questions questions;
   private final Writers writers;
   private final WriteCounts writes;
+  private final List<String> listWarnings;
   private Rewind rewind;
 
   /** The interval with the author's writes just outside it; null until the first preview. */
@@ -130,6 +131,8 @@ final class RewindRun {
     this.questions = new Questions(out);
     writers = new Writers(rewind);
     writes = WriteCounts.of(rewind);
+    listWarnings =
+        ListedKeys.warnings(rewind.cluster(), rewind.selection(), rewind.toRevision(), "--to");
   }
 
   /** Returns the exit code. */
@@ -190,9 +193,9 @@ final class RewindRun {
         && !writes.mayHaveAny();
   }
 
-  /** The warnings about damage that may stay, in keys that have no name here. */
+  /** The warnings about damage that may stay, in keys that the verdict does not name. */
   private List<String> doubts(Pass pass) {
-    return Stream.of(writers.warnings(), writes.warnings(), pass.tally.warnings())
+    return Stream.of(writers.warnings(), writes.warnings(), pass.tally.warnings(), listWarnings)
         .flatMap(List::stream)
         .toList();
   }

@@ -150,16 +150,29 @@ class CopyTest {
     source.run("SET session old PX 1");
     String moment = "@" + source.call("HISTORY", "session", "REV", "COUNT", "1").split(" ", -1)[0];
     source.run("FLUSHALL", "SET a new");
-    target.run("SET session mine");
+    target.run("SET session mine", "SET later mine");
     Await.until("the expiry", () -> source.call("EXISTS", "session").equals("0"));
-    Path keys = Files.writeString(directory.resolve("keys"), "a\r\nb\r\nsession\r\nnever\r\n");
+    Path keys = Files.writeString(directory.resolve("keys"), "a\r\nb\r\nsession\r\nlater\r\n");
 
     String text = succeeding(copy("--keys", keys, "--at", moment, "--replace", "--yes"));
 
     assertThat(text)
-        .contains("TTL has passed: 1 key", "not in the source: 1 key, namely \"never\"");
+        .contains("TTL has passed: 1 key", "not in the source: 1 key, namely \"later\"");
     assertThat(target.call("MGET", "a", "b", "session", "unlisted"))
         .isEqualTo("old old mine (nil)");
+  }
+
+  @Test
+  void misreadLinesOfAListAreNamed(@TempDir Path directory) throws IOException {
+    source.run("MSET u:1 1 u:2 1 u:3 1 other 1");
+    Path keys = Files.writeString(directory.resolve("keys"), "u:1\nu:2,\n1) \"u:3\"\nother\n");
+
+    for (String run : List.of("--dry-run", "--yes", "--yes")) {
+      assertThat(ToolRun.of(copy("--keys", keys, "--match", "u:*", run)).requireExit(4))
+          .contains("2 listed keys", "\"1) \\\"u:3\\\"\" \"u:2,\"");
+    }
+
+    assertThat(target.call("KEYS", "*")).isEqualTo("u:1");
   }
 
   @Test
