@@ -18,7 +18,8 @@ import java.util.List;
  * disk and no other. Needs the right to mount. Confined to one thread.
  */
 public final class SmallDisks implements AutoCloseable {
-  private static final String SIZE = "1g";
+  public static final String SIZE = "1g";
+
   private static final String BALLAST = "ballast";
 
   private final List<Path> mounted = new ArrayList<>();
@@ -34,13 +35,20 @@ public final class SmallDisks implements AutoCloseable {
    * @throws IOException with the reason if this machine does not allow it
    */
   public void mount(Path directory) throws IOException {
+    mount(directory, SIZE);
+  }
+
+  /**
+   * @param size as {@code mount} takes it, such as 64m
+   */
+  public void mount(Path directory, String size) throws IOException {
     PrivateFiles.createDirectories(directory);
     run(
         "mount",
         "-t",
         "tmpfs",
         "-o",
-        "mode=0700,size=" + SIZE,
+        "mode=0700,size=" + size,
         "heartwood-chaos",
         directory.toString());
     mounted.add(directory);

@@ -6,11 +6,13 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.disk.recovery.Restore;
 import heartwood.storage.Directories;
+import heartwood.tools.console.DiskGuard;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Plural;
 import heartwood.tools.console.Progress;
 import heartwood.tools.console.Stdio;
+import heartwood.tools.console.TemporaryDisk;
 import heartwood.tools.help.Page;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,8 +50,9 @@ public final class BackupCheck implements Callable<Integer> {
       names = "--temp-dir",
       paramLabel = "DIR",
       description =
-          "Where to restore SOURCE for the check. It needs space for the data. Default: the system's temporary directory.")
-  private Path temporaryDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+          "Where to restore SOURCE for the check. It needs space for the data. "
+              + TemporaryDisk.DEFAULT)
+  private @Nullable Path temporaryDirectory;
 
   @Mixin private S3Options s3 = new S3Options();
 
@@ -82,9 +86,10 @@ public final class BackupCheck implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Path work = Files.createTempDirectory(temporaryDirectory, "heartwood-verify");
+    Path parent = temporaryDirectory != null ? temporaryDirectory : TemporaryDisk.folder();
+    Path work = Files.createTempDirectory(parent, "heartwood-verify");
     try (Storage storage = s3.storage(source)) {
-      ServerConfig config = ServerConfig.defaults().with(Directives.DIR, work.toString());
+      ServerConfig config = DiskGuard.defaultConfig().with(Directives.DIR, work.toString());
       check(
           storage,
           new Restorer(

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import heartwood.engine.keyspace.limit.HeapTooSmallException;
 import heartwood.raft.log.LogException;
 import heartwood.rdb.RdbFile;
+import heartwood.server.config.Directives;
 import heartwood.server.config.ImportConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.disk.directory.NodeData;
@@ -16,11 +17,13 @@ import heartwood.storage.Directories;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
+import heartwood.tools.console.DiskGuard;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.importing.FileImport;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -64,8 +67,11 @@ record DumpRestore(Restore.Target target, boolean skipsUnsupported) {
     Path scratch = restore.scratchFile();
     Directories.create(scratch);
     Path file = in == null ? Path.of(name) : scratch.resolve("input");
+    DiskGuard guard = NewFiles.guardOf(target);
     if (in != null) {
-      Files.copy(in, file);
+      try (OutputStream out = guard.watch(Files.newOutputStream(file))) {
+        in.transferTo(out);
+      }
     }
     ServerConfig config = target.config();
     ServerConfig importer =
@@ -73,21 +79,31 @@ record DumpRestore(Restore.Target target, boolean skipsUnsupported) {
     if (target.isInPlace() && OldFolder.hasData(NodeData.directoryOf(config))) {
       KeptSettings.writeAlone(config, importer);
     }
-    load(file, name, importer);
-    return NewFiles.onScriptThread(
-        () -> restore.foundOnImport(importer, System.currentTimeMillis()));
+    load(file, name, importer, guard);
+    Restore.Result result =
+        NewFiles.onScriptThread(() -> restore.foundOnImport(importer, System.currentTimeMillis()));
+    guard.requireMarginAfter(0);
+    return result;
   }
 
-  private void load(Path file, String name, ServerConfig importer) throws IOException {
+  private void load(Path file, String name, ServerConfig importer, DiskGuard guard)
+      throws IOException {
     StringWriter report = new StringWriter();
+    // The private node must refuse writes before another node on its disk does.
+    boolean keepsMargin = guard.marginBytes() > 0 && guard.mayBeShared();
+    ServerConfig config =
+        keepsMargin ? importer.with(Directives.DISK_MIN_FREE, guard.marginBytes()) : importer;
     try {
       new FileImport(file, false, skipsUnsupported)
-          .runInPrivateNode(importer, new PrintWriter(report), null);
+          .runInPrivateNode(config, new PrintWriter(report), null);
     } catch (Failure e) {
       throw Failure.failed(
           DiskFault.isFull(e) // Its advice is for a running node.
-              ? "the data of %s does not fit on the disk. %s"
-                  .formatted(name, SalvageSpace.advice(target.config()))
+              ? "the data of %s does not fit on the disk. %s%s"
+                  .formatted(
+                      name,
+                      keepsMargin ? guard.explanation() + " " : "",
+                      SalvageSpace.advice(target.config()))
               : String.valueOf(e.getMessage()).replace(file.toString(), name));
     } finally {
       report.toString().replace(file.toString(), name).lines().forEach(Stdio.outWriter()::println);

@@ -1,7 +1,9 @@
 package heartwood.tools.backup;
 
 import heartwood.engine.command.script.ScriptThread;
+import heartwood.server.disk.directory.NodeData;
 import heartwood.server.disk.recovery.Restore;
+import heartwood.tools.console.DiskGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
@@ -15,6 +17,11 @@ record NewFiles(Restore restore, Restore.Result result) implements AutoCloseable
   /** Work that replays entries. */
   interface Replay<T> {
     T run() throws IOException;
+  }
+
+  /** The guard of the target's disk. The restore must have begun, which creates the directory. */
+  static DiskGuard guardOf(Restore.Target target) {
+    return DiskGuard.ofNode(target.config(), NodeData.directoryOf(target.config()));
   }
 
   /** Closes the restore if the work fails. */

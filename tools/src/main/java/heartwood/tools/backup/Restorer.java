@@ -15,11 +15,11 @@ import heartwood.server.disk.directory.UnusableDirectoryException;
 import heartwood.server.disk.recovery.Restore;
 import heartwood.server.disk.recovery.RestoredState;
 import heartwood.storage.Applied;
-import heartwood.storage.DiskAccount;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.StorageException;
 import heartwood.tools.backup.BackupReader.Block;
+import heartwood.tools.console.DiskGuard;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import heartwood.tools.console.ShellWord;
@@ -322,7 +322,14 @@ final class Restorer {
           try {
             Restore restore = Restore.begin(target, base.manifest().clusterId());
             return NewFiles.closingOnFailure(
-                restore, () -> last.apply(replayAll(base, segments, until, restore)));
+                restore,
+                () -> {
+                  DiskGuard guard = NewFiles.guardOf(target);
+                  replayAll(base, segments, until, restore, guard);
+                  T result = last.apply(restore);
+                  guard.requireMarginAfter(0); // The last checkpoint's size was an estimate.
+                  return result;
+                });
           } catch (StorageException | HeapTooSmallException e) {
             throw Failure.failed("cannot restore " + base.name() + ": " + FileFault.describe(e));
           }
@@ -345,11 +352,12 @@ final class Restorer {
     }
   }
 
-  private Restore replayAll(
-      BackupReader base, List<ArchiveFile> segments, Moment until, Restore restore)
+  private void replayAll(
+      BackupReader base, List<ArchiveFile> segments, Moment until, Restore restore, DiskGuard guard)
       throws IOException {
-    unpack(base, restore);
+    unpack(base, restore, guard);
     RestoredState state = restore.open(until, skippedIndexes);
+    state.reportGrowthTo(guard::requireMarginAfter);
     long logBytes =
         Files.size(restore.scratchFile()) + segments.stream().mapToLong(ArchiveFile::bytes).sum();
     try (Progress progress = Progress.begin("replaying the log", logBytes);
@@ -364,24 +372,16 @@ final class Restorer {
         }
       }
     }
-    return restore;
   }
 
   /** Writes the state's file, and keeps the entries as a segment until the state is complete. */
-  private static void unpack(BackupReader base, Restore restore) throws IOException {
+  private static void unpack(BackupReader base, Restore restore, DiskGuard guard)
+      throws IOException {
     Manifest manifest = base.manifest();
-    try (OutputStream state = create(restore.stateFile());
-        OutputStream scratch = create(restore.scratchFile());
+    guard.require(manifest.stateBytes());
+    try (OutputStream state = create(restore.stateFile(), guard);
+        OutputStream scratch = create(restore.scratchFile(), guard);
         Progress progress = Progress.begin("reading the state", manifest.stateBytes())) {
-      long freeBytes = DiskAccount.unreservedBytes(restore.stateFile());
-      if (freeBytes < manifest.stateBytes()) {
-        throw Failure.failed(
-            "the state needs "
-                + Progress.bytesText(manifest.stateBytes())
-                + ", but the disk has "
-                + Progress.bytesText(freeBytes)
-                + " free.");
-      }
       BackupWriter entries =
           new BackupWriter(scratch, new Manifest(manifest.afterIndex(), 0, manifest.end()));
       for (Block block = base.next(); block != null; block = base.next()) {
@@ -396,9 +396,9 @@ final class Restorer {
     }
   }
 
-  private static OutputStream create(Path file) throws IOException {
+  private static OutputStream create(Path file, DiskGuard guard) throws IOException {
     return new BufferedOutputStream(
-        Channels.newOutputStream(PrivateFiles.open(file, CREATE_NEW, WRITE)));
+        guard.watch(Channels.newOutputStream(PrivateFiles.open(file, CREATE_NEW, WRITE))));
   }
 
   /** Replays a segment that must continue the state. */

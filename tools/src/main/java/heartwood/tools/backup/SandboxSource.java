@@ -78,8 +78,9 @@ public final class SandboxSource {
     ClientOptions node = SourceUrl.parse(source, tls);
     backUp(node, scratch);
     try (InputStream in = new BufferedInputStream(Files.newInputStream(scratch))) {
-      Files.delete(scratch); // The open stream still reads it.
       return sourceAt(scratch.toString(), moment).buildFrom(node.address(), in, target);
+    } finally {
+      Files.deleteIfExists(scratch);
     }
   }
 

@@ -126,7 +126,7 @@ final class CliModes {
       if (!line.matches("\\$\\d{1,18}")) {
         throw Failure.failed("SYNC failed: " + line);
       }
-      ExportCommand.copy(in, Long.parseLong(line.substring(1)), output.stream());
+      ExportCommand.copy(in, Long.parseLong(line.substring(1)), output);
       output.commit();
     } catch (IOException e) {
       throw Failure.failed("--rdb: " + FileFault.describe(e));

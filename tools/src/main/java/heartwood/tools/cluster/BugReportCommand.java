@@ -82,7 +82,8 @@ public final class BugReportCommand implements Callable<Integer> {
     List<ClientOptions> seeds = connect.all();
     ToolRights.BUG_REPORT.require(seeds);
     boolean isPiped = file.toString().equals("-");
-    try (Output output = isPiped ? OutputFile.standard() : OutputFile.create(file, mayReplace)) {
+    try (Output output =
+        isPiped ? OutputFile.standardReport() : OutputFile.createReport(file, mayReplace)) {
       add(
           "bug report",
           "Collected by Heartwood " + BuildInfo.CURRENT.version() + " at " + Instant.now());

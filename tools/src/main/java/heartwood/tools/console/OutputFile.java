@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file that is written as {@code NAME.RANDOM.partial} and renamed when it is complete. Only its
@@ -35,14 +36,18 @@ public final class OutputFile implements Output {
   private final Path partial;
   private final boolean mayReplace;
   private final FileChannel channel;
-  private final OutputStream stream = new BufferedOutputStream(new SyncingStream(), BUFFER_BYTES);
+  private final @Nullable DiskGuard guard;
+  private final OutputStream stream;
 
   /** Removes the partial file if the process is interrupted. */
   private final Thread cleaner;
 
-  private OutputFile(Path file, boolean mayReplace) throws IOException {
+  private OutputFile(Path file, boolean mayReplace, @Nullable DiskGuard guard) throws IOException {
     this.file = file;
     this.mayReplace = mayReplace;
+    this.guard = guard;
+    OutputStream raw = new SyncingStream();
+    stream = new BufferedOutputStream(guard == null ? raw : guard.watch(raw), BUFFER_BYTES);
     String random = Integer.toHexString(ThreadLocalRandom.current().nextInt());
     partial = file.resolveSibling(file.getFileName() + "." + random + ".partial");
     channel = PrivateFiles.open(partial, CREATE_NEW, WRITE);
@@ -51,10 +56,22 @@ public final class OutputFile implements Output {
   }
 
   /**
+   * For a copy of the data, which has a {@link DiskGuard}.
+   *
    * @param mayReplace whether the user gave {@code --force}
    * @throws Failure if the file exists and may not be replaced, or its directory is missing
    */
   public static OutputFile create(Path file, boolean mayReplace) throws IOException {
+    return new OutputFile(file, mayReplace, DiskGuard.of(requireDirectory(file, mayReplace)));
+  }
+
+  /** Without a guard, for a report that the user needs most when the disk is nearly full. */
+  public static OutputFile createReport(Path file, boolean mayReplace) throws IOException {
+    requireDirectory(file, mayReplace);
+    return new OutputFile(file, mayReplace, null);
+  }
+
+  private static Path requireDirectory(Path file, boolean mayReplace) {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null || (Files.exists(file) && !Files.isRegularFile(file))) {
       throw Failure.failed(file + " is not a regular file.");
@@ -63,13 +80,27 @@ public final class OutputFile implements Output {
       throw Failure.failed("the directory " + directory + " does not exist.");
     }
     requireFree(file, mayReplace);
-    return new OutputFile(file, mayReplace);
+    return directory;
+  }
+
+  /** {@link Stdio#rawOut}, with a {@link DiskGuard} if it is a file. */
+  public static OutputStream guardedStandard() {
+    return Stdio.isOutFile() ? DiskGuard.of(Stdio.OUT_PATH).watch(Stdio.rawOut()) : Stdio.rawOut();
   }
 
   /** Standard output. Unlike {@link Stdio#out}, it reports a closed pipe or a full disk. */
   public static Output standard() {
+    return standard(guardedStandard());
+  }
+
+  /** The same for a report: see {@link #createReport}. */
+  public static Output standardReport() {
+    return standard(Stdio.rawOut());
+  }
+
+  private static Output standard(OutputStream target) {
     OutputStream raw =
-        new FilterOutputStream(Stdio.rawOut()) {
+        new FilterOutputStream(target) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
             try {
@@ -111,6 +142,13 @@ public final class OutputFile implements Output {
   @Override
   public OutputStream stream() {
     return stream;
+  }
+
+  @Override
+  public void expect(long bytes) {
+    if (guard != null) {
+      guard.require(bytes);
+    }
   }
 
   @Override

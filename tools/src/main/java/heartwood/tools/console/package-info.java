@@ -1,9 +1,9 @@
 /**
  * Shared by all commands: the standard streams, exit codes, failures with a message, durations,
- * tables, questions, progress, output files, compressed input.
+ * tables, questions, progress, output files and their disk space, compressed input.
  *
- * <p>Knows only picocli, the JDK and the store's helpers for files. No threads. Begin with {@link
- * heartwood.tools.console.ExitCode}.
+ * <p>Knows only picocli, the JDK, and the node's rules for files and free space. No threads. Begin
+ * with {@link heartwood.tools.console.ExitCode}.
  */
 @NullMarked
 package heartwood.tools.console;

@@ -25,7 +25,6 @@ import heartwood.tools.help.Page;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -128,7 +127,7 @@ public final class ExportCommand implements Callable<Integer> {
       }
       lacksCache = lacksCache(in, bytes);
       script = IndexScript.peek(in, bytes);
-      copy(in, bytes, output.stream());
+      copy(in, bytes, output);
       if (scriptFile != null) {
         script.write(scriptFile, mayReplace);
       }
@@ -215,7 +214,8 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   /** Copies an RDB file, and verifies its checksum on the way. */
-  public static void copy(InputStream in, long bytes, OutputStream out) throws IOException {
+  public static void copy(InputStream in, long bytes, Output output) throws IOException {
+    output.expect(bytes);
     long crc = 0;
     try (Progress progress = Progress.begin("copying", bytes)) {
       for (long done = 0; done < bytes; ) {
@@ -225,7 +225,7 @@ public final class ExportCommand implements Callable<Integer> {
               "the node closed the connection at offset " + done + " of " + bytes + ".");
         }
         crc = Crc64.update(crc, chunk, 0, chunk.length);
-        out.write(chunk);
+        output.stream().write(chunk);
         done += chunk.length;
         progress.add(chunk.length);
       }

@@ -35,7 +35,7 @@ record IndexScript(List<SavedIndex> indexes) {
   /** Without indexes, it only empties the script of an export that is being replaced. */
   void write(Path file, boolean mayReplace) throws IOException {
     if (!indexes.isEmpty() || (mayReplace && Files.exists(file))) {
-      try (OutputFile output = OutputFile.create(file, mayReplace)) {
+      try (OutputFile output = OutputFile.createReport(file, mayReplace)) {
         output.stream().write(text().getBytes(UTF_8));
         output.commit();
       }

@@ -26,7 +26,7 @@ final class ConflictFile implements AutoCloseable {
 
   ConflictFile(Rewind rewind, Path path) throws IOException {
     this.rewind = rewind;
-    file = OutputFile.create(path, true);
+    file = OutputFile.createReport(path, true);
   }
 
   void add(Diagnosis diagnosis) throws IOException {

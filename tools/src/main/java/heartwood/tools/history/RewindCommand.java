@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
     customSynopsis = "heartwood rewind --to MOMENT [--until MOMENT] [OPTIONS]",
     footer = {
       "heartwood diff, status and writers find what went wrong, and print this command for it.",
-      "The exit code is 0 if all selected keys are right, 4 if any is possibly wrong, and 1 if no write matches. --dry-run exits as the run would.",
+      "The exit code is 0 if all selected keys are right, 4 if any is possibly wrong or a listed key does not exist, and 1 if no write matches. --dry-run exits as the run would.",
       "A moment is a time ago (-5m), a revision (@48213), a timestamp (2026-11-21T03:15:55Z) or the name of a pin (#before-deploy).",
       "Without an address, it uses the local cluster if nothing listens on 6379, but only if it can ask at a terminal first."
     })
@@ -86,7 +86,8 @@ public final class RewindCommand implements Callable<Integer> {
     MomentOption.requirePlausible("--to", to);
     MomentOption.requirePlausible("--until", until);
     if (options.conflictFile != null) {
-      OutputFile.create(options.conflictFile, true).close(); // A bad path must leave no pin.
+      // A bad path must leave no pin.
+      OutputFile.createReport(options.conflictFile, true).close();
     }
     selection.readKeys();
     if (options.asksAtTerminal()) {

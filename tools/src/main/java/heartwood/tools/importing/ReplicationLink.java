@@ -1,14 +1,10 @@
 package heartwood.tools.importing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
-import heartwood.storage.PrivateFiles;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RawLines;
 import heartwood.tools.client.RedisClient;
@@ -23,7 +19,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -198,9 +193,7 @@ final class ReplicationLink implements AutoCloseable {
     byte[] chunk = new byte[CHUNK_BYTES];
     String tail = "";
     long received = 0;
-    try (OutputStream out =
-        Channels.newOutputStream(
-            PrivateFiles.open(spool.snapshot(), CREATE, WRITE, TRUNCATE_EXISTING))) {
+    try (OutputStream out = spool.writeSnapshot()) {
       while (hasMark ? !tail.equals(mark) : received < total) {
         int count = read(in, chunk, (int) Math.min(chunk.length, total - received));
         onDisk(() -> out.write(chunk, 0, count));

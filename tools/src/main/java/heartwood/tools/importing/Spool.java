@@ -2,14 +2,18 @@ package heartwood.tools.importing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.storage.Directories;
 import heartwood.storage.PrivateFiles;
+import heartwood.tools.console.DiskGuard;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
@@ -36,6 +40,7 @@ final class Spool implements AutoCloseable {
   private static final String SEGMENT_PREFIX = "stream-";
 
   private final Path directory;
+  private final DiskGuard guard;
   private final FileChannel lock;
   private final TreeSet<Long> segments = new TreeSet<>();
   private @Nullable FileChannel appending;
@@ -49,6 +54,7 @@ final class Spool implements AutoCloseable {
   Spool(Path root, String label) throws IOException {
     directory = root.resolve(label.replaceAll("[^\\w.-]+", "-"));
     PrivateFiles.createDirectories(directory);
+    guard = DiskGuard.of(directory);
     lock = PrivateFiles.open(directory.resolve("lock"), CREATE, WRITE);
     if (!tryLock()) {
       lock.close();
@@ -78,6 +84,12 @@ final class Spool implements AutoCloseable {
 
   Path snapshot() {
     return directory.resolve("snapshot.rdb");
+  }
+
+  /** Replaces the snapshot. No command is appended until it is whole. */
+  OutputStream writeSnapshot() throws IOException {
+    return guard.watch(
+        Channels.newOutputStream(PrivateFiles.open(snapshot(), CREATE, WRITE, TRUNCATE_EXISTING)));
   }
 
   /** The name of the snapshot that the stream follows; empty until that is whole. */
@@ -122,6 +134,7 @@ final class Spool implements AutoCloseable {
   }
 
   synchronized void append(byte[] bytes, int length) throws IOException {
+    guard.requireMarginAfter(length);
     if (endOffset - segments.last() >= SEGMENT_BYTES) {
       beginSegment();
     }

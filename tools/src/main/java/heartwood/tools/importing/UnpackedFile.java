@@ -1,13 +1,8 @@
 package heartwood.tools.importing;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import heartwood.storage.FileFault;
-import heartwood.storage.PrivateFiles;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.PackedInput;
 import heartwood.tools.console.Progress;
@@ -16,7 +11,6 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -72,9 +66,7 @@ final class UnpackedFile implements AutoCloseable {
   private void copy(InputStream in) throws IOException {
     byte[] chunk = new byte[CHUNK_BYTES];
     try (Progress progress = Progress.begin("reading", Progress.UNKNOWN);
-        OutputStream out =
-            Channels.newOutputStream(
-                PrivateFiles.open(spool.snapshot(), CREATE, WRITE, TRUNCATE_EXISTING))) {
+        OutputStream out = spool.writeSnapshot()) {
       for (int count; (count = in.readNBytes(chunk, 0, chunk.length)) > 0; progress.add(count)) {
         out.write(chunk, 0, count);
         hash.putBytes(chunk, 0, count);

@@ -9,9 +9,11 @@ import heartwood.server.disk.recovery.Restore;
 import heartwood.tools.backup.SandboxSource;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.cluster.FreePorts;
+import heartwood.tools.console.DiskGuard;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
+import heartwood.tools.console.TemporaryDisk;
 import heartwood.tools.console.Waiting;
 import heartwood.tools.help.Page;
 import heartwood.tools.node.Jvm;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -68,9 +71,9 @@ public final class SandboxCommand implements Callable<Integer> {
       names = "--tmp-dir",
       paramLabel = "DIR",
       description =
-          "Where to keep the files. A running cluster needs space for twice its data. Default: TMPDIR, or the system's.")
-  private Path parent =
-      Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
+          "Where to keep the files. A running cluster needs space for twice its data. "
+              + TemporaryDisk.DEFAULT)
+  private @Nullable Path givenParent;
 
   private final Jvm jvm;
 
@@ -80,6 +83,7 @@ public final class SandboxCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    Path parent = givenParent != null ? givenParent : TemporaryDisk.folder();
     if (port != null && port != 0 && !FreePorts.isFree(HOST, ClientOptions.requirePort(port))) {
       throw Failure.failed("port " + port + " is in use. Choose another with --port.");
     } else if (!Files.isDirectory(parent)) {
@@ -95,7 +99,11 @@ public final class SandboxCommand implements Callable<Integer> {
       ServerConfig config = config(folder.path().resolve("data"), password);
       Restore.Result restored = source.restore(config, folder.path().resolve("backup"));
       jvm.configureLog(config);
-      ServerNode node = Waiting.during("starting the node", () -> sandbox.start(withPorts(config)));
+      // The sandbox must refuse writes before a node on the same disk does.
+      ServerConfig serving =
+          config.with(Directives.DISK_MIN_FREE, DiskGuard.of(folder.path()).marginBytes());
+      ServerNode node =
+          Waiting.during("starting the node", () -> sandbox.start(withPorts(serving)));
       new Welcome(node, given.isEmpty() ? password : null, Stdio.outWriter())
           .print(restored, folder.path());
       jvm.trimHeap(node::isAtRest, node::vectorCopyBytes);
@@ -117,8 +125,13 @@ public final class SandboxCommand implements Callable<Integer> {
     return HexFormat.of().formatHex(bytes);
   }
 
-  /** No HEARTWOOD_ variable counts, because those of a production node name its peers and ports. */
+  /**
+   * Other HEARTWOOD_ variables do not count: those of a production node name its peers and ports.
+   */
   private static ServerConfig config(Path directory, String password) {
+    Map<String, String> variables = new HashMap<>(DiskGuard.variables());
+    variables.put("HEARTWOOD_DIR", directory.toString());
+    variables.put(PASSWORD_VARIABLE, password);
     try {
       return ConfigReader.read(
           List.of(
@@ -130,7 +143,7 @@ public final class SandboxCommand implements Callable<Integer> {
               "yes",
               "--loglevel",
               "warning"),
-          Map.of("HEARTWOOD_DIR", directory.toString(), PASSWORD_VARIABLE, password),
+          variables,
           remark -> {});
     } catch (ConfigException e) {
       throw Failure.usage(e.reason());

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,8 @@ public final class RestoredState {
    */
   record Settled(Timeline.Point moment, long expiredKeys, List<String> omissions) {}
 
+  private static final long GROWTH_STEP_BYTES = 256 << 10;
+
   private final ServerConfig config;
   private final VersionedStore store;
   private final Replay replay;
@@ -63,6 +66,8 @@ public final class RestoredState {
   private final long lastRevision;
   private final long lastMillis;
   private boolean hasPassedTime;
+  private LongConsumer onGrowth = bytes -> {};
+  private long reportedBytes;
 
   /** Whether the backup's state is later than the moment. */
   private final boolean beginsTooLate;
@@ -100,6 +105,22 @@ public final class RestoredState {
     return store.applied();
   }
 
+  /**
+   * @param listener gets an estimate of the bytes that the disk must still take, whenever that has
+   *     changed much. It may throw, which ends the replay or the rewind
+   */
+  public void reportGrowthTo(LongConsumer listener) {
+    onGrowth = listener;
+  }
+
+  private void maybeReportGrowth() {
+    long bytes = store.overlayBytes();
+    if (Math.abs(bytes - reportedBytes) >= GROWTH_STEP_BYTES) {
+      reportedBytes = bytes;
+      onGrowth.accept(bytes);
+    }
+  }
+
   /** Whether the moment is reached, so that later entries are not needed. */
   private boolean hasReachedMoment() {
     return hasPassedTime || applied().revision() >= lastRevision;
@@ -133,6 +154,7 @@ public final class RestoredState {
               failed.index(), failed.command(), failed.reason(), failed.index()),
           e);
     }
+    maybeReportGrowth();
   }
 
   private void applyUnlessLater(LogEntry entry) {
@@ -209,7 +231,7 @@ public final class RestoredState {
     StateRewind rewind = new StateRewind(store, moment, mayMissKeys);
     beginCluster.run();
     raise();
-    long expiredKeys = rewind.run();
+    long expiredKeys = rewind.run(this::maybeReportGrowth);
     replay.reload();
     return new Settled(rewind.point(), expiredKeys, rewind.omissions());
   }

@@ -108,7 +108,7 @@ final class StateRewind {
   }
 
   /** Rewinds the state. Returns how many keys of the moment had expired when the backup began. */
-  long run() {
+  long run(Runnable betweenEntries) {
     lifecycle.load(store); // Entries may have been applied since the moment was found.
     beginEntry();
     FunctionLibraries libraries = new FunctionLibraries(keyspace);
@@ -122,6 +122,7 @@ final class StateRewind {
               .run(
                   () -> {
                     endEntry();
+                    betweenEntries.run();
                     beginEntry();
                   });
       endEntry();

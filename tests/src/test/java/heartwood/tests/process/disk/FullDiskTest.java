@@ -115,10 +115,14 @@ class FullDiskTest {
   }
 
   static SmallDisks mounted(Path disk) {
+    return mounted(disk, SmallDisks.SIZE);
+  }
+
+  static SmallDisks mounted(Path disk, String size) {
     SmallDisks disks = new SmallDisks();
     boolean isMounted = false;
     try {
-      disks.mount(disk);
+      disks.mount(disk, size);
       isMounted = true;
     } catch (IOException e) {
       disks.close();
