@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import base64
+import codecs
 import csv
 import json
 import os
@@ -21,7 +22,9 @@ MIN_ROWS_A_SECOND = 50_000
 GROWTH = 5
 WIDE_FIELDS = 10
 TOOL_HEAP = "-Xms32m -Xmx32m -XX:+AlwaysPreTouch -XX:TieredStopAtLevel=1"
-FORMULAS = ["=1+1", "+1+1", "-1+1", "@SUM(1)", " =1+1", "\t=1+1", "\r=1+1", "a;=1+1", "a\t=1+1", 'a",=1+1', "a\n=1+1", "'=1+1"]
+FORMULAS = ["=1+1", "+1+1", "-1+1", "@SUM(1)", " =1+1", "\t=1+1", "\r=1+1", "a;=1+1", "a\t=1+1", 'a",=1+1', "a\n=1+1", "'=1+1",
+            "Ann;=1+1;", "Ann\t=1+1\t", "a\n=1+1\nb", "a\r=1+1\rb", "a\r\n=1+1;\t", "a; =1+1;", 'a;"=1+1";', "a,=1+1,", "a;'=1+1;", "a;"]
+SEPARATORS = {"commas": "44", "semicolons": "59", "tabs": "9", "all three": "44/59/9"}
 TEXTS = [*FORMULAS, "", " ", 'say "hi", twice', '"', "two\nlines", "dos\r\nlines\r", "Привет, 世界 🌲", "\ufeffmark", "\ufffd", "\\x00", "AP8=",
          "-5", "NULL"]
 SAMPLES = [*(text.encode() for text in TEXTS), b"\x00", b"\xff\xfe", b"\xfb\xef", b"caf\xe9", b"\x1b[2J", b"\xed\xa0\x80", bytes(range(256))]
@@ -47,7 +50,7 @@ def export(node: Node, name: str, *options: object, java_flags: str = "") -> tup
 
 def rows_of(file: Path) -> list[dict[str, str]]:
     csv.field_size_limit(1 << 21)
-    with file.open(encoding="utf-8", newline="") as lines:
+    with file.open(encoding="utf-8-sig", newline="") as lines:
         return list(csv.DictReader(lines))
 
 
@@ -57,9 +60,8 @@ def stored(rows: list[dict[str, str]]) -> list[tuple[bytes, ...]]:
                   for name in ("key", "field", "old", "new")) for row in rows]
 
 
-def spreadsheet_cells(rig: Rig, *files: Path) -> list[list[ElementTree.Element]]:
-    """LibreOffice splits at commas, semicolons and tabs, as its dialog proposes."""
-    run("soffice", f"-env:UserInstallation={(rig.directory / 'profile').as_uri()}", "--headless", "--infilter=CSV:44/59/9,34,76",
+def spreadsheet_cells(rig: Rig, separators: str, *files: Path) -> list[list[ElementTree.Element]]:
+    run("soffice", f"-env:UserInstallation={(rig.directory / 'profile').as_uri()}", "--headless", f"--infilter=CSV:{separators},34,76",
         "--convert-to", "fods", "--outdir", rig.directory, *files)
     return [list(ElementTree.parse(file.with_suffix(".fods")).iter(f"{TABLE}table-cell")) for file in files]
 
@@ -82,16 +84,18 @@ def csv_readers(rig: Rig) -> None:
     rig.verdict.expect(stored(rows_of(raw)) == expected, "Python's csv did not get the stored values")
     imported = run("sqlite3", "-json", ":memory:", f".import --csv {raw} changes", "SELECT * FROM changes ORDER BY rowid", encoding="utf-8")
     rig.verdict.expect(stored(json.loads(imported)) == expected, "SQLite did not get the stored values")
-    unescaped = [{name: cell.removeprefix("'") for name, cell in row.items()} for row in rows_of(escaped)]
-    rig.verdict.expect(unescaped == rows_of(raw), "without one leading apostrophe, the escaped cells differ from the raw ones")
+    unescaped = [{name: re.sub("(^|[;\t\r\n])'", r"\1", cell) for name, cell in row.items()} for row in rows_of(escaped)]
+    rig.verdict.expect(unescaped == rows_of(raw), "without their apostrophes, the escaped cells differ from the raw ones")
+    rig.verdict.expect(escaped.read_bytes().startswith(codecs.BOM_UTF8), "without a byte order mark, Excel garbles accents")
 
-    raw_cells, cells = spreadsheet_cells(rig, raw, escaped)
-    raw_count, count = (sum(f"{TABLE}formula" in cell.attrib for cell in each) for each in (raw_cells, cells))
+    for name, separators in SEPARATORS.items():  # Quotes protect a cell only from a reader that also splits at commas.
+        raw_cells, cells = spreadsheet_cells(rig, separators, raw, escaped)
+        raw_count, count = (sum(f"{TABLE}formula" in cell.attrib for cell in each) for each in (raw_cells, cells))
+        print(f"{len(expected)} rows, split at {name}: LibreOffice finds {raw_count} formulas with --raw, and {count} without")
+        rig.verdict.expect_judged(raw_count > 0, f"at {name}, LibreOffice ran no formula of the raw file either")
+        rig.verdict.expect(count == 0, f"at {name}, LibreOffice ran a formula")
     texts = {cell.findtext(f"{TEXT}p") for cell in cells if cell.get(f"{OFFICE}value-type") == "string"}
-    print(f"{len(expected)} rows; LibreOffice finds {raw_count} formulas with --raw, and {count} without")
-    rig.verdict.expect_judged(raw_count > 0, "LibreOffice ran no formula of the raw file either")
-    rig.verdict.expect(count == 0, "LibreOffice ran a formula")
-    rig.verdict.expect({"'=1+1", "Привет, 世界 🌲"} <= texts, "LibreOffice did not keep the texts")
+    rig.verdict.expect({"time", "'=1+1", "Привет, 世界 🌲"} <= texts, "LibreOffice did not keep the texts")
     rig.verdict.expect(any(cell.get(f"{OFFICE}value") == "-5" for cell in cells), "a negative number became text")
 
 
@@ -166,6 +170,7 @@ def feed_cursor(rig: Rig) -> None:
     await_end("all")
 
     rows = [row for row in rows_of(output) if row["time"] != "torn"]
+    rig.verdict.expect(output.read_bytes().count(codecs.BOM_UTF8) == 1, "a later run has written another byte order mark")
     keys = {key.decode() for key in nodes[0].call("KEYS", "*")}
     print(f"{len(keys):,} keys, {len(rows):,} rows")
     rig.verdict.expect({row["key"] for row in rows} == keys, "the output misses a write, or has a damaged row")

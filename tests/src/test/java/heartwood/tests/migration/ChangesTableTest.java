@@ -1,5 +1,7 @@
 package heartwood.tests.migration;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import de.siegmar.fastcsv.reader.CsvReader;
@@ -14,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -176,6 +179,86 @@ class ChangesTableTest extends UndoRig {
   }
 
   @Test
+  void formulasAfterOtherSeparatorsAreEscapedToo() {
+    String value = "Ann;=1+1;\t@a\r\n-5; \"+b;'c;d,-1";
+    heartwood.call("SET", "k", value);
+
+    assertThat(table("", "new")).containsExactly("Ann;'=1+1;\t'@a\r\n'-5;' \"+b;''c;d,-1");
+    assertThat(table("--raw", "new")).containsExactly(value);
+  }
+
+  @Test
+  void onlyTheTableForSpreadsheetsHasAByteOrderMark() {
+    assertThat(changes("--csv").expect(0)).startsWith("\uFEFFtime,");
+    assertThat(changes("--csv --raw").expect(0)).startsWith("time,");
+  }
+
+  @Test
+  void eachRowOfATransactionHasTheCommandThatMadeItsChange() {
+    heartwood.run("HSET item gone 1 stock 5", "RPUSH log a", "SET old 1 EX 99");
+    start = now();
+    heartwood.run("MULTI", "HSET cart sku 7", "PEXPIRE cart 99000");
+    heartwood.run("HINCRBY item stock -1", "HSET item sold 2", "HDEL item gone");
+    heartwood.run("RPUSH log b c", "LTRIM log 1 -1", "SET s 1", "EXPIRE s 99");
+    heartwood.run("SET two 1", "APPEND two 2", "PERSIST old", "APPEND old 2", "EXEC");
+
+    assertThat(table("", "key kind field command"))
+        .contains(
+            "cart|field|sku|hset",
+            "cart|expiry||pexpire",
+            "item|field|stock|hincrby",
+            "item|field|sold|hset",
+            "item|field|gone|hdel",
+            "s|value||set",
+            "s|expiry||expire",
+            "two|value||set append",
+            "old|value||append",
+            "old|expiry||persist");
+    assertThat(table("--match log", "change command")).contains("added|rpush");
+  }
+
+  @Test
+  void laterPagesOfALargeKeyHaveTheirCommandToo() {
+    String fill = "for i = 1, 300 do redis.call('RPUSH', 'l', i) end redis.call('EXPIRE', 'l', 99)";
+    heartwood.call("EVAL", fill, "0");
+
+    assertThat(table("", "kind command")).containsOnly("element|rpush", "expiry|expire");
+  }
+
+  @Test
+  void cursorFileThatAnEditorHasSavedKeepsItsPosition() throws IOException {
+    Path cursor = directory.resolve("cursor");
+    String option = "--cursor-file " + cursor;
+    changes(option).expect(0);
+
+    for (Charset charset : List.of(UTF_8, UTF_16LE)) {
+      String saved = Files.readString(cursor).replace("\n", "\r\n");
+      Files.writeString(cursor, "\uFEFF\r\n" + saved + "\r\n", charset);
+      heartwood.run("SET " + charset + " 1");
+
+      assertThat(table(option, "key")).containsExactly(charset.name());
+      assertThat(table(option, "key")).isEmpty();
+    }
+  }
+
+  @Test
+  void adviceForADamagedCursorFileKeepsItsPosition() throws IOException {
+    Path cursor = directory.resolve("cursor");
+    heartwood.run("SET seen 1");
+    changes("--cursor-file " + cursor).expect(0);
+    Files.writeString(cursor, "# nightly\n" + Files.readString(cursor));
+    heartwood.run("SET new 1");
+
+    String advice = changes("--cursor-file " + cursor).expect(1).strip();
+
+    assertThat(advice).contains("--after ");
+    String options = advice.substring(advice.indexOf("--after ")) + " --cursor-file " + cursor + 2;
+    assertThat(run("heartwood changes -p " + heartwood.port + " " + options).expect(0))
+        .contains("\"new\"")
+        .doesNotContain("seen");
+  }
+
+  @Test
   void filteredLinesStillMarkTheLastOfARevision() {
     heartwood.run("MULTI", "HSET a:1 f 1 g 2", "HSET b:1 f 1", "HSET c:1 f 1", "HSET b:2 g 1");
     heartwood.run("EXEC", "SET c:2 v");
@@ -262,7 +345,11 @@ class ChangesTableTest extends UndoRig {
           return RawConnection.errorOf(heartwood.tryCall(read)) != null;
         });
 
-    assertThat(changes(option).expect(1)).contains("no longer has all changes", "remove the file");
+    assertThat(changes(option).expect(1)).contains("no longer has all changes", "--after 0-0");
+    String afterGap = "--follow --after 0-0 --cursor-file " + cursor + 2;
+    try (ToolRun oldest = run("heartwood changes -p " + heartwood.port + " " + afterGap)) {
+      oldest.awaitOutput("incr");
+    }
     assertThat(changes(option + " --db 1").expect(1)).contains("another --db");
     try (LocalCluster other = LocalCluster.of(1)) {
       other.awaitVersion();
@@ -306,9 +393,9 @@ class ChangesTableTest extends UndoRig {
     }
   }
 
-  /** Drops the time, the revision and the connection. */
+  /** Drops the byte order mark, the time, the revision and the connection. */
   private static List<String> withoutVaryingParts(String text) {
-    return text.replaceAll("[\\d-]+T[\\d:.]+Z,\\d+|\\w{9}-\\d+", "").lines().toList();
+    return text.replaceAll("\uFEFF|[\\d-]+T[\\d:.]+Z,\\d+|\\w{9}-\\d+", "").lines().toList();
   }
 
   private ToolRun changes(String options) {
@@ -317,7 +404,7 @@ class ChangesTableTest extends UndoRig {
 
   /** Some columns of each row, with bars between them. */
   private List<String> table(String options, String columns) {
-    String text = changes("--csv " + options).expect(0);
+    String text = changes("--csv " + options).expect(0).replaceFirst("^\uFEFF", "");
     return CsvReader.builder().ofNamedCsvRecord(text).stream()
         .map(row -> cellsOf(row, columns))
         .toList();

@@ -49,7 +49,12 @@ public final class QuickCli {
 
   public static void main(String[] arguments) {
     int exitCode = new QuickCli(Stdio.out(), Stdio.err()).run(List.of(arguments));
-    Stdio.out().flush();
+    try {
+      Stdio.requireWritten(Stdio.out());
+    } catch (Failure e) {
+      Stdio.err().println("heartwood: " + e.getMessage());
+      exitCode = e.exitCode();
+    }
     System.exit(exitCode);
   }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -24,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Stdio {
   public static final Path OUT_PATH = Path.of("/dev/stdout");
+
+  // The types of files, as in stat(2).
+  private static final int S_IFMT = 0xf000;
+  private static final int S_IFIFO = 0x1000;
+  private static final int S_IFSOCK = 0xc000;
 
   private static final Stdio OF_PROCESS = new Stdio();
   private static final InheritableThreadLocal<@Nullable Stdio> REDIRECTED =
@@ -110,11 +116,24 @@ public final class Stdio {
   }
 
   /**
-   * Fails if a stream has lost output for a file, which would then look complete. The reader of a
-   * pipe may leave at any time.
+   * Whether the output goes to a reader that may leave at any time, as {@code head} does. Some
+   * shells make their pipes of sockets.
    */
+  public static boolean isOutPipe() {
+    if (!(rawOut() instanceof FileOutputStream)) {
+      return true;
+    }
+    try {
+      int type = (Integer) Files.getAttribute(OUT_PATH, "unix:mode") & S_IFMT;
+      return type == S_IFIFO || type == S_IFSOCK;
+    } catch (IOException | UnsupportedOperationException e) {
+      return !isOutFile();
+    }
+  }
+
+  /** Fails if a stream has lost output for a file or a device, which would then look complete. */
   public static void requireWritten(PrintStream out) {
-    if (out.checkError() && isOutFile()) {
+    if (out.checkError() && !isOutPipe()) {
       throw Failure.failed("cannot write to standard output, so its file is incomplete");
     }
   }

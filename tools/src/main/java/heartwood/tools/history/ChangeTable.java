@@ -52,6 +52,9 @@ final class ChangeTable implements ChangeFormat {
   private boolean skipsPieces;
   private byte[] time = new byte[0];
 
+  /** The command that made the change whose rows are being written. */
+  private String command = "";
+
   ChangeTable(
       RecordOutput out, ChangeFilter filter, WholeStrings strings, boolean isRaw, boolean hasHeader)
       throws IOException {
@@ -66,14 +69,16 @@ final class ChangeTable implements ChangeFormat {
   @Override
   public void add(FeedItem item) throws IOException {
     begin(item);
+    command = item.text("command");
     if (item.has("unknown")) {
       unknownCount++;
       write(item, ofKey("key"), "unknown", item.text("unknown"));
     } else if (item.key() == null) {
       write(item, ofKey("database"), "reset", "");
     }
-    for (Change change : item.changes()) {
-      add(item, change);
+    for (int i = 0; i < item.changes().size(); i++) {
+      command = item.commandOf(i);
+      add(item, item.changes().get(i));
     }
   }
 
@@ -129,7 +134,7 @@ final class ChangeTable implements ChangeFormat {
   private void addPiece(FeedItem item, Change piece) throws IOException {
     if (!hasHadPiece && filter.selects(piece)) {
       hasHadPiece = true;
-      Change whole = strings.tryRead(item, piece, isCreated);
+      Change whole = strings.tryRead(item, piece, command, isCreated);
       skipsPieces = whole != null;
       if (whole != null) {
         addRow(item, whole);
@@ -171,9 +176,11 @@ final class ChangeTable implements ChangeFormat {
     boolean isEntry = change.kind().equals("entry");
     rows.add(time);
     rows.add(Long.toString(item.revision()));
-    for (String field : List.of("user", "client", "address", "connection", "command", "key")) {
+    for (String field : List.of("user", "client", "address", "connection")) {
       rows.add(item.fields().get(field));
     }
+    rows.add(command);
+    rows.add(item.key());
     rows.add(change.kind());
     rows.add(isEntry ? change.part() : change.name());
     rows.add(isEntry ? change.name() : change.part());

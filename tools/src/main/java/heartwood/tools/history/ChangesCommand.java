@@ -97,7 +97,9 @@ public final class ChangesCommand implements Callable<Integer> {
   @Option(names = "--csv", description = "Print CSV, with a row for each changed field.")
   private boolean isCsv;
 
-  @Option(names = "--raw", description = "With --csv: do not escape what begins like a formula.")
+  @Option(
+      names = "--raw",
+      description = "With --csv, for programs: no byte order mark, and no escapes before formulas.")
   private boolean isRaw;
 
   @Override

@@ -18,12 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class CsvRows {
   /** With the wide forms, which some spreadsheets accept, and the escape itself. */
-  private static final String FORMULA_STARTS = "=+-@\t\r\n'＝＋－＠";
+  private static final String FORMULA_STARTS = "=+-@'＝＋－＠";
+
+  /** A spreadsheet may drop these at the start of a cell. */
+  private static final String BLANK_STARTS = "\t\r\n";
 
   /** Not a formula, and a spreadsheet should be able to add it up. */
   private static final Pattern NEGATIVE_NUMBER = Pattern.compile("-\\d+(\\.\\d+)?");
 
-  /** A spreadsheet may also split at these characters, and find a formula after them. */
+  /**
+   * A spreadsheet that splits only at semicolons or tabs finds our quotes in the middle of its
+   * cells, where they protect nothing. So each of these may begin a cell.
+   */
+  private static final String CELL_BREAKS = ";\t\r\n";
+
+  /** Keeps a cell whole in a spreadsheet that splits at commas and at these characters. */
   private static final QuoteStrategy OTHER_SEPARATORS =
       new QuoteStrategy() {
         @Override
@@ -40,7 +49,7 @@ final class CsvRows {
   private final List<String> encoded = new ArrayList<>();
 
   /**
-   * @param isRaw whether cells that begin like a formula stay as they are
+   * @param isRaw whether the text is for a program, and gets neither escapes nor a byte order mark
    */
   CsvRows(RecordOutput out, List<String> columns, boolean isRaw) {
     this.out = out;
@@ -50,6 +59,9 @@ final class CsvRows {
   }
 
   void writeHeader() throws IOException {
+    if (!isRaw && out.mayBeginFile()) {
+      out.writer().append('\uFEFF'); // Otherwise Excel reads the file in a legacy encoding.
+    }
     cells.addAll(columns);
     write("base64");
   }
@@ -65,7 +77,7 @@ final class CsvRows {
   }
 
   void add(String text) {
-    cells.add(!isRaw && looksLikeFormula(text) ? "'" + text : text);
+    cells.add(isRaw ? text : escape(text));
   }
 
   void end() throws IOException {
@@ -95,14 +107,31 @@ final class CsvRows {
     return mayBeMalformed && !Arrays.equals(text.getBytes(UTF_8), bytes) ? null : text;
   }
 
-  /** A spreadsheet may trim spaces first. */
-  private static boolean looksLikeFormula(String text) {
-    int first = 0;
-    while (first < text.length() && Character.isSpaceChar(text.charAt(first))) {
-      first++;
+  /** Puts an apostrophe wherever a cell may begin with a formula. */
+  private static String escape(String text) {
+    boolean isFormula = isNext(text, 0, "", FORMULA_STARTS) || isNext(text, 0, "", BLANK_STARTS);
+    if (isFormula && NEGATIVE_NUMBER.matcher(text).matches()) {
+      return text;
     }
-    return first < text.length()
-        && FORMULA_STARTS.indexOf(text.charAt(first)) >= 0
-        && !NEGATIVE_NUMBER.matcher(text).matches();
+    StringBuilder escaped = new StringBuilder(isFormula ? "'" : "");
+    int copied = 0;
+    for (int i = 1; i < text.length(); i++) {
+      // Quotes are doubled in the file, so there they read as an empty text before the formula.
+      if (CELL_BREAKS.indexOf(text.charAt(i - 1)) >= 0 && isNext(text, i, "\"", FORMULA_STARTS)) {
+        escaped.append(text, copied, i).append('\'');
+        copied = i;
+      }
+    }
+    return escaped.isEmpty() ? text : escaped.append(text, copied, text.length()).toString();
+  }
+
+  /** Whether one of the wanted characters follows, after any spaces and ignored characters. */
+  private static boolean isNext(String text, int position, String ignored, String wanted) {
+    int next = position;
+    while (next < text.length()
+        && (Character.isSpaceChar(text.charAt(next)) || ignored.indexOf(text.charAt(next)) >= 0)) {
+      next++;
+    }
+    return next < text.length() && wanted.indexOf(text.charAt(next)) >= 0;
   }
 }

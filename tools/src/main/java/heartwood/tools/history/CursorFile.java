@@ -3,9 +3,11 @@ package heartwood.tools.history;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.server.config.ByteOrderMarks;
 import heartwood.storage.Directories;
 import heartwood.storage.FileFault;
 import heartwood.tools.console.Failure;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.OverlappingFileLockException;
@@ -25,18 +27,26 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Spaces give the line a fixed length within one sector. So it is overwritten in place, and a
- * crash leaves the old or the new one. An empty file has no position yet.
+ * crash leaves the old or the new one. An empty file has no position yet. An editor may have added
+ * blank lines, or changed the line end or the encoding.
  */
 final class CursorFile implements AutoCloseable {
   private static final int LINE_BYTES = 80;
-  private static final Pattern LINE = Pattern.compile("(\\d{1,18}-\\d{1,18}) (\\w+) (\\w{8})\\s*");
-  private static final String NEW_START = "remove the file, and choose a start with --from";
+  private static final int MAX_FILE_BYTES = 512;
+  private static final String ID = "(\\d{1,18}-\\d{1,18})";
+  private static final Pattern LINE = Pattern.compile(ID + "\\s+(\\w+)\\s+(\\w{8})");
+
+  /** An id before an incarnation. A date in a comment is none. */
+  private static final Pattern ID_IN_TEXT = Pattern.compile("(?<![\\w-])" + ID + "\\W+i\\w{8}");
 
   private final Path path;
   private final RandomAccessFile file;
   private final String selection;
   private @Nullable String id;
   private String incarnation = "";
+
+  /** Invariant: at least the file's length, so that a new line covers all of the old text. */
+  private int lineBytes = LINE_BYTES;
 
   private CursorFile(Path path, RandomAccessFile file, String selection) {
     this.path = path;
@@ -84,15 +94,17 @@ final class CursorFile implements AutoCloseable {
   }
 
   private void read() throws IOException {
-    if (file.length() == 0) {
+    byte[] bytes = new byte[(int) Math.min(file.length(), MAX_FILE_BYTES + 1)];
+    file.readFully(bytes);
+    lineBytes = Math.max(LINE_BYTES, bytes.length);
+    byte[] decoded = ByteOrderMarks.remove(new ByteArrayInputStream(bytes)).readAllBytes();
+    String text = new String(decoded, ISO_8859_1).strip();
+    Matcher line = LINE.matcher(text);
+    if (bytes.length > MAX_FILE_BYTES || !(text.isEmpty() || line.matches())) {
+      throw unreadable(text);
+    } else if (text.isEmpty()) {
       Directories.sync(path.toRealPath().resolveSibling("."));
       return;
-    }
-    byte[] bytes = new byte[(int) Math.min(file.length(), LINE_BYTES + 1)];
-    file.readFully(bytes);
-    Matcher line = LINE.matcher(new String(bytes, ISO_8859_1));
-    if (bytes.length > LINE_BYTES || !line.matches()) {
-      throw Failure.failed(path + " is not a cursor file. Choose another name.");
     }
     id = line.group(1);
     incarnation = line.group(2);
@@ -102,6 +114,18 @@ final class CursorFile implements AutoCloseable {
                   + " selection its own file. A new one continues from here with --after %s")
               .formatted(path, id));
     }
+  }
+
+  private Failure unreadable(String text) {
+    Matcher position = ID_IN_TEXT.matcher(text);
+    return Failure.failed(
+        ("%s is not a cursor file, which has only one line, such as '48214-1 i7f30a12c 9a3bc1d2'."
+                + " It was left as it is. %s")
+            .formatted(
+                path,
+                position.find()
+                    ? "A new file continues from its position with --after " + position.group(1)
+                    : "If it was one, name a new file, and give the old one's first word to --after."));
   }
 
   /** Null before the first {@link #save}. */
@@ -114,23 +138,25 @@ final class CursorFile implements AutoCloseable {
     if (id != null && !incarnation.equals(found)) {
       throw Failure.failed(
           ("the cursor file %s belongs to another cluster, or this one has since been restored or"
-                  + " recovered. Check the address. To follow this cluster, %s.")
-              .formatted(path, NEW_START));
+                  + " recovered. Check the address. To follow this cluster, name a new file, and"
+                  + " choose a start with --from.")
+              .formatted(path));
     }
     incarnation = found;
   }
 
   Failure compacted(String error) {
     return Failure.failed(
-        "history no longer has all changes after the cursor in %s. To accept the gap, %s. (%s)"
-            .formatted(path, NEW_START, error));
+        ("history no longer has all changes after the cursor in %s. To accept the gap, name a new"
+                + " file, and begin at the oldest change with --after 0-0. (%s)")
+            .formatted(path, error));
   }
 
   /** Durable on return. */
   void save(String reached) throws IOException {
     String line = reached + " " + incarnation + " " + selection;
     file.seek(0);
-    file.write((line + " ".repeat(LINE_BYTES - 1 - line.length()) + "\n").getBytes(ISO_8859_1));
+    file.write((line + " ".repeat(lineBytes - 1 - line.length()) + "\n").getBytes(ISO_8859_1));
     file.getFD().sync();
     id = reached;
   }

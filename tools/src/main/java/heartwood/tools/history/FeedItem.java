@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.feed.ChangeCommands;
 import heartwood.engine.history.diff.Change;
 import heartwood.resp.Reply;
 import heartwood.tools.client.Words;
@@ -18,10 +19,12 @@ import org.jspecify.annotations.Nullable;
  * An entry of the change feed, or a further part of one from TIMELINE SHOW. Read-only.
  *
  * @param fields in the order of the reply, without the changes
+ * @param commands for each change, what the node gives as its command; empty if it gives none
  */
-record FeedItem(String id, Map<String, byte[]> fields, List<Change> changes) {
+record FeedItem(
+    String id, Map<String, byte[]> fields, List<Change> changes, List<String> commands) {
   private static final List<String> OF_THE_WRITE =
-      List.of("command", "time", "user", "client", "address", "connection");
+      List.of("command", "commands", "time", "user", "client", "address", "connection");
 
   static FeedItem of(Reply entry) {
     List<Reply> pairs = Words.list(Words.list(entry).get(1));
@@ -44,7 +47,14 @@ record FeedItem(String id, Map<String, byte[]> fields, List<Change> changes) {
       }
       changes.get(number).put(name.substring(dot + 1), value);
     }
-    return new FeedItem(idOf(entry), fields, changes.stream().map(FeedItem::changeOf).toList());
+    return new FeedItem(
+        idOf(entry),
+        fields,
+        changes.stream().map(FeedItem::changeOf).toList(),
+        changes.stream()
+            .filter(change -> change.containsKey("command"))
+            .map(change -> new String(change.get("command"), UTF_8))
+            .toList());
   }
 
   static String idOf(Reply entry) {
@@ -64,7 +74,7 @@ record FeedItem(String id, Map<String, byte[]> fields, List<Change> changes) {
         .forEach(name -> further.put(name, fields.get(name)));
     List<Reply> shown = Words.list(Words.field(key, "changes"));
     further.put("changes", Words.word(shown.size()));
-    return new FeedItem(id, further, shown.stream().map(FeedItem::changeOf).toList());
+    return new FeedItem(id, further, shown.stream().map(FeedItem::changeOf).toList(), List.of());
   }
 
   /** A change in the reply of TIMELINE SHOW. */
@@ -85,6 +95,18 @@ record FeedItem(String id, Map<String, byte[]> fields, List<Change> changes) {
         fields.get("old"),
         fields.get("new"),
         fields.containsKey("cut"));
+  }
+
+  /** The command that made one of the changes. See {@link ChangeCommands#of}. */
+  String commandOf(int position) {
+    if (!commands.isEmpty()) {
+      return commands.get(position);
+    } else if (!has("commands")) {
+      return text("command");
+    }
+    List<String> names = List.of(text("commands").split(" "));
+    return new ChangeCommands(names, text("command"), text("event").equals("del"), null)
+        .of(changes.get(position));
   }
 
   static long revisionOf(String id) {

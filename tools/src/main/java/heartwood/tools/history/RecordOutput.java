@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Stdio;
+import heartwood.tools.console.Terminals;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,7 +28,7 @@ final class RecordOutput {
 
   private static final int BUFFER_CHARS = 64 << 10;
 
-  private final OutputStream out = Stdio.rawOut();
+  private final OutputStream out = OutputFile.guardedStandard();
   private final boolean isFile = Stdio.isOutFile();
   private final StringWriter buffer = new StringWriter();
 
@@ -49,7 +50,9 @@ final class RecordOutput {
       out.write(bytes);
       out.flush();
     } catch (IOException e) {
-      throw isFile ? OutputFile.writeFailure("standard output", e) : new ClosedException(e);
+      throw Stdio.isOutPipe()
+          ? new ClosedException(e)
+          : OutputFile.writeFailure("standard output", e);
     }
   }
 
@@ -57,12 +60,17 @@ final class RecordOutput {
   void sync() throws IOException {
     flush();
     if (isFile) {
-      ((FileOutputStream) out).getFD().sync();
+      ((FileOutputStream) Stdio.rawOut()).getFD().sync();
     }
   }
 
   boolean isFile() {
     return isFile;
+  }
+
+  /** Whether the first byte may become the first of a file. Asked before any write. */
+  boolean mayBeginFile() throws IOException {
+    return !Terminals.isOutput() && !isAppending();
   }
 
   /** Whether the output is a file with earlier records. */

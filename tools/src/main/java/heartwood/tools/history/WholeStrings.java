@@ -9,6 +9,7 @@ import heartwood.resp.Reply;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +34,10 @@ final class WholeStrings {
    * read, for example because it had expired.
    *
    * @param piece the first change of the kind {@code bytes} or {@code length}
+   * @param command the one that made it, or several with spaces between them
    */
-  @Nullable Change tryRead(FeedItem item, Change piece, boolean isCreated) {
-    if (!piece.kind().equals("bytes") || EDITS.contains(item.text("command"))) {
+  @Nullable Change tryRead(FeedItem item, Change piece, String command, boolean isCreated) {
+    if (!piece.kind().equals("bytes") || EDITS.containsAll(List.of(command.split(" ")))) {
       return null;
     }
     boolean isGone = !item.text("event").equals("set");

@@ -7,6 +7,7 @@ import heartwood.engine.command.RedisText;
 import heartwood.engine.command.RevisionCauses;
 import heartwood.engine.history.ChangeId;
 import heartwood.engine.history.ChangeScan;
+import heartwood.engine.history.CommandRecords;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.diff.Change;
 import heartwood.engine.history.diff.DiffCursor;
@@ -16,11 +17,13 @@ import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.author.Author;
+import heartwood.engine.keyspace.author.CommandRecord;
 import heartwood.engine.keyspace.author.SenderText;
 import heartwood.resp.ReplySink;
 import heartwood.storage.Sender;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One entry of the feed, with its fields. Immutable once it is built. */
 final class FeedEntry {
@@ -105,7 +108,7 @@ final class FeedEntry {
   }
 
   /** Adds the first page of the changes, and a cursor for TIMELINE SHOW if there are more. */
-  void addDiff(Keyspace present, ChangeScan change, Effort effort) {
+  void addDiff(Keyspace present, ChangeScan change, CommandTable table, Effort effort) {
     DiffPage page = new DiffPage(MAX_CHANGES, DiffPage.MAX_VALUE_BYTES);
     KeyChange key = change.isReset() ? null : KeyChange.of(present, change);
     boolean isLong = key != null && key.mayScanLong();
@@ -115,13 +118,35 @@ final class FeedEntry {
       add("unknown", key.unknown().word());
     }
     List<Change> changes = page.take();
+    ChangeCommands commands =
+        key == null || key.unknown() != null ? null : severalCommands(present, change, table);
+    if (commands != null) {
+      add("commands", String.join(" ", commands.names()));
+    }
     add("changes", Integer.toString(changes.size()));
     for (int i = 0; i < changes.size(); i++) {
       String prefix = i + ".";
       changes.get(i).fields().forEach((name, value) -> add(prefix + name, value));
+      if (commands != null) {
+        add(prefix + "command", commands.of(changes.get(i)));
+      }
       bytes += OVERHEAD_BYTES;
     }
     effort.spend((isLong ? UNITS_A_LONG_PROBE : UNITS_A_DIFF) + page.work());
+  }
+
+  /** Null if one command has made all changes of the key. */
+  private static @Nullable ChangeCommands severalCommands(
+      Keyspace present, ChangeScan change, CommandTable table) {
+    CommandRecord record = CommandRecords.find(present, change.id().revision(), change.rawKey());
+    if (record == null || record.commands().size() < 2) {
+      return null;
+    }
+    return new ChangeCommands(
+        record.commands().stream().map(id -> RevisionCauses.name(id, table)).toList(),
+        RevisionCauses.name(change.operation(), table),
+        change.row() == null,
+        record);
   }
 
   private void add(String name, String value) {

@@ -157,7 +157,7 @@ public final class FeedRead {
             entry.addSender(showsAddresses ? change.sender() : change.sender().withoutAddress());
           }
           if (hasDiffs) {
-            entry.addDiff(present, change, effort);
+            entry.addDiff(present, change, table, effort);
           }
           add(entry, effort);
         }
