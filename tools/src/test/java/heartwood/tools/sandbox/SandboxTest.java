@@ -132,7 +132,7 @@ class SandboxTest {
   void interruptedCopyContinuesOnlyFromASandboxOfTheSameMoment() throws Exception {
     try (TestNode source = new TestNode(directory.resolve("source"));
         TestNode target = new TestNode(directory.resolve("target"))) {
-      source.run("ACL SETUSER reader on >p ~* +@all -watch", "SET a early");
+      source.run("ACL SETUSER reader on >p ~* +@all +@history -watch", "SET a early");
       source.run("SETRANGE large 2000000 x");
       String early = source.now();
       source.run("MSET a late b late");
