@@ -223,7 +223,7 @@ RELEASE_CHECKS = {
             packages="adduser containerd docker-registry jq lintian systemd umoci", servers="kubernetes"),
         "memory": Case("packages", "a node stays within the memory that it is given"),
         "helm": Case("packages", "the chart in a Kubernetes control plane", servers="kubernetes"),
-        "helm-peers": Case("packages", "a new cluster's peers need a certificate or an explicit value, and an upgrade needs neither",
+        "helm-peers": Case("packages", "a new cluster's peers need a certificate or an explicit value, and have a day to found it",
             servers="kubernetes"),
         "helm-rollouts": Case("packages", "a wrong image stays on one pod, also with the deletions of Kubernetes 1.37",
             servers="kubernetes"),

@@ -17,6 +17,10 @@ stopped: false
 # The cluster's name. Empty: the StatefulSet's name and namespace. Only a recovery can change it.
 clusterId: ""
 
+# A date such as 2027-01-31, in UTC. From then on, nodes whose volumes are all empty wait, and found no empty cluster.
+# Empty: a day after helm install. With Argo CD or helm template, a new cluster needs a date here.
+foundBefore: ""
+
 rolloutPolicy:
   # Admission policies that hold a rollout while another pod is not ready, keep a wrong image on one pod, and refuse to
   # scale a member away. Creating them needs cluster-wide rights. Without them, only Helm checks, and only before it begins.

@@ -117,6 +117,31 @@ The release as it runs now, as YAML. Empty if it has no StatefulSet.
 {{- end -}}
 {{- end -}}
 
+{{/* The template of the nodes' pods as it is now, as YAML. The pods outlive a StatefulSet that is deleted to grow the volumes. */}}
+{{- define "heartwood.livePod" -}}
+{{- $name := include "heartwood.name" . -}}
+{{- dig "spec" "template" nil (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) | default (lookup "v1" "Pod" .Release.Namespace (printf "%s-0" $name)) | toYaml -}}
+{{- end -}}
+
+{{/*
+The time from which empty nodes found no cluster. A new cluster gets a day, and an upgrade keeps its time.
+A tool that only renders the chart cannot list anything. It gets a past date, because a new one would restart the pods each time.
+*/}}
+{{- define "heartwood.foundBefore" -}}
+{{- $time := "1970-01-01" -}}
+{{- $pod := include "heartwood.livePod" . | fromYaml -}}
+{{- range ($pod.spec).containers -}}
+{{- range .env }}{{ if eq .name "HEARTWOOD_CLUSTER_FOUND_BEFORE" }}{{ $time = .value }}{{ end }}{{ end -}}
+{{- end -}}
+{{- if not $pod -}}
+{{- $hasMarker := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-0-is-a-member" (include "heartwood.name" .)) -}}
+{{- if and (or .Release.IsInstall (not $hasMarker)) (lookup "v1" "ConfigMap" .Release.Namespace "") -}}
+{{- $time = dateInZone "2006-01-02T15:04:05Z" (now | dateModify "24h") "UTC" -}}
+{{- end -}}
+{{- end -}}
+{{- .Values.foundBefore | default $time -}}
+{{- end -}}
+
 {{- define "heartwood.volumes" -}}
 size={{ .Values.persistence.size }},storageClass={{ .Values.persistence.storageClass | default "" }}
 {{- end -}}
@@ -166,6 +191,7 @@ sentinel: 26379
 {{- $hosts := list $admin (printf "%s.%s" $admin $namespace) (printf "%s.%s.svc" $admin $namespace) (printf "%s.%s" $admin $domain) -}}
 cluster-id: {{ include "heartwood.clusterId" . | quote }}
 cluster-peers: {{ join " " $peers | quote }}
+cluster-found-before: {{ include "heartwood.foundBefore" . | quote }}
 node-id: auto
 peer-insecure: {{ include "heartwood.hasPlainPeers" . | default "no" | quote }}
 {{- with .Values.tls }}

@@ -1,10 +1,10 @@
 {{- /*
-Peers without a certificate need tls.insecurePeers, unless the nodes accept them already. The pods outlive a StatefulSet that
-is deleted to grow the volumes. The chart creates no keys, because a tool such as Argo CD would replace them each time it renders.
+Peers without a certificate need tls.insecurePeers, unless the nodes accept them already.
+The chart creates no keys, because a tool such as Argo CD would replace them each time it renders.
 */}}
 {{- if and (include "heartwood.hasPlainPeers" .) (not .Values.tls.insecurePeers) }}
 {{- $name := include "heartwood.name" . }}
-{{- $pod := dig "spec" "template" nil (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) | default (lookup "v1" "Pod" .Release.Namespace (printf "%s-0" $name)) }}
+{{- $pod := include "heartwood.livePod" . | fromYaml }}
 {{- $isAccepted := false }}
 {{- range ($pod.spec).containers }}
 {{- if has (dict "name" "HEARTWOOD_PEER_INSECURE" "value" "yes") (.env | default list) }}{{ $isAccepted = true }}{{ end }}

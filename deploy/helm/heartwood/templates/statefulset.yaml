@@ -5,6 +5,9 @@
 {{- if hasKey .Values.config "cluster-id" }}
 {{- fail "config.cluster-id: use the value clusterId" }}
 {{- end }}
+{{- if hasKey .Values.config "cluster-found-before" }}
+{{- fail "config.cluster-found-before: use the value foundBefore" }}
+{{- end }}
 {{- range $directive, $value := .Values.config }}
 {{- if or (hasKey $directives $directive) (has $directive (list "cluster-self" "requirepass" "admin-token")) }}
 {{- fail (printf "config.%s: the chart sets this directive itself; remove it" $directive) }}

@@ -11,6 +11,7 @@ import static heartwood.server.config.ValueType.text;
 import static heartwood.server.config.ValueType.yesNo;
 
 import heartwood.engine.version.ClusterVersion;
+import java.time.Instant;
 import java.util.List;
 
 /** The directives about members, elections and the consistency of reads. */
@@ -62,6 +63,11 @@ public interface ClusterDirectives {
           .sameOnAllNodes()
           .help(
               "Identity of an existing cluster, from its log. With it, no node founds a new cluster, even if all are empty.");
+  Directive<Instant> CLUSTER_FOUND_BEFORE =
+      CLUSTER_GROUP
+          .atStart("cluster-found-before", ValueType.deadline(), "")
+          .help(
+              "From this date or time on, empty cluster-peers found no cluster, because they may have lost their volumes. They still join an existing one.");
   Directive<Integer> NODE_ID =
       CLUSTER_GROUP
           .atStart("node-id", nodeNumber(), "1")

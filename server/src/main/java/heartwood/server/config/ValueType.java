@@ -11,6 +11,8 @@ import heartwood.server.keyspace.KeyEventFlags;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -181,6 +183,24 @@ abstract class ValueType<T> {
           }
           return word;
         });
+  }
+
+  /** A date in UTC, or a time with its zone. An empty word is {@link Instant#MAX}. */
+  static ValueType<Instant> deadline() {
+    return oneWord(
+        "DATE",
+        word -> {
+          try {
+            String time = word.contains("T") ? word : word + "T00:00:00Z";
+            return word.isEmpty() ? Instant.MAX : Instant.parse(time);
+          } catch (DateTimeParseException e) {
+            throw new ConfigException(
+                "'"
+                    + word
+                    + "' is not a date (expected: such as 2027-01-31 or 2027-01-31T12:00:00Z)");
+          }
+        },
+        time -> time.equals(Instant.MAX) ? "" : time.toString());
   }
 
   /** Bytes, with the units of redis.conf: k = 1000, kb = 1024 and so on. */

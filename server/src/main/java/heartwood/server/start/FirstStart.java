@@ -24,6 +24,8 @@ import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -168,6 +170,9 @@ public final class FirstStart {
               : PAUSE_MILLIS;
       Step step = founding.decide(state, answers, random.nextLong());
       String objection = step instanceof Step.Prepare ? advice.againstFounding() : null;
+      if (objection == null) {
+        objection = whyTooLate(config, answers.values());
+      }
       if (objection != null) {
         pause(objection);
       } else if (step instanceof Step.Prepare prepare) {
@@ -192,6 +197,20 @@ public final class FirstStart {
         throw new AssertionError(step);
       }
     }
+  }
+
+  /**
+   * Null unless all nodes are empty after {@code cluster-found-before}. A peer that does not answer
+   * may have the data, and {@code cluster-expect-id} has its own advice.
+   */
+  private static @Nullable String whyTooLate(ServerConfig config, Collection<Answer> answers) {
+    Instant deadline = config.get(Directives.CLUSTER_FOUND_BEFORE);
+    Instant now = Instant.now();
+    boolean isTooLate =
+        !now.isBefore(deadline)
+            && answers.stream().allMatch(Answer.Empty.class::isInstance)
+            && ClusterIds.expected(config).isEmpty();
+    return isTooLate ? WaitAdvice.afterDeadline(deadline, now) : null;
   }
 
   /** A short wait is normal, so only a reason that lasts is a warning. */

@@ -4,6 +4,9 @@ import heartwood.server.cluster.founding.Step;
 import heartwood.server.disk.directory.NodeFile;
 import heartwood.server.disk.directory.OldFolder;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,14 @@ final class WaitAdvice {
         ? null
         : "no peer has data, and this node has put its own aside in %s. Stop the nodes, and restore a backup or return to the old files on each: %s. For an empty cluster, move the before-load folders away"
             .formatted(names(old), returnTo(old.get(0).path()));
+  }
+
+  /** For nodes that are all empty after {@code cluster-found-before}. */
+  static String afterDeadline(Instant deadline, Instant now) {
+    // A date changes rarely, so the node does not log a new reason in each round.
+    LocalDate later = LocalDate.ofInstant(now, ZoneOffset.UTC).plusDays(2);
+    return "no peer has data, and cluster-found-before %s has passed, so the nodes may have lost their volumes. Mount those again, or restore a backup. For a new, empty cluster, set cluster-found-before (in the Helm chart: foundBefore) to %s on all nodes, and restart them"
+        .formatted(deadline, later);
   }
 
   String of(Step.Wait wait) {

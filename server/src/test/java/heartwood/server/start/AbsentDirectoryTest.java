@@ -16,12 +16,18 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.disk.directory.NodeData;
 import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.storage.Directories;
+import heartwood.testsupport.Await;
+import heartwood.testsupport.LogLines;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +79,51 @@ class AbsentDirectoryTest {
         start.cancel(true);
       }
     }
+  }
+
+  @Test
+  @Tag("long")
+  void peersThatAreAllEmptyAfterTheDeadlineFoundOnlyAsTheyAdvise() throws Exception {
+    List<String> peers =
+        Stream.generate(() -> "127.0.0.1:" + LoopbackPorts.reserve()).limit(2).toList();
+    String advised;
+    try (LogLines log = new LogLines(FirstStart.class).withInfo()) {
+      Supplier<List<String>> refusals =
+          () -> log.all().stream().filter(line -> line.contains("restore a backup")).toList();
+      List<FutureTask<NodeData>> starts = new ArrayList<>();
+      List<Thread> threads = start(peers, "2020-01-01T12:00:00Z", starts);
+      try {
+        String refusal = Await.value("both refusals", refusals, all -> all.size() > 1).get(0);
+        advised = refusal.replaceFirst(".* to (\\S+) on all nodes.*", "$1");
+        assertThat(starts).noneMatch(FutureTask::isDone);
+      } finally {
+        for (Thread thread : threads) {
+          thread.interrupt();
+          thread.join();
+        }
+      }
+    }
+
+    List<FutureTask<NodeData>> starts = new ArrayList<>();
+    start(peers.subList(0, 1), advised, starts);
+    starts.get(0).get(60, TimeUnit.SECONDS).close();
+  }
+
+  /** Starts an empty node for each peer, and adds its result to a list. */
+  private List<Thread> start(List<String> peers, String deadline, List<FutureTask<NodeData>> starts)
+      throws ConfigException {
+    List<Thread> threads = new ArrayList<>();
+    for (String self : peers) {
+      ServerConfig config =
+          config(
+              "--admin-port 0 --dir %s-%d --cluster-found-before %s --cluster-self %s --cluster-peers %s"
+                  .formatted(directory, threads.size(), deadline, self, String.join(" ", peers)));
+      FutureTask<NodeData> start = new FutureTask<>(() -> FirstStart.createData(config));
+      starts.add(start);
+      threads.add(new Thread(start));
+    }
+    threads.forEach(Thread::start);
+    return threads;
   }
 
   @Test

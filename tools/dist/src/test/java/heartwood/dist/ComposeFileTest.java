@@ -46,7 +46,8 @@ class ComposeFileTest {
     }
     Map<String, String> variables =
         matches("(HEARTWOOD_\\w+): \"?([^\"\n]*)", file)
-            .collect(toMap(each -> each.group(1), each -> each.group(2).replace("/tls", "" + volume)));
+            .collect(
+                toMap(each -> each.group(1), each -> each.group(2).replace("/tls", "" + volume)));
     ServerConfig config =
         ConfigReader.read(List.of("--cluster-self", host), variables, remark -> {});
 

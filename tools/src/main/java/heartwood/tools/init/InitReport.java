@@ -167,13 +167,14 @@ final class InitReport {
             .toList();
     text.append(
         """
+        Start all nodes before %2$s. After that, they found no empty cluster.
         When all nodes have started:
           heartwood status --cluster-dir %1$s
           heartwood cli --cluster-dir %1$s PING
         With the same option, heartwood import copies the data of a Redis.
 
         """
-            .formatted(ShellWord.of(directory)));
+            .formatted(ShellWord.of(directory), config.get(Directives.CLUSTER_FOUND_BEFORE)));
     archiver();
     new PlainAddresses(urls, List.of(), "").lines().forEach(line -> text.append(line).append('\n'));
     text.append(

@@ -20,7 +20,9 @@ import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +45,8 @@ record NodeFolder(
   static final String PRIORITY = "leader-priority";
   private static final String USERS = "users.acl";
 
+  private static final Duration FOUNDING_TIME = Duration.ofDays(1);
+
   // The ports after the proxy port.
   static final int REDIRECT_OFFSET = 1;
   static final int PEER_OFFSET = 2;
@@ -64,6 +68,9 @@ record NodeFolder(
       cluster-id %s
       cluster-peers
       dir $CONFIG_DIR/data
+
+      # After this time, voters that have all lost their data wait, and found no empty cluster.
+      cluster-found-before %s
 
       # For clients without and with cluster mode, and for the dashboard and metrics.
       proxy-port %s
@@ -94,6 +101,7 @@ record NodeFolder(
     return TEMPLATE
         .formatted(
             clusterId,
+            Instant.now().plus(FOUNDING_TIME).truncatedTo(ChronoUnit.SECONDS),
             port,
             port + REDIRECT_OFFSET,
             port + ADMIN_OFFSET,

@@ -18,6 +18,8 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -112,6 +114,21 @@ class InitCommandTest {
   void wrongArgumentsAreNamedAndNothingIsWritten(String arguments, String message) {
     assertThat(init(arguments).requireExit(ExitCode.USAGE)).contains(message);
     assertThat(out).doesNotExist();
+  }
+
+  @Test
+  void nodesFoundTheirClusterOnlyOnTheFirstDay() throws IOException {
+    Instant before = Instant.now();
+    String printed = init("db1").requireExit(0);
+    init("--add db2").requireExit(0);
+
+    String date = printed.replaceFirst("(?s).*Start all nodes before (\\S+Z).*", "$1");
+    for (String host : List.of("db1", "db2")) {
+      assertThat(Files.readAllLines(out.resolve(host).resolve(NodeFolder.CONFIG)))
+          .contains("cluster-found-before " + date);
+    }
+    assertThat(Instant.parse(date).minus(Duration.ofDays(1)))
+        .isBetween(before.minusSeconds(1), Instant.now());
   }
 
   @Test
