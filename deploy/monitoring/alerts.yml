@@ -196,7 +196,7 @@ groups:
         expr: heartwood_clock_jump_held_seconds > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} sees the clocks {{ $value | humanizeDuration }} ahead. Keys and history expire five minutes after the jump, and so do locks taken meanwhile."
+          summary: "{{ $labels.instance }} sees the clocks {{ $value | humanizeDuration }} ahead. Keys expire five minutes after the jump, and so do locks taken meanwhile."
           action: "If the date is wrong, correct it or stop the nodes now. If it is right, run RAFT CONFIRMTIME now."
       - alert: HeartwoodInternalErrors
         expr: increase(heartwood_internal_errors_total[1h]) > 0 or increase(heartwood_connection_faults_total[1h]) > 0 or increase(heartwood_missed_wakeups_total[1h]) > 0

@@ -260,7 +260,7 @@ final class ConfigEdits {
     Proposal proposal =
         entry.seal(
             state.applied().clusterVersion(),
-            core.engine.logClock().millis(),
+            core.engine.stampMillis(),
             0,
             isCommitted -> index.set(core.node.core().commitIndex()));
     core.raftLoop.execute(() -> core.node.propose(proposal));

@@ -55,4 +55,12 @@ public interface NodeClock {
   default long suspendedMillis() {
     return 0;
   }
+
+  /**
+   * How far a test has moved the wall clock forward to let time pass. Such a step counts as time in
+   * which the node ran, and not as a change of the date.
+   */
+  default long advancedMillis() {
+    return 0;
+  }
 }

@@ -12,15 +12,21 @@ import java.time.ZoneOffset;
  */
 public final class AdjustableClock extends Clock {
   private volatile Duration offset = Duration.ZERO;
+  private volatile long advancedMillis;
 
-  /** Sets how far the clock is ahead of the system's; negative: behind it. */
+  /** Changes the date: sets how far the clock is ahead of the system's; negative: behind it. */
   public synchronized void set(Duration newOffset) {
     offset = newOffset;
   }
 
-  /** Adds to the offset. */
+  /** Adds to the offset. A running node takes the step for time that has passed. */
   public synchronized void advance(Duration step) {
+    advancedMillis += Math.max(0, step.toMillis()); // First, so that the step is never unexplained.
     offset = offset.plus(step);
+  }
+
+  long advancedMillis() {
+    return advancedMillis;
   }
 
   @Override

@@ -40,6 +40,11 @@ public final class MachineClock implements NodeClock {
   }
 
   @Override
+  public long advancedMillis() {
+    return wall instanceof AdjustableClock adjustable ? adjustable.advancedMillis() : 0;
+  }
+
+  @Override
   public long suspendedMillis() {
     try {
       double seconds = Double.parseDouble(Files.readString(uptime).split(" ", 2)[0]);

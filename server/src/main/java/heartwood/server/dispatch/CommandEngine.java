@@ -37,6 +37,7 @@ import heartwood.server.dispatch.consensus.EngineThreads;
 import heartwood.server.dispatch.consensus.EntryStamps;
 import heartwood.server.dispatch.consensus.Evictor;
 import heartwood.server.dispatch.consensus.LogTimeAdvancer;
+import heartwood.server.dispatch.consensus.LogTimeKeeper;
 import heartwood.server.dispatch.consensus.MemberLimits;
 import heartwood.server.dispatch.consensus.PeerAdmission;
 import heartwood.server.dispatch.consensus.SubscriberSync;
@@ -88,6 +89,7 @@ public final class CommandEngine {
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final LogClock logClock;
+  private final LogTimeKeeper timeKeeper;
   private final ClientPause pause;
   private final ReplicatedKeyspace state;
   private final Logins logins;
@@ -169,10 +171,12 @@ public final class CommandEngine {
     BatchCompletion completion = local.completion;
     Relay<WritePath> toWrites = new Relay<>();
     CacheBackpressure backpressure = new CacheBackpressure(clock::monotonicNanos);
+    timeKeeper = new LogTimeKeeper(logClock, clock, state.applied());
     addressSetting =
-        new AddressSetting(node, state, local.table, settings.firstValues(), logClock::millis);
+        new AddressSetting(
+            node, state, local.table, settings.firstValues(), timeKeeper::stampMillis);
     EntryStamps stamps =
-        new EntryStamps(state.applied(), addressSetting, logClock::millis, clock::wallMicros, seed);
+        new EntryStamps(state.applied(), addressSetting, timeKeeper, clock::wallMicros, seed);
     TrialHost trials = new TrialRunner(local, freeSpace, pause, toWrites, seed);
     writes = new WritePath(node, state, threads, completion, stamps, trials, backpressure);
     toWrites.connect(writes);
@@ -380,6 +384,7 @@ public final class CommandEngine {
       asksForSweep = false; // Only old history and tokens can have become due, and they can wait.
       return;
     }
+    timeKeeper.limitSilence(state.sweeper().maxSilenceMillis());
     if (measuredProgress != progress()) {
       measureSpace();
     }
@@ -402,6 +407,9 @@ public final class CommandEngine {
         .execute(
             () -> {
               asksForSweep = false;
+              if (hasSpace && !isTight && timeKeeper.delaysSweeps(memberLimits.maxVersion())) {
+                return;
+              }
               writes.setSweepWaiting(wantsSweep && mayWait);
               if (wantsSweep && !limits.isEmpty()) {
                 limits.forEach(writes::proposeDiskLimit);
@@ -479,7 +487,7 @@ public final class CommandEngine {
             leader != null ? leader : former.lastLeader(),
             isAsBefore ? former.sinceNanos() : clock.monotonicNanos()));
     if (role == Role.LEADER && !former.isSelf()) {
-      writes.proposeTime(0); // A new leader's first entry sets log time.
+      writes.onElected();
       threads.apply().execute(local.exchange::poll); // So its first publisher need not wait.
     }
     if (former.isSelf() && role != Role.LEADER) {
@@ -586,6 +594,11 @@ public final class CommandEngine {
 
   public LogClock logClock() {
     return logClock;
+  }
+
+  /** The timestamp for an entry that this node proposes. */
+  public long stampMillis() {
+    return timeKeeper.stampMillis();
   }
 
   public KeyspaceCounters counters() {

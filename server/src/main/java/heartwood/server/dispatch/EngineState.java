@@ -86,11 +86,14 @@ public final class EngineState {
             this::leaderTerm, kept, settings.repliesZeroIfUncertain(), clock::monotonicNanos);
     keyspace.attachTo(exchange);
     keyspace.vectors().limitTo(settings.maxVectorCopyBytes());
-    logClock.reached(keyspace.stampMillis());
-    keyspace
-        .applied()
-        .onProgress(() -> logClock.reached(keyspace.applied().present().stampMillis()));
+    followLogTime();
+    keyspace.applied().onProgress(this::followLogTime);
     completion = new BatchCompletion(keyspace.reads(), replies, observer, leadership);
+  }
+
+  private void followLogTime() {
+    logClock.reached(keyspace.applied().present().stampMillis());
+    logClock.follow(keyspace.applied().clockOffset());
   }
 
   private long leaderTerm() {

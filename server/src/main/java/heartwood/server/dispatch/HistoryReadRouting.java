@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.engine.command.HistoryRead;
 import heartwood.engine.command.Moment;
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.replication.apply.AppliedView;
 import java.util.function.LongSupplier;
@@ -59,6 +60,13 @@ final class HistoryReadRouting {
       return new Way(Place.AT_LEADER, new Moment.Time(millis), "");
     }
     Moment moment = absolute(asked);
+    ClockOffset offset = applied.clockOffset();
+    if (moment instanceof Moment.Time time
+        && offset.isSkipped(time.millis())
+        && offset.toLogMillis(time.millis()) >= reached.stampMillis()) {
+      // The read may have to wait for this time. The Timeline converts earlier ones.
+      moment = new Moment.Time(offset.toLogMillis(time.millis()));
+    }
     if (moment instanceof Moment.Now || moment instanceof Moment.Pin) {
       return new Way(Place.AT_LEADER, moment, "");
     }
@@ -91,7 +99,8 @@ final class HistoryReadRouting {
   /** Converts a relative time to an absolute log time, which means the same on every node. */
   private Moment absolute(Moment moment) {
     if (moment instanceof Moment.Ago ago) {
-      return new Moment.Time(Math.max(0, clockMillis.getAsLong() - ago.millis()));
+      return new Moment.Time(
+          Math.max(0, applied.clockOffset().ago(clockMillis.getAsLong(), ago.millis())));
     }
     return moment instanceof Moment.Time time && time.millis() < 0 ? new Moment.Time(0) : moment;
   }

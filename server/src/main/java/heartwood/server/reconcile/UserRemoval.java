@@ -183,7 +183,7 @@ public final class UserRemoval {
     node.propose(
         entry.seal(
             state.applied().clusterVersion(),
-            engine.logClock().millis(),
+            engine.stampMillis(),
             0,
             isCommitted -> awaitedIndex = isCommitted ? node.core().commitIndex() : 0));
   }

@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.engine.history.DiskLimit;
+import heartwood.engine.history.TimeGaps.Gap;
 import heartwood.engine.keyspace.settings.DataTraits;
 import java.nio.ByteBuffer;
 
@@ -48,4 +49,14 @@ public sealed interface EntryAction {
 
   /** Sets the {@code HistoryFactor}. */
   record SetHistoryFactor(int percent) implements EntryAction {}
+
+  /**
+   * Records a gap in log time before this entry, and how far log time is ahead of the clocks.
+   *
+   * @param clocksMillis the time of the clocks, or 0 if the leader does not know it
+   */
+  record CheckClocks(long clocksMillis) implements EntryAction {}
+
+  /** Records a gap that the cluster version of its time could not record. */
+  record RecordGap(Gap gap) implements EntryAction {}
 }

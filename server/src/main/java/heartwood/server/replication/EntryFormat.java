@@ -1,13 +1,16 @@
 package heartwood.server.replication;
 
 import heartwood.engine.history.DiskLimit;
+import heartwood.engine.history.TimeGaps.Gap;
 import heartwood.engine.keyspace.settings.DataTraits;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.engine.version.Feature;
 import heartwood.raft.message.MalformedException;
+import heartwood.server.replication.EntryAction.CheckClocks;
 import heartwood.server.replication.EntryAction.CountSubscribers;
 import heartwood.server.replication.EntryAction.Evict;
 import heartwood.server.replication.EntryAction.NewIncarnation;
+import heartwood.server.replication.EntryAction.RecordGap;
 import heartwood.server.replication.EntryAction.SetBudget;
 import heartwood.server.replication.EntryAction.SetDiskLimit;
 import heartwood.server.replication.EntryAction.SetHistoryFactor;
@@ -41,6 +44,9 @@ import java.util.zip.CRC32C;
  *       or, in format 3, without flags and commands: kind(1), since version 9
  *                      1: skip the revisions up to the time in the seed
  *                      2: evict the cache keys that follow: see {@code Eviction}; since version 10
+ *                      3: the seed is the time of the clocks: see {@code ClockChecks}. Before
+ *                         version 13, this only moves the time, as it does in release 0.12.0
+ *                      4: log time has a gap from the seed to the stamp; since version 13
  *
  *   command = header arguments        see {@link CommandHeader} and {@code Arguments}
  * </pre>
@@ -81,6 +87,8 @@ public final class EntryFormat {
   private static final byte REVISION_GAP = 1;
   private static final int REVISION_GAP_VERSION = 9;
   private static final byte EVICTION = 2;
+  private static final byte CLOCK_CHECK = 3;
+  private static final byte LATE_GAP = 4;
   private static final int VERSION_OFFSET = 2;
   private static final int STAMP_OFFSET = 4;
   private static final int SEED_OFFSET = 12;
@@ -163,6 +171,16 @@ public final class EntryFormat {
     return ofKind(EVICTION, victims, version, stampMillis, seed);
   }
 
+  /** The payload of an entry that moves log time, and compares it with the clocks. */
+  public static byte[] clockCheck(int version, long stampMillis, long clocksMillis) {
+    return ofKind(CLOCK_CHECK, new byte[0], version, stampMillis, clocksMillis);
+  }
+
+  /** The payload of an entry that records an earlier gap. It does not move the log's time. */
+  public static byte[] lateGap(Gap gap, int version) {
+    return ofKind(LATE_GAP, new byte[0], version, gap.toMillis(), gap.fromMillis());
+  }
+
   /** The payload of a sweep that first sets how much history fits on the disks. */
   public static byte[] diskLimit(DiskLimit limit, int version, long stampMillis, long seed) {
     byte[] body = ByteBuffer.allocate(Long.BYTES).putLong(limit.value()).array();
@@ -178,12 +196,12 @@ public final class EntryFormat {
   /**
    * Copies an entry, with {@code count} copies of one command in place of its own commands. The
    * copy neither sweeps nor evicts. A gap of revisions stays, because later commands may name
-   * revisions.
+   * revisions. So does an entry about the time.
    */
   public static byte[] replaceCommands(byte[] payload, byte[] command, int count) {
     if (isOfKind(payload, EVICTION)) {
       return eviction(new byte[0], version(payload), stampMillis(payload), seed(payload));
-    } else if (isOfKind(payload, REVISION_GAP)) {
+    } else if (payload[0] == KIND_FORMAT) {
       return payload.clone();
     }
     int offset = commandsOffset(payload);
@@ -233,6 +251,10 @@ public final class EntryFormat {
       return new SkipRevisions();
     } else if (isOfKind(payload, EVICTION)) {
       return new Evict(ByteBuffer.wrap(payload).position(HEADER_BYTES + 1));
+    } else if (isOfKind(payload, CLOCK_CHECK)) {
+      return new CheckClocks(seed(payload));
+    } else if (isOfKind(payload, LATE_GAP)) {
+      return new RecordGap(new Gap(seed(payload), stampMillis(payload)));
     } else if (payload[0] == KIND_FORMAT || bodyBytes <= 0 || commandCount(payload) != 0) {
       return EntryAction.NONE;
     }

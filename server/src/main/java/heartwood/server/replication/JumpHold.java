@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when log time may follow a large jump of the wall clocks. A wrong date would expire keys
- * and history for good, so a jump must first last for a while, unless a suspend of this machine
- * explains it. Not thread-safe.
+ * for good, so a jump must first last for a while, unless a suspend of this machine explains it.
+ * Not thread-safe.
  */
 final class JumpHold {
   /** Log time follows a jump up to this size at once. */

@@ -1,5 +1,6 @@
 package heartwood.server.replication;
 
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
 import java.time.Instant;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
  *   <li>If a wall clock differs by more, a majority of the voters decides: log time jumps forward
  *       only to a time that the clocks of a majority have reached, and slows down only if the
  *       clocks of a majority are behind it. A single wrong clock has no effect.
+ *   <li>Slowing down makes every TTL 5 % longer. So log time keeps its speed once the state has a
+ *       {@link ClockOffset} of more than a day, which would take weeks to disappear.
  *   <li>While the node knows the clocks of fewer than a majority (it has just started, or peers are
  *       silent), log time follows its own clock forward. When the node learns the other clocks, it
  *       gives up that time, unless an entry was stamped with it.
@@ -51,6 +54,9 @@ public final class LogClock {
   /** While a jump is held, the clock of a peer counts for so long after its last message. */
   private static final long MAX_SILENT_MILLIS = 60_000;
 
+  /** A clock that shows a time before 2001 has lost its date. */
+  private static final long EARLIEST_MILLIS = 978_307_200_000L;
+
   private final NodeId self;
   private final NodeClock clock;
   private final VoterClocks voters;
@@ -71,6 +77,10 @@ public final class LogClock {
   private boolean isEstablished;
 
   private boolean isAlone;
+  private boolean keepsSpeed;
+
+  /** See {@link #aheadMillis}. */
+  private long aheadMillis = -1;
 
   /** Whether a jump was held at the last {@link #refresh}. */
   private boolean wasHeld;
@@ -127,6 +137,19 @@ public final class LogClock {
     }
   }
 
+  /** Called with the offset that the state has. */
+  public synchronized void follow(ClockOffset offset) {
+    keepsSpeed = offset.millis() > JumpHold.MAX_FREE_MILLIS;
+  }
+
+  /**
+   * How far log time was ahead of a majority's clocks when it was last read; -1 if their time is
+   * not known.
+   */
+  public synchronized long aheadMillis() {
+    return aheadMillis;
+  }
+
   /** The log's time now. */
   public synchronized long millis() {
     return runOn();
@@ -177,7 +200,7 @@ public final class LogClock {
 
   /** Whether a clock is so far behind log time that waiting for it would take over 20 minutes. */
   public static boolean isFarBehind(long offsetMillis) {
-    return offsetMillis < -60_000;
+    return offsetMillis < -ClockOffset.BEGIN_MILLIS;
   }
 
   /**
@@ -211,7 +234,7 @@ public final class LogClock {
           "clock differs from the cluster and is ignored node={} offsetMs={}", self, offsetMillis);
       if (isAlone && isFarBehind(offsetMillis)) {
         logger.warn(
-            "log time is ahead, so EXAT and EXPIREAT expire keys too early. If the clock is right,"
+            "log time is ahead, so history shows wrong dates. To correct them and drop all history,"
                 + " stop the node and run heartwood recover --reset-time --dir DIR node={}",
             self);
       }
@@ -240,7 +263,7 @@ public final class LogClock {
     long passedNanos = nanos - sinceNanos;
     long onTime = millis + passedNanos / NANOS_PER_MILLI;
     long slow = millis + passedNanos / SLOW_NANOS_PER_MILLI;
-    if (onTime <= atMost) {
+    if (onTime <= atMost || keepsSpeed) {
       sinceNanos += (onTime - millis) * NANOS_PER_MILLI;
       millis = onTime;
     } else if (slow >= atMost) {
@@ -249,6 +272,8 @@ public final class LogClock {
     } else {
       set(atMost);
     }
+    boolean isKnown = voters.isMajorityKnown() && atMost >= EARLIEST_MILLIS;
+    aheadMillis = isKnown ? Math.max(0, millis - atMost) : -1;
     return jumpTo(atLeast, monotonicMillis);
   }
 

@@ -2,6 +2,7 @@ package heartwood.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
 import java.util.Set;
@@ -31,6 +32,28 @@ class LogClockTest {
     assertThat(clock.millis()).isEqualTo(NOON + SECOND);
     wallMillis += 400;
     assertThat(clock.millis()).isEqualTo(NOON + SECOND + 400);
+  }
+
+  @Test
+  void logTimeKeepsItsSpeedOnceTheStateHasALargeOffset() {
+    clock.follow(Set.of(SELF));
+    clock.reached(NOON + YEAR);
+    clock.follow(new ClockOffset(YEAR, NOON + YEAR, NOON, NOON + YEAR));
+
+    pass(DAY);
+
+    assertThat(clock.millis()).isEqualTo(NOON + YEAR + DAY);
+    assertThat(clock.aheadMillis()).isEqualTo(YEAR);
+  }
+
+  @Test
+  void clockThatHasLostItsDateGivesNoOffset() {
+    clock.follow(Set.of(SELF));
+    clock.reached(NOON);
+    wallMillis = DAY;
+
+    assertThat(clock.millis()).isEqualTo(NOON);
+    assertThat(clock.aheadMillis()).isNegative();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.engine.keyspace.KeyspaceLifecycle;
 import heartwood.engine.keyspace.job.Jobs;
 import heartwood.engine.version.ClusterVersion;
+import heartwood.engine.version.Feature;
 import heartwood.engine.version.NodeLimits;
 import heartwood.engine.version.NodeLimits.OldData;
 import heartwood.raft.core.Role;
@@ -340,6 +341,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
         () -> node.id() + " applies " + entry + " after " + appliedIndex());
     boolean hadAbandoned = hasAbandonedJob();
     int versionBefore = state().applied().clusterVersion();
+    long stampBefore = state().stampMillis();
     try {
       state().apply(entry, proposal);
     } finally {
@@ -355,6 +357,9 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     workload.versions().onApplied(node.id(), entry, versionBefore, state().applied());
     workload.onApplied(state());
     workload.wrongDate().onApplied(node, state().stampMillis());
+    if (Feature.RUNNING_TIME.isIn(versionBefore)) {
+      workload.wrongDate().requireGap(state().store().read(), stampBefore, state().stampMillis());
+    }
   }
 
   private boolean hasAbandonedJob() {

@@ -2,8 +2,12 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
+import heartwood.engine.history.TimeGaps;
+import heartwood.engine.keyspace.settings.HistorySettings;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
+import heartwood.storage.ReadTxn;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +33,9 @@ final class WrongDate {
 
   private boolean hadColdStart;
 
+  /** How far a script has moved all clocks. */
+  private long shiftMillis;
+
   WrongDate(Simulation simulation) {
     this.simulation = simulation;
   }
@@ -38,8 +45,13 @@ final class WrongDate {
     return node.clockMillis() + aheadMillis();
   }
 
+  /** Moves all clocks, for a script whose seed has no wrong date of its own. */
+  void shift(Duration step) {
+    shiftMillis += step.toMillis();
+  }
+
   long aheadMillis() {
-    return hasBegun() && simulation.events().nowMicros() < END_MICROS ? YEAR_MILLIS : 0;
+    return hasBegun() && simulation.events().nowMicros() < END_MICROS ? YEAR_MILLIS : shiftMillis;
   }
 
   private boolean hasBegun() {
@@ -76,6 +88,18 @@ final class WrongDate {
       hadColdStart = true;
     } else {
       informed.add(process);
+    }
+  }
+
+  /** Checks that an entry which has moved log time to the wrong date has aged no history. */
+  void requireGap(ReadTxn state, long beforeMillis, long afterMillis) {
+    if (beforeMillis > 0
+        && afterMillis - beforeMillis > YEAR_MILLIS / 2
+        && !HistorySettings.read(state).isOff()) {
+      simulation.coverage().hit("wrong date: gap recorded");
+      require(
+          TimeGaps.read(state).before(afterMillis, TimeUnit.HOURS.toMillis(1)) < beforeMillis,
+          () -> "the jump from " + beforeMillis + " to " + afterMillis + " is a gap");
     }
   }
 

@@ -69,6 +69,8 @@ class ClockTest {
   void timeRunsOnAfterAllClocksWereADayAhead() {
     cluster.call(1, "SET", "hours", "x", "EX", "7200");
     cluster.call(1, "SET", "days", "x", "EX", "172800");
+    cluster.awaitVersion();
+    cluster.call(1, "TIMELINE", "PIN", "before", "now", "EX", "3600");
     setAllClocks(DAY);
     awaitAbsent("hours");
     long days = cluster.integer(1, "TTL", "days");
@@ -81,6 +83,10 @@ class ClockTest {
     assertThat(isPresent(1, "hours")).isFalse();
     assertThat(cluster.integer(1, "TTL", "days")).isBetween(1L, days);
     assertThat(clockOffsetMillis(1)).isBetween(-DAY.toMillis(), -HOUR.toMillis());
+    assertThat(cluster.integer(1, "AT", "#before", "EXISTS", "hours")).isOne();
+    String inAnHour = Long.toString(Instant.now().plus(HOUR).getEpochSecond());
+    cluster.call(cluster.follower(), "SET", "dated", "x", "EXAT", inAnHour);
+    assertThat(cluster.integer(1, "TTL", "dated")).isBetween(1L, 3602L);
   }
 
   @Test

@@ -52,7 +52,7 @@ class ScriptTimeTest {
 
       cluster.killAll();
       for (int node : cluster.members()) {
-        cluster.clock(node).set(Duration.ofMinutes(-10));
+        cluster.clock(node).set(Duration.ofSeconds(-50));
         cluster.launch(node);
       }
       cluster.awaitAllAnswering();

@@ -70,6 +70,7 @@ class FeatureVersionsTest {
   private static final String UNRELEASED =
       """
       YIELDING_RETENTION
+      RUNNING_TIME
       GUARDED_HISTORY ZERO_FOR_LOST_MESSAGES OWNED_COPY_KEYS
       """;
 

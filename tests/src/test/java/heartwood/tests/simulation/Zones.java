@@ -20,7 +20,7 @@ final class Zones {
   private static final long SEED = 4;
 
   final Simulation simulation;
-  private final KeyspaceWorkload workload;
+  final KeyspaceWorkload workload;
 
   private Zones(Simulation simulation) {
     this.simulation = simulation;
@@ -29,9 +29,16 @@ final class Zones {
 
   /** Runs a script once a leader has measured its distances. */
   static void run(int voterCount, int learnerCount, Consumer<Zones> script) {
+    run(voterCount, learnerCount, plan -> {}, script);
+  }
+
+  /** The same with nodes that may be held at a cluster version. */
+  static void run(
+      int voterCount, int learnerCount, Consumer<VersionPlan> versions, Consumer<Zones> script) {
     Zones zones =
         new Zones(
             Simulation.withoutFaults(SEED, SimulationMode.NODE, voterCount, learnerCount, null));
+    versions.accept(zones.workload.versions());
     zones.simulation.run(
         () -> {
           zones.workload.processes().forEach(each -> each.setReads(false));

@@ -2,7 +2,9 @@ package heartwood.engine.command;
 
 import heartwood.engine.history.DiskLimit;
 import heartwood.engine.history.Pins;
+import heartwood.engine.history.TimeGaps;
 import heartwood.engine.keyspace.BelowFloorException;
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.RevisionGaps;
 import heartwood.engine.keyspace.settings.HistorySettings;
@@ -49,7 +51,8 @@ public final class Timeline {
    * Finds the revision of a moment, as {@link #resolve} does, with the time that decides which keys
    * have expired.
    */
-  public Point find(Moment moment, long nowMillis) {
+  public Point find(Moment asked, long nowMillis) {
+    Moment moment = inLogTime(asked, nowMillis);
     long revision = resolve(moment, nowMillis);
     if (moment instanceof Moment.Now) {
       return new Point(revision, lastStampMillis());
@@ -60,6 +63,23 @@ public final class Timeline {
     return moment instanceof Moment.Time time
         ? new Point(revision, time.millis())
         : new Point(revision, present.history().stampOf(revision));
+  }
+
+  /** Converts a moment that is given by the clocks, while log time is ahead of them. */
+  public Moment inLogTime(Moment moment, long nowMillis) {
+    ClockOffset offset = present.clock().offset();
+    if (offset.millis() == 0) {
+      return moment;
+    } else if (moment instanceof Moment.Ago ago) {
+      long millis = offset.ago(nowMillis, ago.millis());
+      return millis < offset.afterJumpMillis()
+          ? inLogTime(new Moment.Time(millis), nowMillis)
+          : ago;
+    } else if (moment instanceof Moment.Time time) {
+      long lastRevision = present.history().lastRevision();
+      return new Moment.Time(offset.logMillisOfMoment(time.millis(), past, lastRevision));
+    }
+    return moment;
   }
 
   /** The stamp of the last entry, or of the entry that is being applied. */
@@ -165,8 +185,10 @@ public final class Timeline {
   public static String limitingSetting(Keyspace present) {
     HistorySettings settings = HistorySettings.read(present.reads());
     long horizon = present.history().past().horizon();
-    long keptMillis = present.context().stampMillis() - present.history().past().stampOf(horizon);
-    if (!present.has(Feature.MEASURED_HISTORY) || keptMillis >= settings.retentionMillis()) {
+    long sinceMillis =
+        TimeGaps.of(present).before(present.context().stampMillis(), settings.retentionMillis());
+    if (!present.has(Feature.MEASURED_HISTORY)
+        || present.history().past().stampOf(horizon) <= sinceMillis) {
       return "history-retention";
     }
     DiskLimit limit =

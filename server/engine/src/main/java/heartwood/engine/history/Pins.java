@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,9 @@ public final class Pins {
    */
   public static final long MAX_EXTRA_MILLIS = 7 * 86_400_000L;
 
+  /** How long the pins of a restore last. */
+  public static final long RESTORE_MILLIS = 7 * 86_400_000L;
+
   private static final byte FORMAT = 1;
   private static final byte FORMAT_WITH_OWNER = 2;
   private static final byte FORMAT_OF_HOLD = 3;
@@ -59,7 +63,7 @@ public final class Pins {
   /**
    * @param name printable ASCII without spaces
    * @param stampMillis the time of the revision
-   * @param expiry when the pin expires, in milliseconds since 1970
+   * @param expiry when the pin expires, in log time. Each of the {@link TimeGaps} moves it
    * @param owner null if the pin belongs to the administrators
    * @param job for a hold, the id of the last job of its undo. A hold always has an owner
    */
@@ -125,6 +129,27 @@ public final class Pins {
       return false;
     }
     removeExpired();
+    write(pin);
+    return true;
+  }
+
+  /** Adds the length of a gap to each pin and hold that was alive when the gap began. */
+  public void extendOver(TimeGaps.Gap gap) {
+    long lastRevision = keyspace.history().past().revisionAt(gap.toMillis() - 1);
+    for (Pin pin : all(keyspace.reads(), gap.fromMillis())) {
+      if (Objects.requireNonNull(keyspace.reads().get(rawKey(pin.name()))).born() <= lastRevision) {
+        long expiry = pin.expiry() + gap.lengthMillis();
+        if (pin.owner() == null || pin.isOfRestore()) {
+          // A restore counts from its clock, so its pins already include the age of the backup.
+          expiry = Math.min(expiry, Math.max(pin.expiry(), gap.toMillis() + RESTORE_MILLIS));
+        }
+        write(
+            new Pin(pin.name(), pin.revision(), pin.stampMillis(), expiry, pin.owner(), pin.job()));
+      }
+    }
+  }
+
+  private void write(Pin pin) {
     Owner owner = pin.owner();
     ByteBuffer row = ByteBuffer.allocate(owner == null ? 25 : pin.isHold() ? 38 : 30);
     row.put(owner == null ? FORMAT : pin.isHold() ? FORMAT_OF_HOLD : FORMAT_WITH_OWNER);
@@ -136,7 +161,6 @@ public final class Pins {
       row.putLong(pin.job());
     }
     keyspace.writer().rows().putRow(rawKey(pin.name()), row.array());
-    return true;
   }
 
   /** Removes a pin and returns whether it existed. */

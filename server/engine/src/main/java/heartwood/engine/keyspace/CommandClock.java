@@ -13,12 +13,22 @@ public final class CommandClock {
   private long clockMillis;
   private long soonestExpiryMet = Long.MAX_VALUE;
   private boolean hasToldTime;
+  private ClockOffset offset = ClockOffset.NONE;
 
   void begin(CommandContext context) {
     expiredUntilMillis = context.stampMillis();
     clockMillis = context.clockMillis();
     soonestExpiryMet = Long.MAX_VALUE;
     hasToldTime = false;
+  }
+
+  /** Converts between log time and the dates of clients. */
+  public ClockOffset offset() {
+    return offset;
+  }
+
+  void setOffset(ClockOffset ofState) {
+    offset = ofState;
   }
 
   /** Keys and fields with an expiry up to this time are gone: the stamp, or 0 for an importer. */

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 1B                                         → see ImportMode
  *              01 │ 1C or 1D │ namespace 4 │ name …            → an index or alias, see Catalog
  *              01 │ 2A                                         → see EarlierUndos
+ *              01 │ 2B                                         → see ClockOffset
  *              01 │ 40…                                        not used by the keyspace
  *   DIRECTORY  02 │ namespace 4 │ slot 2 │ hash 8 │ key …      → see MetadataRow
  *   ELEMENT    03 │ object id 8 │ kind 1 │ …                   → a part of a value
@@ -65,6 +66,7 @@ import org.jspecify.annotations.Nullable;
  *              42 │ 33                                         → see HistoryFactor
  *              42 │ 34                                         → see DiskLimit
  *              42 │ 35 │ namespace 4                           → see FreedKeys
+ *              42 │ 36                                         → see TimeGaps
  *   FLOOR      43 │ metadata key …, or 03 │ object id 8        → see Floor
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
  *              44 │ 02 │ place 4                               → see ScriptPlaces
@@ -133,6 +135,7 @@ public final class KeyLayout {
   public static final byte META_INDEX = 0x1C;
   public static final byte META_ALIAS = 0x1D;
   public static final byte META_UNDO = 0x2A;
+  static final byte META_CLOCK_OFFSET = 0x2B;
 
   static final byte COUNTER_NEXT_OBJECT = 1;
   static final byte COUNTER_FLOORS = 2;
@@ -147,6 +150,7 @@ public final class KeyLayout {
   private static final byte COUNTER_HISTORY_FACTOR = 0x33;
   private static final byte COUNTER_DISK_LIMIT = 0x34;
   static final byte COUNTER_FREED_KEYS = 0x35;
+  private static final byte COUNTER_TIME_GAPS = 0x36;
 
   /** The kinds of the rows of {@link FieldExpiries}. No type may use them for anything else. */
   public static final byte FIELD = 2;
@@ -451,6 +455,10 @@ public final class KeyLayout {
 
   public static byte[] diskLimitKey() {
     return counterKey(COUNTER_DISK_LIMIT);
+  }
+
+  public static byte[] timeGapsKey() {
+    return counterKey(COUNTER_TIME_GAPS);
   }
 
   public static byte[] purgedSlotKey(int slot) {

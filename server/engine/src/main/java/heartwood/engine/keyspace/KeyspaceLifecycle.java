@@ -119,6 +119,7 @@ public final class KeyspaceLifecycle {
     replace(state, keyspace);
     command.followVersion(clusterVersion);
     command.meter.load(txn);
+    command.clock.setOffset(ClockOffset.read(txn));
     keyspace.history().showCurrent(txn, past);
     all.forEach(each -> each.onLoad(txn));
     return state != null;
@@ -128,6 +129,8 @@ public final class KeyspaceLifecycle {
   public void loadPast(Keyspace present, ReadTxn view, long revision) {
     replace(present.command().state().asOf(view, revision), present);
     command.copyVersionAndBudget(present.command());
+    boolean isAhead = present.present.clock().offset().millis() > 0;
+    command.clock.setOffset(isAhead ? ClockOffset.read(view) : ClockOffset.NONE);
     keyspace.history().showMoment(present.history(), revision);
   }
 
@@ -138,6 +141,7 @@ public final class KeyspaceLifecycle {
   public void loadSnapshot(Keyspace other, ReadTxn snapshot, Past pastOfSnapshot) {
     replace(other.command().state().copy(), keyspace);
     command.copyVersionAndBudget(other.command());
+    command.clock.setOffset(other.clock().offset());
     keyspace.history().showCurrent(snapshot, pastOfSnapshot);
     for (int i = 0; i < all.size(); i++) {
       all.get(i).onReaderSnapshot(other.participants().all.get(i));

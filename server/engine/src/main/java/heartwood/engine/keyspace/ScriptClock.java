@@ -13,6 +13,7 @@ import java.util.function.LongUnaryOperator;
  *
  * <p>A logged command gets the time of its entry, or one microsecond more than the last such
  * command. A read must not change the state, so its node counts for it: see {@link #countReadsIn}.
+ * Scripts compute deadlines from this time, so it does not include the {@link ClockOffset}.
  */
 public final class ScriptClock implements RevisionParticipant {
   /** The bits of an entry's seed that hold the microsecond within its stamp's millisecond. */
@@ -74,13 +75,15 @@ public final class ScriptClock implements RevisionParticipant {
 
   private long nextMicros(long logMicros) {
     long last = lastMicros.now();
+    long offsetMicros = command.clock.offset().millis() * MICROS_A_MILLI;
     if (!command.isWriting()) {
-      return readTimes.applyAsLong(last == 0 ? logMicros : Math.max(logMicros, last + 1));
+      long earliest = last == 0 ? logMicros : Math.max(logMicros, last + offsetMicros + 1);
+      return readTimes.applyAsLong(earliest) - offsetMicros;
     } else if (!command.has(Feature.RISING_SCRIPT_TIME)) {
       return logMicros;
     }
     long withinMilli = Math.min(MICROS_A_MILLI - 1, command.context().seed() & SEED_MICROS_MASK);
-    lastMicros.add(Math.max(1, logMicros + withinMilli - last));
+    lastMicros.add(Math.max(1, logMicros - offsetMicros + withinMilli - last));
     return lastMicros.now();
   }
 
@@ -89,7 +92,7 @@ public final class ScriptClock implements RevisionParticipant {
     lastMicros.write(txn, KeyLayout.COUNTER_SCRIPT_TIME);
   }
 
-  /** Forgets the last time in the open revision, because log time is about to go back. */
+  /** Forgets the last time in the open revision, because the time is about to go back. */
   public void clear() {
     lastMicros.add(-lastMicros.now());
     onEntryEnd(command.writes());

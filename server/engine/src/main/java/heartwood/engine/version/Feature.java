@@ -278,6 +278,9 @@ public enum Feature {
    */
   UNDO_SELECTORS(11),
 
+  /** The state records stops and jumps of the time, and how far it is ahead of the clocks. */
+  RUNNING_TIME(13),
+
   /** The cluster can have a cache, whose keys have no history and may be evicted. */
   CACHE(10),
 

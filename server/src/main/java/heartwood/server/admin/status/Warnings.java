@@ -415,7 +415,7 @@ final class Warnings {
           null,
           "The clocks have jumped "
               + span(facts.heldJumpMillis())
-              + " ahead. The cluster follows after five minutes, and then expires keys and history."
+              + " ahead. The cluster follows after five minutes, and then expires keys."
               + " New TTLs shorter than the jump, such as those of locks, pass then too.",
           "If the date is wrong, correct it or stop the nodes now. If it is right, run"
               + " RAFT CONFIRMTIME now.");
@@ -428,7 +428,7 @@ final class Warnings {
               + node
               + " is "
               + span(-facts.clockOffsetMillis())
-              + " ahead of its machine's clock, so EXAT and EXPIREAT expire keys too early.",
+              + " ahead of its machine's clock, so history shows wrong dates.",
           "If the clock is right, stop the node and run heartwood recover --reset-time --dir '"
               + directory
               + "'. That keeps the keys, and drops the history.");

@@ -251,7 +251,7 @@ final class RdbExport {
       logger.warn("file is written, but Redis cannot load a key reason=\"{}\"", fault);
       writer.aux(WARNING, problem);
     }
-    writer.key(database, key, entry.expiry());
+    writer.key(database, key, keyspace.clock().offset().toClockMillis(entry.expiry()));
     try {
       DataType.of(entry)
           .dump(keyspace, entry, new DataType.Dump(writer, hasFieldExpiries, bytes -> {}));

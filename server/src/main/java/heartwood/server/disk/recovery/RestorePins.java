@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pins that a restore has set. When the node starts, its clock expires keys and old history at
- * once. One pin keeps the restored moment readable, and another the history before it. Immutable.
+ * The pins that a restore has set. When the node starts, its clock expires keys at once. One pin
+ * keeps the restored moment readable, and another the history before it. Immutable.
  *
  * @param hasMoment false if the cluster keeps no history, or has too many pins
  * @param oldest where the kept history begins; null if no pin keeps it
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record RestorePins(boolean hasMoment, Timeline.@Nullable Point oldest) {
   public static final String OF_MOMENT = "restored";
   public static final String OF_HISTORY = "restored-history";
-  public static final int DAYS = 7;
+  public static final long DAYS = TimeUnit.MILLISECONDS.toDays(Pins.RESTORE_MILLIS);
 
   static final RestorePins NONE = new RestorePins(false, null);
 
@@ -30,7 +30,7 @@ public record RestorePins(boolean hasMoment, Timeline.@Nullable Point oldest) {
     if (HistorySettings.read(restored.store().read()).isOff()) {
       return NONE;
     }
-    long millis = isSandbox ? SandboxState.PIN_MILLIS : TimeUnit.DAYS.toMillis(DAYS);
+    long millis = isSandbox ? SandboxState.PIN_MILLIS : Pins.RESTORE_MILLIS;
     long expiry = Math.max(nowMillis, restored.applied().stamp()) + millis;
     if (isSandbox) {
       SandboxState.makeSpaceForPins(restored);

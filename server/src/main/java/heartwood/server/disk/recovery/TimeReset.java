@@ -4,6 +4,8 @@ import heartwood.engine.command.Timeline;
 import heartwood.engine.command.once.OnceExecutor;
 import heartwood.engine.command.once.OnceTokens;
 import heartwood.engine.history.Pins;
+import heartwood.engine.history.TimeGaps;
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.job.Jobs;
 import heartwood.server.disk.directory.UnusableDirectoryException;
@@ -66,6 +68,10 @@ final class TimeReset {
         keyspace -> {
           lowerTokenFloor(keyspace, nowMillis);
           keyspace.participants().scriptClock().clear();
+          TimeGaps.clear(keyspace);
+          if (keyspace.clock().offset().millis() > 0) {
+            ClockOffset.set(keyspace, 0);
+          }
         });
     store.raiseHorizon(Long.MAX_VALUE);
     state.sweep(); // The authors of the dropped history expire in the old time, so sweep them now.

@@ -133,7 +133,7 @@ public final class ClusterUpgrade {
     node.propose(
         entry.seal(
             version,
-            stamps.clockMillis(),
+            applied.isBorn() ? stamps.clockMillis() : stamps.time().firstStampMillis(),
             stamps.nextSeed(),
             isCommitted -> awaitedIndex = isCommitted ? node.core().commitIndex() : 0));
   }

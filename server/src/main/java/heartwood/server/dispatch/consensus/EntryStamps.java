@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 public final class EntryStamps {
   private final AppliedView applied;
   private final AddressSetting addresses;
-  private final LongSupplier clockMillis;
+  private final LogTimeKeeper time;
   private final ScriptTimes scriptTimes;
   private final SplitMix64 seeds;
 
@@ -29,13 +29,13 @@ public final class EntryStamps {
   public EntryStamps(
       AppliedView applied,
       AddressSetting addresses,
-      LongSupplier clockMillis,
+      LogTimeKeeper time,
       LongSupplier wallMicros,
       long seed) {
     this.applied = applied;
     this.addresses = addresses;
-    this.clockMillis = clockMillis;
-    this.scriptTimes = new ScriptTimes(clockMillis, wallMicros);
+    this.time = time;
+    this.scriptTimes = new ScriptTimes(time::stampMillis, wallMicros);
     this.seeds = new SplitMix64(seed);
   }
 
@@ -45,7 +45,11 @@ public final class EntryStamps {
   }
 
   long clockMillis() {
-    return clockMillis.getAsLong();
+    return time.stampMillis();
+  }
+
+  LogTimeKeeper time() {
+    return time;
   }
 
   long nextSeed() {

@@ -88,7 +88,7 @@ public final class MemberLimits {
   }
 
   /** The highest version that no member has declined. */
-  int maxVersion() {
+  public int maxVersion() {
     return peers().stream().mapToInt(this::maxVersionOf).reduce(maxVersion.getAsInt(), Math::min);
   }
 

@@ -88,6 +88,7 @@ public final class WritePath {
   private final ArrayDeque<EntryProposal> held = new ArrayDeque<>();
 
   private final Consumer<EntryProposal> onRequeued = proposed::remove;
+  private final Consumer<EntryProposal> onEnded = this::onOutcome;
   private final Consumer<EntryProposal> onApplied = this::maybeWake;
 
   /**
@@ -210,8 +211,29 @@ public final class WritePath {
     if (awaitsFloor() && isMovingTime()) {
       return; // The raise may never come, so held entries must not add up.
     }
+    maybeCheckClocks();
     int flags = isSweepWaiting ? EntryFormat.SWEEP : 0;
     lastTime = propose(List.of(), flags, Math.max(stamps.clockMillis(), atLeastMillis));
+  }
+
+  /** Proposes a new leader's first entry, which sets log time. */
+  public void onElected() {
+    stamps.time().requireCheck();
+    maybeCheckClocks();
+  }
+
+  /** Proposes the entry of the {@link LogTimeKeeper}, if one is due. It precedes held entries. */
+  private void maybeCheckClocks() {
+    EntryProposal entry =
+        node.isLeader() && !awaitsFloor()
+            ? stamps.time().dueEntry(stamps.version(), onEnded)
+            : null;
+    if (entry != null) {
+      lastTime = entry;
+      proposed.addLast(entry);
+      entry.onApplied(onApplied);
+      node.propose(entry);
+    }
   }
 
   /** Sets a listener that may propose an entry ahead of the admitted batches. */
@@ -303,6 +325,7 @@ public final class WritePath {
     try {
       isAwaitingApply = true; // Set first, so that an entry that ends meanwhile is not missed.
       while (!held.isEmpty() && !awaitsFloor()) {
+        maybeCheckClocks();
         node.propose(held.removeFirst());
       }
       do {
@@ -316,6 +339,10 @@ public final class WritePath {
   }
 
   public void tick() {
+    maybeCheckClocks();
+    if (node.isLeader() && stamps.time().tryEndSilence()) {
+      proposeTime(0);
+    }
     queue.tick();
     maybePropose();
   }
@@ -327,6 +354,7 @@ public final class WritePath {
         || !queue.mayPropose()
         || queue.hasTrials()
         || isHolding()
+        || (node.isLeader() && stamps.time().awaitsCheck())
         || blocked.get().isEntryDue();
   }
 
@@ -365,6 +393,7 @@ public final class WritePath {
     if (isHolding()) {
       return false;
     }
+    maybeCheckClocks();
     beforeCommands.accept(queue.admitted());
     int count = nextEntryCount();
     if (count < 0 || cache.shouldDelay(queue.admitted(), count, proposed)) {

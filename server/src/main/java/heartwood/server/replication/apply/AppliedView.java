@@ -1,5 +1,7 @@
 package heartwood.server.replication.apply;
 
+import heartwood.engine.history.TimeGaps.Gap;
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.RevisionGaps;
 import heartwood.engine.keyspace.RevisionMeter;
@@ -9,6 +11,7 @@ import heartwood.engine.keyspace.settings.SharedLimit;
 import heartwood.engine.version.ClusterVersion;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far this node has applied the log. The apply thread updates it, and any thread may read it.
@@ -31,6 +34,8 @@ public final class AppliedView {
   private volatile SharedLimit.Values sharedLimits = SharedLimit.Values.DEFAULT;
   private volatile DataTraits traits = DataTraits.NONE;
   private volatile List<Integer> subscriberNodes = List.of();
+  private volatile ClockOffset clockOffset = ClockOffset.NONE;
+  private volatile @Nullable Gap unloggedGap;
 
   public Point present() {
     return present;
@@ -93,6 +98,23 @@ public final class AppliedView {
    */
   public DataTraits traits() {
     return traits;
+  }
+
+  public ClockOffset clockOffset() {
+    return clockOffset;
+  }
+
+  void setClockOffset(ClockOffset ofState) {
+    clockOffset = ofState;
+  }
+
+  /** The oldest gap in log time that the state still has to record: see {@link ClockChecks}. */
+  public @Nullable Gap unloggedGap() {
+    return unloggedGap;
+  }
+
+  void setUnloggedGap(@Nullable Gap gap) {
+    unloggedGap = gap;
   }
 
   void setTraits(DataTraits ofState) {

@@ -12,10 +12,12 @@ import heartwood.engine.version.Feature;
 import heartwood.raft.core.SplitMix64;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.EntryAction;
+import heartwood.server.replication.EntryAction.CheckClocks;
 import heartwood.server.replication.EntryAction.CountSubscribers;
 import heartwood.server.replication.EntryAction.Evict;
 import heartwood.server.replication.EntryAction.NewIncarnation;
 import heartwood.server.replication.EntryAction.None;
+import heartwood.server.replication.EntryAction.RecordGap;
 import heartwood.server.replication.EntryAction.SetBudget;
 import heartwood.server.replication.EntryAction.SetDiskLimit;
 import heartwood.server.replication.EntryAction.SetHistoryFactor;
@@ -40,6 +42,7 @@ final class EntryActions {
   private final CurrentState state;
   private final AppliedView applied;
   private final Sweeper sweeper;
+  private final ClockChecks clockChecks;
   private final CommitListeners listeners;
   private final KeyspaceCounters counters;
 
@@ -47,11 +50,13 @@ final class EntryActions {
       CurrentState state,
       AppliedView applied,
       Sweeper sweeper,
+      ClockChecks clockChecks,
       CommitListeners listeners,
       KeyspaceCounters counters) {
     this.state = state;
     this.applied = applied;
     this.sweeper = sweeper;
+    this.clockChecks = clockChecks;
     this.listeners = listeners;
     this.counters = counters;
   }
@@ -86,6 +91,10 @@ final class EntryActions {
       sweeper.setDiskLimit(disk.limit());
     } else if (action instanceof SetHistoryFactor factor) {
       sweeper.setFactor(new HistoryFactor(factor.percent()));
+    } else if (action instanceof CheckClocks check) {
+      clockChecks.check(check.clocksMillis());
+    } else if (action instanceof RecordGap late) {
+      clockChecks.recordLate(late.gap());
     } else if (!(action instanceof None)) {
       throw new AssertionError(action);
     }

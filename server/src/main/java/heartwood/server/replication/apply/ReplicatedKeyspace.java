@@ -75,6 +75,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final DigestRing digests = new DigestRing();
   private final AppliedView applied = new AppliedView();
   private final ForwardOutcomes forwardOutcomes;
+  private final ClockChecks clockChecks;
   private final EntryActions actions;
   private final CommandApplier commandApplier;
   private final CommandLoop commandLoop;
@@ -108,7 +109,8 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.blocking = new BlockedExecution(state, reads, this.replies, clockMillis);
     this.feeds = new FeedReaders(state, this.replies, table, clockMillis);
     this.listeners = new CommitListeners(state, observer.slowLog(), table);
-    this.actions = new EntryActions(state, applied, sweeper, listeners, counters);
+    this.clockChecks = new ClockChecks(state, applied);
+    this.actions = new EntryActions(state, applied, sweeper, clockChecks, listeners, counters);
     this.commandApplier =
         new CommandApplier(
             state, table, this.replies.calls(), forwardOutcomes, listeners, reads, counters);
@@ -124,6 +126,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     state.keyspace().writer().countIn(counters.busiestKeys());
     listeners.onLoaded();
     sweeper.onLoaded();
+    clockChecks.onLoaded();
     spaceLimiter.onLoaded();
     cache.attachTo(state.keyspace());
     configuration = stored.configuration();

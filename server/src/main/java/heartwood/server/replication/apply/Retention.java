@@ -2,6 +2,7 @@ package heartwood.server.replication.apply;
 
 import heartwood.engine.history.DiskLimit;
 import heartwood.engine.history.Pins;
+import heartwood.engine.history.TimeGaps;
 import heartwood.engine.history.UndoHold;
 import heartwood.engine.keyspace.job.Jobs;
 import heartwood.engine.keyspace.settings.HistorySettings;
@@ -13,8 +14,9 @@ import java.util.List;
 
 /**
  * Moves the horizon forward. The horizon is the oldest revision that can be read. It depends only
- * on the settings, their {@link HistoryFactor}, the {@link DiskLimit}, the pins, the jobs and the
- * stamp of an entry, so it is the same on every node. Confined to the apply thread.
+ * on the settings, their {@link HistoryFactor}, the {@link DiskLimit}, the pins, the jobs, the
+ * {@link TimeGaps} and the stamp of an entry, so it is the same on every node. Confined to the
+ * apply thread.
  */
 final class Retention {
   /**
@@ -62,7 +64,7 @@ final class Retention {
     HistorySettings settings = settings();
     Past past = store.past();
     long stampMillis = store.applied().stamp();
-    long sinceMillis = stampMillis - settings.retentionMillis();
+    long sinceMillis = before(stampMillis, settings.retentionMillis());
     long held = lowestHeld(stampMillis);
     long pinned = held;
     for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
@@ -139,10 +141,16 @@ final class Retention {
       return Long.MAX_VALUE;
     }
     Past past = store.past();
-    long horizon = horizonKeeping(stampMillis - settings.retentionMillis(), spanBytes(settings));
+    long horizon =
+        horizonKeeping(before(stampMillis, settings.retentionMillis()), spanBytes(settings));
     long pinned =
         Math.min(lowestPinned(settings, stampMillis), Jobs.lowestPinned(store.read(), stampMillis));
     return Math.min(horizon, endOfEntry(past, pinned));
+  }
+
+  /** The log time since which the cluster has run for a duration. */
+  private long before(long stampMillis, long runningMillis) {
+    return TimeGaps.read(store.read()).before(stampMillis, runningMillis);
   }
 
   /**
@@ -163,7 +171,7 @@ final class Retention {
   private long lowestPinned(HistorySettings settings, long stampMillis) {
     long ofAdmins = Long.MAX_VALUE;
     long ofOthers = Long.MAX_VALUE;
-    long sinceMillis = stampMillis - settings.retentionMillis() - Pins.MAX_EXTRA_MILLIS;
+    long sinceMillis = before(stampMillis, settings.retentionMillis() + Pins.MAX_EXTRA_MILLIS);
     for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
       if (pin.isUnbounded()) {
         ofAdmins = Math.min(ofAdmins, pin.revision());
@@ -209,7 +217,8 @@ final class Retention {
     long bytes = past.writtenBytes(then) - past.writtenBytes(now);
     // The clock counts too. Otherwise the last writes before a silence would wait for a later
     // entry.
-    long expiredUntil = Math.max(past.stampOf(then), clockMillis - settings.retentionMillis());
+    long expiredUntil =
+        Math.max(past.stampOf(then), before(clockMillis, settings.retentionMillis()));
     long millis = expiredUntil - past.stampOf(now);
     long step = Math.max(LEAST_STEP_MILLIS, settings.retentionMillis() / PARTS);
     return bytes > 0

@@ -17,6 +17,7 @@ import heartwood.engine.search.index.Backfill;
 import heartwood.engine.version.Feature;
 import heartwood.server.replication.CurrentState;
 import heartwood.storage.Past;
+import heartwood.storage.ReadTxn;
 import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -172,7 +173,7 @@ public final class Sweeper {
       diskSpanBytes = DiskLimit.read(txn).spanBytes();
 
       Jobs.sweep(txn, timestampMillis);
-      OnceTokens.sweep(txn, timestampMillis);
+      OnceTokens.sweep(txn, timestampMillis, state.keyspace());
       state.keyspace().history().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);
     }
     int rows = Math.max(share, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS);
@@ -191,7 +192,7 @@ public final class Sweeper {
               || wantsBackfill()
               || hasDead()
               || hasUnusedAuthors()
-              || OnceTokens.hasExpired(state.store().read(), timestampMillis);
+              || hasExpiredTokens(timestampMillis);
     }
   }
 
@@ -322,9 +323,20 @@ public final class Sweeper {
             || hasUnusedAuthors()
             || hasExpired(now)
             || Jobs.hasAbandoned(state.store().read(), now)
-            || OnceTokens.hasExpired(state.store().read(), now)
+            || hasExpiredTokens(now)
             || retention.wantsEntry(now)
             || hasUnmeasured());
+  }
+
+  private boolean hasExpiredTokens(long millis) {
+    return OnceTokens.hasExpired(state.store().read(), millis, state.keyspace().clock().offset());
+  }
+
+  /** How long an idle leader may log nothing; 0 if there is no history or pin to age. */
+  public long maxSilenceMillis() {
+    ReadTxn txn = state.store().read();
+    boolean mayAge = retention.keptBytes() > 0 || !Pins.all(txn, state.stampMillis()).isEmpty();
+    return mayAge ? ClockChecks.silenceMillis(txn, state.stampMillis()) : 0;
   }
 
   private boolean hasUnmeasured() {

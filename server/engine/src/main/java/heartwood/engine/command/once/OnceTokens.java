@@ -1,9 +1,11 @@
 package heartwood.engine.command.once;
 
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.OnceToken;
 import heartwood.engine.keyspace.settings.SharedLimit;
+import heartwood.engine.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The table of the tokens that ONCE has used, and their replies. Stateless.
  *
  * <pre>
- *   47 │ 00                                       → format 1 │ tokens 8 │ floor 8
+ *   47 │ 00                                       → format 1 │ tokens 8 │ floor 8 │ swept 8, unless 0
  *   47 │ 01 │ time 8 │ user 4 │ length 1 │ text   → format 1 │ fingerprint 8 │ revision 8
  *   48 │ 00                                       → format 1 │ bytes of all replies 8
  *   48 │ 01 │ time 8 │ user 4 │ length 1 │ text   → the reply
@@ -26,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Table 47 is the same on all nodes. Table 48 is not, because releases word their errors
  * differently. So its rows count in no digest and no budget, and no write depends on them.
  *
- * <p>Invariant: the {@linkplain #floorMillis floor} never decreases, and only tokens below it are
- * deleted. So a token that has run is never taken for a new one.
+ * <p>Invariant: only tokens below the {@linkplain #floorMillis floor} are deleted, and the floor
+ * stays above them. So a token that has run is never taken for a new one. A token has the date of
+ * its client, so the floor falls when a {@link ClockOffset} begins, but never to a deleted token.
  */
 public final class OnceTokens {
   /** The most bytes of all stored replies. */
@@ -38,6 +41,7 @@ public final class OnceTokens {
 
   private static final byte FORMAT = 1;
   private static final byte TOKEN = 1;
+  private static final int TIME_OFFSET = 2;
   private static final byte[] HEAD = {KeyLayout.ONCE_TOKEN, 0};
   private static final byte[] REPLIES_HEAD = {KeyLayout.ONCE_REPLY, 0};
 
@@ -50,11 +54,21 @@ public final class OnceTokens {
 
   /**
    * @param floorMillis the floor when the retention was last changed
+   * @param sweptMillis later than all tokens that were deleted since; 0 if there are none, and
+   *     before {@link Feature#RUNNING_TIME}
    */
-  private record Head(long count, long floorMillis) {
+  private record Head(long count, long floorMillis, long sweptMillis) {
     static Head read(ReadTxn txn) {
       Row row = txn.get(HEAD);
-      return row == null ? new Head(0, 0) : new Head(number(row, 0), number(row, 1));
+      if (row == null) {
+        return new Head(0, 0, 0);
+      }
+      boolean hasSwept = row.value().remaining() > 1 + 2 * Long.BYTES;
+      return new Head(number(row, 0), number(row, 1), hasSwept ? number(row, 2) : 0);
+    }
+
+    byte[] encode() {
+      return sweptMillis == 0 ? row(count, floorMillis) : row(count, floorMillis, sweptMillis);
     }
   }
 
@@ -62,12 +76,16 @@ public final class OnceTokens {
 
   /** Tokens with an earlier time have expired. */
   public static long floorMillis(Keyspace keyspace) {
-    return floorMillis(keyspace.reads(), keyspace.context().stampMillis());
+    return floorMillis(
+        keyspace.reads(), keyspace.context().stampMillis(), keyspace.clock().offset());
   }
 
-  private static long floorMillis(ReadTxn txn, long stampMillis) {
+  private static long floorMillis(ReadTxn txn, long stampMillis, ClockOffset offset) {
     long retentionMillis = SharedLimit.ONCE_RETENTION.read(txn);
-    return Math.max(Head.read(txn).floorMillis(), stampMillis - retentionMillis);
+    Head head = Head.read(txn);
+    long floorMillis =
+        Math.max(head.floorMillis(), stampMillis - offset.millis() - retentionMillis);
+    return offset.millis() == 0 ? floorMillis : Math.max(floorMillis, head.sweptMillis());
   }
 
   /** Stores the floor before the retention changes, so that a longer one cannot lower it. */
@@ -114,7 +132,7 @@ public final class OnceTokens {
     WriteTxn txn = keyspace.command().writes();
     Head head = Head.read(txn);
     byte[] key = tokenKey(user, token);
-    txn.put(HEAD, row(head.count() + 1, head.floorMillis()));
+    txn.put(HEAD, new Head(head.count() + 1, head.floorMillis(), head.sweptMillis()).encode());
     txn.put(key, row(token.fingerprint(), txn.revision()));
     if (reply != null) {
       long bytesBefore = txn.bytes();
@@ -138,13 +156,13 @@ public final class OnceTokens {
   }
 
   /** Whether {@link #sweep} would find a token to delete at a stamp. */
-  public static boolean hasExpired(ReadTxn txn, long stampMillis) {
-    return !expired(txn, stampMillis, 1).isEmpty();
+  public static boolean hasExpired(ReadTxn txn, long stampMillis, ClockOffset offset) {
+    return !expired(txn, stampMillis, offset, 1).isEmpty();
   }
 
   /** Deletes some expired tokens and their replies. */
-  public static void sweep(WriteTxn txn, long stampMillis) {
-    List<byte[]> keys = expired(txn, stampMillis, SWEEP_TOKENS);
+  public static void sweep(WriteTxn txn, long stampMillis, Keyspace keyspace) {
+    List<byte[]> keys = expired(txn, stampMillis, keyspace.clock().offset(), SWEEP_TOKENS);
     if (keys.isEmpty()) {
       return;
     }
@@ -159,14 +177,18 @@ public final class OnceTokens {
       }
     }
     Head head = Head.read(txn);
-    txn.put(HEAD, row(head.count() - keys.size(), head.floorMillis()));
+    long lastMillis = ByteBuffer.wrap(keys.get(keys.size() - 1)).getLong(TIME_OFFSET);
+    long sweptMillis =
+        keyspace.has(Feature.RUNNING_TIME) ? Math.max(head.sweptMillis(), lastMillis + 1) : 0;
+    txn.put(HEAD, new Head(head.count() - keys.size(), head.floorMillis(), sweptMillis).encode());
     txn.put(REPLIES_HEAD, row(bytes));
   }
 
-  private static List<byte[]> expired(ReadTxn txn, long stampMillis, int maxCount) {
+  private static List<byte[]> expired(
+      ReadTxn txn, long stampMillis, ClockOffset offset, int maxCount) {
     List<byte[]> keys = new ArrayList<>();
     if (count(txn) > 0) {
-      try (Cursor cursor = txn.scan(position(0), position(floorMillis(txn, stampMillis)))) {
+      try (Cursor cursor = txn.scan(position(0), position(floorMillis(txn, stampMillis, offset)))) {
         while (keys.size() < maxCount && cursor.next()) {
           keys.add(KeyLayout.bytes(cursor.key()));
         }

@@ -3,6 +3,7 @@ package heartwood.engine.types.hash;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.keyspace.Keyspace;
 
 /**
  * Reads the arguments that the commands on field expiries share: times, and {@code FIELDS count
@@ -44,16 +45,22 @@ final class FieldArguments {
         || args.is(argument, "pxat");
   }
 
-  /** Parses the time that follows a unit keyword, and returns it in milliseconds since 1970. */
-  static long requireExpiry(Arguments args, int unit, long stampMillis, String command) {
+  /** Parses the time that follows a unit keyword, and returns it as a log time. */
+  static long requireExpiry(Arguments args, int unit, Keyspace keyspace, String command) {
     boolean inSeconds = args.is(unit, "ex") || args.is(unit, "exat");
     boolean isAbsolute = args.is(unit, "exat") || args.is(unit, "pxat");
-    return requireExpiry(args, unit + 1, inSeconds, isAbsolute ? 0 : stampMillis, command);
+    return requireExpiry(args, unit + 1, inSeconds, isAbsolute, keyspace, command);
   }
 
-  /** Converts a time that is relative to another one into milliseconds since 1970. */
+  /** Converts a time to live, or a client's date, into a log time. */
   static long requireExpiry(
-      Arguments args, int argument, boolean inSeconds, long fromMillis, String command) {
+      Arguments args,
+      int argument,
+      boolean inSeconds,
+      boolean isAbsolute,
+      Keyspace keyspace,
+      String command) {
+    long fromMillis = isAbsolute ? 0 : keyspace.context().stampMillis();
     long time = Numbers.requireLong(args, argument);
     Errors.require(time >= 0, NEGATIVE_TIME);
     long millisPerUnit = inSeconds ? 1000 : 1;
@@ -61,6 +68,12 @@ final class FieldArguments {
         || time * millisPerUnit > HashValue.MAX_EXPIRY - fromMillis) {
       throw Errors.invalidExpireTime(command);
     }
-    return time * millisPerUnit + fromMillis;
+    long millis = time * millisPerUnit + fromMillis;
+    return isAbsolute ? toLogMillis(millis, keyspace) : millis;
+  }
+
+  /** Converts a client's date into the expiry of a field. */
+  static long toLogMillis(long clockMillis, Keyspace keyspace) {
+    return Math.min(HashValue.MAX_EXPIRY, keyspace.clock().offset().toLogMillis(clockMillis));
   }
 }

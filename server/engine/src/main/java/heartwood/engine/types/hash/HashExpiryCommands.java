@@ -13,8 +13,8 @@ import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The expiry of hash fields. All times refer to the stamp of the log. A time in the past deletes
- * the field at once. Deleting the last field deletes the key.
+ * The expiry of hash fields. Expiries are stored in log time. A time in the past deletes the field
+ * at once. Deleting the last field deletes the key.
  */
 final class HashExpiryCommands {
   private static final long NO_FIELD = -2;
@@ -36,8 +36,9 @@ final class HashExpiryCommands {
     table.write("hsetex", HashExpiryCommands::hsetex);
     registerTime(table, "httl", (clock, expiry) -> seconds(clock.millisUntil(expiry)));
     registerTime(table, "hpttl", CommandClock::millisUntil);
-    registerTime(table, "hexpiretime", (clock, expiry) -> seconds(expiry));
-    registerTime(table, "hpexpiretime", (clock, expiry) -> expiry);
+    registerTime(
+        table, "hexpiretime", (clock, expiry) -> seconds(clock.offset().toClockMillis(expiry)));
+    registerTime(table, "hpexpiretime", (clock, expiry) -> clock.offset().toClockMillis(expiry));
   }
 
   private static void registerExpire(
@@ -58,10 +59,8 @@ final class HashExpiryCommands {
       String command,
       boolean inSeconds,
       boolean isAbsolute) {
-    long stampMillis = keyspace.context().stampMillis();
     HashValue hash = HashValue.open(keyspace, args.bytes(1));
-    long expiry =
-        FieldArguments.requireExpiry(args, 2, inSeconds, isAbsolute ? 0 : stampMillis, command);
+    long expiry = FieldArguments.requireExpiry(args, 2, inSeconds, isAbsolute, keyspace, command);
     ExpiryCondition condition = ExpiryCondition.at(args, 3);
     int first =
         FieldArguments.requireFields(
@@ -167,12 +166,11 @@ final class HashExpiryCommands {
    * with the values, and changes the expiries of the existing fields.
    */
   private static void hgetex(Arguments args, Keyspace keyspace, ReplySink reply) {
-    long stampMillis = keyspace.context().stampMillis();
     HashValue hash = HashValue.open(keyspace, args.bytes(1));
     boolean persists = args.is(2, "persist");
     boolean hasTime = FieldArguments.isUnit(args, 2);
     long expiry =
-        hasTime ? FieldArguments.requireExpiry(args, 2, stampMillis, "hgetex") : KeyEntry.NO_EXPIRY;
+        hasTime ? FieldArguments.requireExpiry(args, 2, keyspace, "hgetex") : KeyEntry.NO_EXPIRY;
     int first =
         FieldArguments.requireFields(
             args, hasTime ? 4 : persists ? 3 : 2, FieldArguments.NOT_A_FIELD_COUNT);

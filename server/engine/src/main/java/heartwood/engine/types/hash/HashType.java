@@ -9,6 +9,7 @@ import heartwood.engine.command.data.PayloadCheck;
 import heartwood.engine.history.diff.DiffPage;
 import heartwood.engine.history.diff.MemberDiff;
 import heartwood.engine.history.diff.ValuePair;
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.FieldExpiries;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
@@ -137,11 +138,14 @@ public enum HashType implements DataType, MemberType, DocumentType {
   public void dump(Keyspace keyspace, KeyEntry entry, Dump out) {
     HashValue hash = HashValue.open(keyspace, entry);
     RdbWriter writer = out.writer();
+    ClockOffset offset = keyspace.clock().offset();
     writer.beginHash(hash.size(), out.hasExpiries());
     hash.forEach(
         (field, value) ->
             writer.field(
-                field, value, out.hasExpiries() ? hash.expiry(field) : KeyEntry.NO_EXPIRY));
+                field,
+                value,
+                out.hasExpiries() ? offset.toClockMillis(hash.expiry(field)) : KeyEntry.NO_EXPIRY));
   }
 
   @Override
@@ -167,13 +171,14 @@ public enum HashType implements DataType, MemberType, DocumentType {
         if (expiry == NO_EXPIRY) {
           hash.put(field, value);
         } else if (isLive(expiry, keyspace)) {
-          hash.put(field, value, expiry);
+          hash.put(field, value, FieldArguments.toLogMillis(expiry, keyspace));
         }
       }
     };
   }
 
   private static boolean isLive(long expiry, Keyspace keyspace) {
-    return expiry == ValueVisitor.NO_EXPIRY || expiry > keyspace.clock().expiredUntilMillis();
+    return expiry == ValueVisitor.NO_EXPIRY
+        || FieldArguments.toLogMillis(expiry, keyspace) > keyspace.clock().expiredUntilMillis();
   }
 }

@@ -34,7 +34,6 @@ record HsetexOptions(
   private static final String NO_TIME = "ERR missing expire time";
 
   static HsetexOptions parse(Arguments args, Keyspace keyspace) {
-    long stampMillis = keyspace.context().stampMillis();
     boolean nx = false;
     boolean xx = false;
     boolean fnx = false;
@@ -64,7 +63,7 @@ record HsetexOptions(
       } else if (FieldArguments.isUnit(args, words.position())) {
         require(!hasExpiry && !keepTtl, ONE_EXPIRATION);
         require(words.remaining() > 1, NO_TIME);
-        expiry = FieldArguments.requireExpiry(args, words.take(2), stampMillis, "hsetex");
+        expiry = FieldArguments.requireExpiry(args, words.take(2), keyspace, "hsetex");
         hasExpiry = true;
       } else {
         throw new CommandException("ERR unknown argument: " + words.takeText());

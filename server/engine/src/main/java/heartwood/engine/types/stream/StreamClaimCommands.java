@@ -7,6 +7,7 @@ import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
 import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.data.common.FoundBytes;
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.resp.ReplySink;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class StreamClaimCommands {
       boolean wantsIds,
       StreamId lastId) {
 
-    static Options parse(Arguments args, int from, long now) {
+    static Options parse(Arguments args, int from, long now, ClockOffset offset) {
       long delivered = NOT_GIVEN;
       long count = NOT_GIVEN;
       boolean isForced = false;
@@ -62,7 +63,8 @@ final class StreamClaimCommands {
         } else if (words.tryTake("idle", 1)) {
           delivered = now - words.takeLong("ERR Invalid IDLE option argument for XCLAIM");
         } else if (words.tryTake("time", 1)) {
-          delivered = words.takeLong("ERR Invalid TIME option argument for XCLAIM");
+          delivered =
+              offset.toLogMillis(words.takeLong("ERR Invalid TIME option argument for XCLAIM"));
         } else if (words.tryTake("retrycount", 1)) {
           count = words.takeLong("ERR Invalid RETRYCOUNT option argument for XCLAIM");
         } else if (words.tryTake("lastid", 1)) {
@@ -94,7 +96,7 @@ final class StreamClaimCommands {
       ids.add(id);
     }
     long now = keyspace.context().stampMillis();
-    Options options = Options.parse(args, next, now);
+    Options options = Options.parse(args, next, now, keyspace.clock().offset());
     if (options.lastId.isAfter(group.lastDelivered())) {
       group.setPosition(options.lastId, group.entriesRead());
     }

@@ -100,7 +100,8 @@ final class StreamCommands {
     }
     StreamId id = given;
     if (id == null) {
-      id = millis == null ? next(last, keyspace.context().stampMillis()) : nextWithin(last, millis);
+      long nowMillis = keyspace.clock().offset().toClockMillis(keyspace.context().stampMillis());
+      id = millis == null ? next(last, nowMillis) : nextWithin(last, millis);
     }
     if (id == null || !id.isAfter(last)) {
       throw new CommandException(

@@ -1,5 +1,6 @@
 package heartwood.engine.types.stream;
 
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.RdbWriter;
 import heartwood.rdb.StreamWriter;
@@ -10,7 +11,8 @@ import java.util.function.LongConsumer;
 final class StreamDump {
   private StreamDump() {}
 
-  static void write(StreamValue stream, RdbWriter writer, LongConsumer willBuffer) {
+  static void write(
+      StreamValue stream, ClockOffset offset, RdbWriter writer, LongConsumer willBuffer) {
     StreamWriter out = writer.beginStream(stream.size());
     stream.forEach(
         StreamId.ZERO,
@@ -27,10 +29,10 @@ final class StreamDump {
         stream.entriesAdded(),
         idOf(stream.highestDeletedId()),
         groups.size());
-    groups.forEach(group -> write(group, out));
+    groups.forEach(group -> write(group, offset, out));
   }
 
-  private static void write(StreamGroup group, StreamWriter out) {
+  private static void write(StreamGroup group, ClockOffset offset, StreamWriter out) {
     List<StreamConsumer> consumers = group.consumers();
     out.group(
         group.name(),
@@ -42,7 +44,10 @@ final class StreamDump {
         StreamId.MAX,
         false,
         pending -> {
-          out.pending(idOf(pending.id()), pending.deliveredMillis(), pending.deliveryCount());
+          out.pending(
+              idOf(pending.id()),
+              offset.toClockMillis(pending.deliveredMillis()),
+              pending.deliveryCount());
           return true;
         });
     boolean hasReleased = group.releasedCount() > 0;
@@ -54,7 +59,11 @@ final class StreamDump {
       writeUnnamed(group, ofUnnamed + group.releasedCount(), out);
     }
     for (StreamConsumer each : named) {
-      out.consumer(each.name(), each.seenMillis(), each.activeMillis(), each.pendingCount());
+      out.consumer(
+          each.name(),
+          offset.toClockMillis(each.seenMillis()),
+          offset.toClockMillis(each.activeMillis()),
+          each.pendingCount());
       group.forEachPendingOf(
           each,
           StreamId.ZERO,

@@ -135,7 +135,7 @@ final class StreamInfoCommands {
       reply.array(4);
       reply.bulk(each.id().toString());
       reply.bulk(each.consumer());
-      reply.integer(each.deliveredMillis());
+      reply.integer(keyspace.clock().offset().toClockMillis(each.deliveredMillis()));
       reply.integer(each.deliveryCount());
     }
     reply.bulk("consumers");
@@ -159,8 +159,8 @@ final class StreamInfoCommands {
       StreamGroup group, StreamConsumer consumer, long count, Keyspace keyspace, ReplySink reply) {
     reply.map(5);
     field(reply, "name", consumer.name());
-    field(reply, "seen-time", consumer.seenMillis());
-    field(reply, "active-time", consumer.activeMillis());
+    field(reply, "seen-time", keyspace.clock().offset().toClockMillis(consumer.seenMillis()));
+    field(reply, "active-time", keyspace.clock().offset().toClockMillis(consumer.activeMillis()));
     field(reply, "pel-count", consumer.pendingCount());
     List<PendingEntry> pending = new ArrayList<>();
     group.forEachPendingOf(consumer, StreamId.ZERO, limited(pending, count, keyspace));
@@ -169,7 +169,7 @@ final class StreamInfoCommands {
     for (PendingEntry each : pending) {
       reply.array(3);
       reply.bulk(each.id().toString());
-      reply.integer(each.deliveredMillis());
+      reply.integer(keyspace.clock().offset().toClockMillis(each.deliveredMillis()));
       reply.integer(each.deliveryCount());
     }
   }

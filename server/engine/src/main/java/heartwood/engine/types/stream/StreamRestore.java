@@ -3,6 +3,7 @@ package heartwood.engine.types.stream;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.command.data.PayloadCheck;
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.ValueVisitor;
@@ -51,13 +52,17 @@ final class StreamRestore implements ValueVisitor {
   @Override
   public void pending(EntryId id, long deliveredMillis, long deliveryCount) {
     keyspace.meter().collect(PayloadCheck.NODE_BYTES);
-    deliveries.put(id, new Delivery(deliveredMillis, deliveryCount));
+    deliveries.put(
+        id, new Delivery(keyspace.clock().offset().toLogMillis(deliveredMillis), deliveryCount));
   }
 
   @Override
   public void consumer(byte[] name, long seenMillis, long activeMillis) {
     keyspace.meter().collect(2L * PayloadCheck.NODE_BYTES + name.length);
-    consumer = requireNonNull(group).addConsumer(name, seenMillis, activeMillis);
+    ClockOffset offset = keyspace.clock().offset();
+    consumer =
+        requireNonNull(group)
+            .addConsumer(name, offset.toLogMillis(seenMillis), offset.toLogMillis(activeMillis));
   }
 
   @Override

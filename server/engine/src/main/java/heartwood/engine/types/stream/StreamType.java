@@ -175,7 +175,11 @@ public enum StreamType implements DataType, GroupedType {
 
   @Override
   public void dump(Keyspace keyspace, KeyEntry entry, Dump out) {
-    StreamDump.write(StreamValue.open(keyspace, entry), out.writer(), out.willBuffer());
+    StreamDump.write(
+        StreamValue.open(keyspace, entry),
+        keyspace.clock().offset(),
+        out.writer(),
+        out.willBuffer());
   }
 
   @Override

@@ -48,7 +48,7 @@ final class IncrexCommand {
     long lower = options.lowerInteger();
     long upper = options.upperInteger();
     require(lower <= upper, CROSSED_BOUNDS);
-    long expiry = options.expiry(keyspace.context().stampMillis());
+    long expiry = options.expiry(keyspace);
     StringValue string = StringValue.open(keyspace, key);
     long value = CounterCommands.requireInteger(string);
     long sum = value + increment;
@@ -70,7 +70,7 @@ final class IncrexCommand {
     LongDouble lower = options.lowerFloat();
     LongDouble upper = options.upperFloat();
     require(!lower.isAbove(upper), CROSSED_BOUNDS);
-    long expiry = options.expiry(keyspace.context().stampMillis());
+    long expiry = options.expiry(keyspace);
     StringValue string = StringValue.open(keyspace, key);
     LongDouble value =
         string.exists()

@@ -121,8 +121,8 @@ final class IncrexOptions {
     return onlyIfNoExpiry;
   }
 
-  /** The expiry in milliseconds since 1970, or {@link KeyEntry#NO_EXPIRY} if no option sets one. */
-  long expiry(long stampMillis) {
+  /** The expiry in log time, or {@link KeyEntry#NO_EXPIRY} if no option sets one. */
+  long expiry(Keyspace keyspace) {
     if (expiration == 0 && onlyIfNoExpiry) {
       throw new CommandException("ERR ENX flag requires an expiration");
     }
@@ -132,6 +132,6 @@ final class IncrexOptions {
     int unit = expiration - 1;
     boolean inSeconds = args.is(unit, "ex") || args.is(unit, "exat");
     boolean isAbsolute = args.is(unit, "exat") || args.is(unit, "pxat");
-    return StringOptions.expiry(args, expiration, inSeconds, isAbsolute, stampMillis, "increx");
+    return StringOptions.expiry(args, expiration, inSeconds, isAbsolute, keyspace, "increx");
   }
 }

@@ -63,7 +63,7 @@ final class StringCommands {
       return;
     }
     StringOptions options = StringOptions.ofSet(args, keyspace.has(Feature.REDIS_8_OPTIONS));
-    long expiry = options.expiry(keyspace.context().stampMillis());
+    long expiry = options.expiry(keyspace);
     entry = keyspace.find(args.bytes(1));
     byte[] former = options.get() ? copyOrNull(StringValue.open(keyspace, entry)) : null;
     boolean mayWrite = options.allows(entry, keyspace);
@@ -92,8 +92,7 @@ final class StringCommands {
   /** SETEX key seconds value, PSETEX key milliseconds value. */
   private static void setex(
       Arguments args, Keyspace keyspace, ReplySink reply, String command, boolean inSeconds) {
-    long stampMillis = keyspace.context().stampMillis();
-    long expiry = StringOptions.expiry(args, 2, inSeconds, false, stampMillis, command);
+    long expiry = StringOptions.expiry(args, 2, inSeconds, false, keyspace, command);
     KeyEntry entry = keyspace.find(args.bytes(1));
     entry.setExpiry(expiry);
     write(keyspace, entry, args, 3);
@@ -180,7 +179,7 @@ final class StringCommands {
       reply.nullBulk();
       return;
     }
-    long expiry = options.expiry(keyspace.context().stampMillis());
+    long expiry = options.expiry(keyspace);
     byte[] value = string.copy();
     if (options.hasExpiration() || options.persist()) {
       KeyEntry entry = string.entry();
@@ -236,7 +235,7 @@ final class StringCommands {
     Errors.require(2 + 2 * keyCount <= args.count(), "ERR wrong number of key-value pairs");
     int end = 2 + 2 * (int) keyCount;
     StringOptions options = StringOptions.ofMsetex(args, end);
-    long expiry = options.expiry(keyspace.context().stampMillis());
+    long expiry = options.expiry(keyspace);
     for (int i = 2; i < end; i += 2) {
       if (!options.allows(keyspace.find(args.bytes(i)), keyspace)) {
         reply.integer(0);

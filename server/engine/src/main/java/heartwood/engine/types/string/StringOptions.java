@@ -138,8 +138,8 @@ final class StringOptions {
     return expireArgument != 0;
   }
 
-  /** The expiry in milliseconds since 1970, or {@link KeyEntry#NO_EXPIRY} if no option sets one. */
-  long expiry(long stampMillis) {
+  /** The expiry in log time, or {@link KeyEntry#NO_EXPIRY} if no option sets one. */
+  long expiry(Keyspace keyspace) {
     if (expireArgument == 0) {
       return KeyEntry.NO_EXPIRY;
     }
@@ -148,7 +148,7 @@ final class StringOptions {
         expireArgument,
         expireUnit.startsWith("ex"),
         expireUnit.endsWith("at"),
-        stampMillis,
+        keyspace,
         command);
   }
 
@@ -158,18 +158,19 @@ final class StringOptions {
       int argument,
       boolean inSeconds,
       boolean isAbsolute,
-      long stampMillis,
+      Keyspace keyspace,
       String command) {
     long value = Numbers.requireLong(args, argument);
     if (value <= 0 || (inSeconds && value > Long.MAX_VALUE / 1000)) {
       throw Errors.invalidExpireTime(command);
     }
     long millis = inSeconds ? value * 1000 : value;
-    if (!isAbsolute) {
-      millis += stampMillis;
-      if (millis <= 0) {
-        throw Errors.invalidExpireTime(command);
-      }
+    if (isAbsolute) {
+      return keyspace.clock().offset().toLogMillis(millis);
+    }
+    millis += keyspace.context().stampMillis();
+    if (millis <= 0) {
+      throw Errors.invalidExpireTime(command);
     }
     return millis;
   }

@@ -3,6 +3,7 @@ package heartwood.engine.command.once;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.KeyspaceLifecycle;
@@ -56,10 +57,20 @@ class OnceTokensTest {
 
     Node sweep() {
       WriteTxn txn = store.write(++revision);
-      OnceTokens.sweep(txn, LATER_MILLIS);
+      OnceTokens.sweep(txn, LATER_MILLIS, keyspace);
       txn.commit();
       return this;
     }
+  }
+
+  @Test
+  void floorFallsWithTheClocksButStaysAboveADeletedToken() {
+    Node node = new Node().add(0, null).sweep();
+
+    node.begin();
+    ClockOffset.set(node.keyspace, 86_400_000);
+
+    assertThat(OnceTokens.floorMillis(node.keyspace)).isEqualTo(NOW_MILLIS + 1);
   }
 
   @Test

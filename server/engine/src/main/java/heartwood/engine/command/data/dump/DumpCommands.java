@@ -50,7 +50,7 @@ public final class DumpCommands {
     if (existed && !options.mayReplace()) {
       throw new CommandException(Errors.BUSY_KEY);
     }
-    long expiry = options.expiry(args, keyspace.context().stampMillis());
+    long expiry = options.expiry(args, keyspace);
     keyspace.budget().onSteps(args.length(3));
     DumpPayload payload = requirePayload(args, 3, keyspace);
     boolean hasLiveElements = PayloadCheck.run(payload, keyspace);

@@ -5,6 +5,7 @@ import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
 import heartwood.engine.command.OptionCursor;
 import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.Keyspace;
 
 /** The options of RESTORE. IDLETIME and FREQ are only checked: no key stores its use. */
 record RestoreOptions(boolean mayReplace, boolean isTtlAbsolute) {
@@ -36,14 +37,15 @@ record RestoreOptions(boolean mayReplace, boolean isTtlAbsolute) {
   }
 
   /** When the key expires, or {@link KeyEntry#NO_EXPIRY}. */
-  long expiry(Arguments args, long stampMillis) {
+  long expiry(Arguments args, Keyspace keyspace) {
     long ttl = require(args, TTL, Long.MAX_VALUE, "ERR Invalid TTL value, must be >= 0");
     if (ttl == 0) {
       return KeyEntry.NO_EXPIRY;
     }
     if (isTtlAbsolute) {
-      return ttl;
+      return keyspace.clock().offset().toLogMillis(ttl);
     }
+    long stampMillis = keyspace.context().stampMillis();
     if (ttl > Long.MAX_VALUE - stampMillis) {
       throw Errors.invalidExpireTime("restore");
     }

@@ -16,8 +16,7 @@ import java.util.Set;
 import java.util.function.ToLongBiFunction;
 
 /**
- * The expiry of keys. All times refer to the stamp of the log. A time in the past deletes the key
- * at once.
+ * The expiry of keys. Expiries are stored in log time. A time in the past deletes the key at once.
  */
 public final class ExpiryCommands {
   private static final long NO_KEY = -2;
@@ -34,8 +33,9 @@ public final class ExpiryCommands {
     // TTL rounds to the nearest second, but is at least 1 while the key exists.
     registerTime(table, "ttl", (clock, expiry) -> Math.max(1, seconds(clock.millisUntil(expiry))));
     registerTime(table, "pttl", CommandClock::millisUntil);
-    registerTime(table, "expiretime", (clock, expiry) -> seconds(expiry));
-    registerTime(table, "pexpiretime", (clock, expiry) -> expiry);
+    registerTime(
+        table, "expiretime", (clock, expiry) -> seconds(clock.offset().toClockMillis(expiry)));
+    registerTime(table, "pexpiretime", (clock, expiry) -> clock.offset().toClockMillis(expiry));
   }
 
   private static void registerExpire(
@@ -65,7 +65,9 @@ public final class ExpiryCommands {
       }
       expiry *= 1000;
     }
-    if (!isAbsolute) {
+    if (isAbsolute) {
+      expiry = keyspace.clock().offset().toLogMillis(expiry);
+    } else {
       if (expiry > Long.MAX_VALUE - stampMillis) {
         throw Errors.invalidExpireTime(command);
       }

@@ -30,7 +30,8 @@ final class Moments {
    * Finds the revision of a moment. If the moment is later than the command's timestamp but not in
    * the future, the command waits for the next entry.
    */
-  Timeline.Point find(Moment moment) {
+  Timeline.Point find(Moment asked) {
+    Moment moment = inLogTime(asked);
     boolean isAgo = moment instanceof Moment.Ago;
     long nowMillis = isAgo ? keyspace.clock().nowMillis() : keyspace.context().clockMillis();
     if (moment instanceof Moment.Time time && !timeline.isClosed(time.millis())) {
@@ -55,7 +56,7 @@ final class Moments {
 
   /** Finds the first revision that is not before a moment. */
   long findFirst(Arguments args, int argument) {
-    Moment moment = parse(args.text(argument));
+    Moment moment = inLogTime(parse(args.text(argument)));
     if (moment instanceof Moment.Ago ago) {
       moment = new Moment.Time(keyspace.clock().nowMillis() - ago.millis());
     }
@@ -71,7 +72,8 @@ final class Moments {
   }
 
   /** Whether a moment is older than the oldest revision that history still keeps. */
-  boolean isBeforeHorizon(Moment moment) {
+  boolean isBeforeHorizon(Moment given) {
+    Moment moment = inLogTime(given);
     long horizon = keyspace.history().past().horizon();
     if (moment instanceof Moment.Ago ago) {
       return keyspace.history().past().revisionAt(keyspace.clock().nowMillis() - ago.millis())
@@ -82,6 +84,11 @@ final class Moments {
     return moment instanceof Moment.Revision asked
         && !asked.isForeign(keyspace.history().incarnation())
         && asked.revision() < horizon;
+  }
+
+  private Moment inLogTime(Moment moment) {
+    return timeline.inLogTime(
+        moment, moment instanceof Moment.Ago ? keyspace.clock().nowMillis() : 0);
   }
 
   /** The keyspace at a moment. For the present, this is the command's own keyspace. */

@@ -8,6 +8,7 @@ import heartwood.engine.command.Numbers;
 import heartwood.engine.command.RedisText;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.history.Pins;
+import heartwood.engine.history.TimeGaps;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.settings.HistorySettings;
 import heartwood.engine.version.Feature;
@@ -94,8 +95,9 @@ public final class PinCommands {
   private static void requireWithinLimits(Pins.Pin pin, Keyspace keyspace) {
     long dueMillis = pin.expiry() - Pins.MAX_EXTRA_MILLIS;
     if (dueMillis > keyspace.context().stampMillis()
-        && dueMillis - pin.stampMillis()
-            > HistorySettings.read(keyspace.reads()).retentionMillis()) {
+        && pin.stampMillis()
+            < TimeGaps.of(keyspace)
+                .before(dueMillis, HistorySettings.read(keyspace.reads()).retentionMillis())) {
       throw new CommandException(
           "NOPERM Only an administrator can keep a moment for more than 7 days beyond"
               + " history-retention");
