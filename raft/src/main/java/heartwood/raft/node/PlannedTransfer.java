@@ -2,6 +2,7 @@ package heartwood.raft.node;
 
 import heartwood.raft.core.RaftCore;
 import heartwood.raft.message.NodeId;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * proposals, which it does not during the transfer itself. Confined to the raft loop.
  *
  * <p>A successor is ready if it answers, keeps up with the log, and is neither limping nor behind.
- * The transfer also waits for a change of the members, whose request would get no result.
+ * The transfer also waits for work that it would interrupt, such as a change of the members.
  */
 final class PlannedTransfer {
   private static final Logger logger = LoggerFactory.getLogger(PlannedTransfer.class);
@@ -22,6 +23,7 @@ final class PlannedTransfer {
   private final RaftCore core;
   private final int maxLagTicks;
 
+  private BooleanSupplier isLeaderBusy = () -> false;
   private @Nullable Request request;
   private int ticksLeft;
 
@@ -55,6 +57,10 @@ final class PlannedTransfer {
     } else if (!wasWaiting) {
       logger.info("leadership transfer waits node={} successor={}", core.self(), successor);
     }
+  }
+
+  void delayWhile(BooleanSupplier isBusy) {
+    isLeaderBusy = isBusy;
   }
 
   boolean isWaiting() {
@@ -99,7 +105,8 @@ final class PlannedTransfer {
         && core.matchIndex(successor) >= recentCommitIndex
         && !core.isLimping(successor)
         && !core.isBehind(successor)
-        && core.isConfigurationSettled();
+        && core.isConfigurationSettled()
+        && !isLeaderBusy.getAsBoolean();
   }
 
   private void transferTo(NodeId successor) {

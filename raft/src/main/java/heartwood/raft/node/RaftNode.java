@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -468,6 +469,11 @@ public final class RaftNode {
    */
   public void planTransfer(@Nullable NodeId target, int patienceTicks, boolean isForced) {
     plannedTransfer.begin(target, patienceTicks, isForced);
+  }
+
+  /** Makes {@link #planTransfer} also wait while this leader has work that no other can finish. */
+  public void delayPlannedTransfersWhile(BooleanSupplier isBusy) {
+    plannedTransfer.delayWhile(isBusy);
   }
 
   /** Whether a transfer of {@link #planTransfer} has yet to begin. */

@@ -20,6 +20,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.Cadence;
 import heartwood.raft.node.NodeClock;
+import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.cluster.leadership.LeaderWait;
 import heartwood.server.cluster.leadership.Leadership;
@@ -515,6 +516,19 @@ public final class CommandEngine {
     leadership.setMembership(configuration.isVoter(self), configuration.members().size());
     leadership.setMember(configuration.isMember(self));
     logClock.setAlone(leadership.isAlone());
+  }
+
+  /**
+   * Whether this node has a leader of a later term, and only needs time to apply what that has
+   * committed. Any thread.
+   */
+  public boolean isApplyingBacklogAfter(long term) {
+    NodeStatus status = node.status();
+    return status.leader() != null
+        && status.term() > term
+        && status.commitIndex() > state.appliedIndex()
+        && !status.isStateLost()
+        && status.damagedEntries() == 0;
   }
 
   public void onProposalSlot() {

@@ -68,6 +68,7 @@ final class Destinations {
             step -> raftLoop.execute(() -> writes.submit(step)),
             space::refusal,
             state.spaceLimiter()::use);
+    node.delayPlannedTransfersWhile(() -> writes.hasUnappliedSlice() || slices.isBusy());
     membership = new MembershipRequests(node, self, apply, completion, CommandEngine.TICK_MILLIS);
   }
 

@@ -20,7 +20,8 @@ record ReplicationWaitRoute(
     WaitCommand command = ((AwaitNodes) spec.action()).command();
     Leadership present = leader.present();
     if (!present.isSelf()) {
-      return client.followsRedirects()
+      // A wait that this node has taken as the leader follows the leadership on any port.
+      return client.followsRedirects() && !client.inFlight().hasReturned()
           ? localReplies.reject(client, spec, command.refusalOfFollower())
           : forward(client, spec, request, present);
     } else if (client.awaitsReplies()) { // The wait is about the earlier writes.

@@ -21,7 +21,7 @@ public final class SliceQueue {
   /** Invariant: at most {@code Jobs.MAX_JOBS} writes of each term, because each has a job. */
   private final ArrayDeque<SlicedWrite> waiting = new ArrayDeque<>();
 
-  private @Nullable SlicedWrite inFlight;
+  private volatile @Nullable SlicedWrite inFlight;
 
   /**
    * @param submit hands a batch to the write path
@@ -49,6 +49,11 @@ public final class SliceQueue {
   /** How full the state is. Any thread. */
   SpaceUse space() {
     return space.get();
+  }
+
+  /** Whether a write has further slices. It may be false while a step is applied. Any thread. */
+  public boolean isBusy() {
+    return inFlight != null;
   }
 
   void add(SlicedWrite write) {

@@ -14,7 +14,6 @@ final class SimWatchdog implements NodeProgress {
   private static final int SAMPLE_TICKS = 10;
   private static final int GOSSIP_TICKS = 100;
   private static final int GOSSIP_DELAY_MICROS = 1000;
-  private static final int SLOW_TASK_MICROS = 500_000;
 
   final SimNode node;
   final KeyspaceProcess process;
@@ -37,16 +36,9 @@ final class SimWatchdog implements NodeProgress {
   }
 
   /** Occupies the apply thread with work, so that committed entries pile up in the log. */
-  void applySlowlyFor(long micros) {
+  void keepBusyFor(long micros) {
     busyUntilMicros = events.nowMicros() + micros;
-    process
-        .threads()
-        .apply()
-        .holdWhile(waitedMicros -> isBusy() && waitedMicros < SLOW_TASK_MICROS);
-  }
-
-  private boolean isBusy() {
-    return events.nowMicros() < busyUntilMicros;
+    process.threads().apply().holdWhile(waitedMicros -> events.nowMicros() < busyUntilMicros);
   }
 
   private void tick() {
@@ -80,7 +72,7 @@ final class SimWatchdog implements NodeProgress {
     process.threads().apply().execute(task);
   }
 
-  /** Simulated work takes no CPU time, except in {@link #applySlowlyFor}. */
+  /** Simulated work takes no CPU time, except in {@link #keepBusyFor}. */
   @Override
   public long applyCpuNanos() {
     return 1000 * Math.min(events.nowMicros(), busyUntilMicros);

@@ -22,7 +22,7 @@ class BacklogSimulationTest {
 
   /** Three voters. The one with the backlog has the lower id, so it would win a tie. */
   private record Voters(
-      Simulation simulation,
+      Zones zones,
       SimWatchdog leader,
       SimWatchdog behind,
       SimWatchdog ready,
@@ -32,10 +32,10 @@ class BacklogSimulationTest {
     }
 
     void runFor(long micros) {
-      simulation.runFor(micros);
+      zones.simulation.runFor(micros);
     }
 
-    /** Requires that this many elections have made a node the leader, and delayed no command. */
+    /** Requires that a node leads a term, and that no command was delayed. */
     void requireLeader(SimWatchdog expected, long term) {
       assertThat(client.lastDelayMicros()).as("the last delay of a command").isZero();
       assertThat(raft(ready).core().leader()).isEqualTo(expected.node.id());
@@ -80,6 +80,33 @@ class BacklogSimulationTest {
         });
   }
 
+  @Test
+  void forcedTransferBeginsWhenItsTimeIsOver() {
+    run(
+        voters -> {
+          raft(voters.leader).planTransfer(voters.behind.node.id(), 50, true);
+
+          voters.runFor(SECOND_MICROS / 4);
+          voters.requireLeader(voters.leader, firstTerm);
+          voters.runFor(SECOND_MICROS / 2);
+          assertThat(raft(voters.ready).core().currentTerm()).isGreaterThan(firstTerm);
+        });
+  }
+
+  @Test
+  void transferAvoidsAVoterThatIsStopping() {
+    run(
+        voters -> {
+          voters.ready.watchdog.onStopping();
+          voters.runFor(SECOND_MICROS / 10);
+
+          voters.transfer(null, PATIENCE_TICKS);
+          voters.runFor(BACKLOG_MICROS);
+
+          voters.requireLeader(voters.behind, firstTerm + 1);
+        });
+  }
+
   /** A leader of release 0.12.0 does not ask whether its successor is ready. */
   @Test
   void newLeaderWithABacklogPassesTheLeadershipOn() {
@@ -108,6 +135,27 @@ class BacklogSimulationTest {
         });
   }
 
+  @Test
+  void transferDuringALongCommandFailsNoForwardedWrite() {
+    run(
+        voters -> {
+          voters.client.end();
+          voters.runFor(BACKLOG_MICROS);
+          List.of(voters.leader, voters.behind, voters.ready)
+              .forEach(each -> each.keepBusyFor(BACKLOG_MICROS));
+          List<String> replies = new ArrayList<>();
+          voters.zones.connect(voters.behind.process).send("INCR n", replies::addAll);
+          voters.runFor(SECOND_MICROS / 2);
+
+          voters.transfer(voters.ready.node.id(), PATIENCE_TICKS);
+          voters.runFor(SECOND_MICROS / 2);
+          assertThat(raft(voters.ready).isLeader()).as("no voter is further").isTrue();
+          voters.runFor(BACKLOG_MICROS);
+
+          assertThat(replies).containsExactly(":1");
+        });
+  }
+
   private void run(Consumer<Voters> script) {
     Zones.run(
         3,
@@ -127,11 +175,11 @@ class BacklogSimulationTest {
                   simulation, (KeyspaceWorkload) simulation.workload(), ready.process);
           client.begin();
           simulation.runFor(SECOND_MICROS);
-          followers.get(0).applySlowlyFor(BACKLOG_MICROS);
+          followers.get(0).keepBusyFor(BACKLOG_MICROS);
           simulation.runFor(BACKLOG_MICROS / 2);
           firstTerm = raft(leader).core().currentTerm();
 
-          script.accept(new Voters(simulation, leader, followers.get(0), ready, client));
+          script.accept(new Voters(zones, leader, followers.get(0), ready, client));
           client.end();
           simulation.runFor(SECOND_MICROS / 5);
         });

@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.Arguments;
+import heartwood.engine.command.PortKind;
 import heartwood.raft.message.NodeId;
 import heartwood.simulation.Simulation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** A simulated cluster with the default settings, whose nodes are 8 ms apart. */
@@ -65,18 +67,21 @@ final class Zones {
   }
 
   Client connect(KeyspaceProcess node) {
-    return new Client(node);
+    return new Client(peer -> node.acceptProxied(workload::nextConnectionId, peer));
   }
 
-  /** A connection to a proxy port, from the node's own zone. */
+  Client connect(KeyspaceProcess node, PortKind port) {
+    return new Client(peer -> node.accept(workload.nextConnectionId(), peer, port));
+  }
+
+  /** A connection from the node's own zone. */
   final class Client implements SimPeer {
 
     private final SimConnection connection;
     private final ArrayDeque<Consumer<String>> pending = new ArrayDeque<>();
 
-    private Client(KeyspaceProcess node) {
-
-      connection = node.acceptProxied(workload::nextConnectionId, this);
+    private Client(Function<SimPeer, SimConnection> accept) {
+      connection = accept.apply(this);
     }
 
     /** Sends commands, separated by semicolons, in one packet. */

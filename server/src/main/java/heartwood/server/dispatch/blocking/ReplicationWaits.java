@@ -167,10 +167,15 @@ public final class ReplicationWaits {
     return new Acknowledgements(core.durableIndex() >= index ? 1 : 0, followers);
   }
 
-  /** Fails all waits, because the other nodes no longer report to this one what they hold. */
+  /**
+   * Gives all waits back, because the other nodes no longer report to this one what they hold. They
+   * begin again at the next leader.
+   */
   public void onLeadershipLost() {
-    List.copyOf(waiting.keySet())
-        .forEach(client -> tryUnblock(client, ErrorReplies.NO_MASTER_ANY_MORE));
+    for (Waiting each : List.copyOf(waiting.values())) {
+      remove(each.asked().client());
+      apply.execute(() -> completion.giveBack(each.asked().ask()));
+    }
   }
 
   /**
@@ -178,20 +183,13 @@ public final class ReplicationWaits {
    * waiting.
    */
   public boolean tryUnblock(DispatchedClient client, boolean withError) {
-    if (withError) {
-      return tryUnblock(client, ErrorReplies.UNBLOCKED);
-    }
     Waiting ended = remove(client);
-    if (ended != null) {
+    if (ended != null && withError) {
+      apply.execute(
+          () ->
+              completion.answer(ended.asked().ask(), reply -> reply.error(ErrorReplies.UNBLOCKED)));
+    } else if (ended != null) {
       answer(ended);
-    }
-    return ended != null;
-  }
-
-  private boolean tryUnblock(DispatchedClient client, String error) {
-    Waiting ended = remove(client);
-    if (ended != null) {
-      apply.execute(() -> completion.answer(ended.asked().ask(), reply -> reply.error(error)));
     }
     return ended != null;
   }

@@ -38,9 +38,6 @@ public final class ErrorReplies {
       "UNCERTAIN This call was not run, because it repeats one whose client has left: that call may"
           + " have taken effect, or still may";
   public static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
-  public static final String NO_MASTER_ANY_MORE =
-      "UNBLOCKED force unblock from blocking operation, instance state changed (master ->"
-          + " replica?)";
   public static final String NO_AUTH = "NOAUTH Authentication required.";
   public static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
   public static final String INTERNAL = "ERR internal error";

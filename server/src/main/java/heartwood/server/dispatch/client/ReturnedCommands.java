@@ -1,5 +1,6 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.engine.command.CommandAction.AwaitNodes;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -140,7 +141,7 @@ final class ReturnedCommands {
     while (!kept.isEmpty()) {
       waiting.addFirst(kept.removeLast());
     }
-    if (client.isWaitingForElements()
+    if (isBlocked()
         && (client.inFlight().term() != lastTerm
             || dispatcher.leaderWait().isOver(lastSentNanos))) {
       rounds = 0; // A blocking command may outlast many leaders without a reply.
@@ -152,6 +153,12 @@ final class ReturnedCommands {
     } else {
       dispatcher.holdForTick(client); // This node may not know the new leader yet.
     }
+  }
+
+  private boolean isBlocked() {
+    return client.isWaitingForElements()
+        || (waiting.getFirst() instanceof UnexecutedCommand first
+            && first.spec().action() instanceof AwaitNodes);
   }
 
   private void dispatchSoon() {

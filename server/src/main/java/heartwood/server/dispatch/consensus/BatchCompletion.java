@@ -179,11 +179,19 @@ public final class BatchCompletion {
     replies.flush(); // Each flush wakes the event loops.
   }
 
-  /** Answers "not executed", because this node lost its leadership before it began the request. */
-  void notExecuted(RaftLoopRequest ask) {
-    observer.returned(ask.spec(), ask.client(), ErrorReplies.NOT_EXECUTED);
-    end(ask.client(), ask.isSilent(), NoResult.NOT_EXECUTED);
-    replies.flush();
+  /** Like {@link #giveBack(List)}, for a request that has had no effect on this former leader. */
+  public void giveBack(RaftLoopRequest ask) {
+    DispatchedClient client = ask.client();
+    if (client.isForwarded()) {
+      observer.returned(ask.spec(), client, ErrorReplies.NOT_EXECUTED);
+      end(client, ask.isSilent(), NoResult.NOT_EXECUTED);
+      replies.flush();
+    } else {
+      UnexecutedCommand command =
+          new UnexecutedCommand(
+              ask.spec(), ask.args(), null, ask.database(), ask.version(), ask.isSilent());
+      client.loop().execute(() -> client.takeBack(command));
+    }
   }
 
   private void answerAll(CommandBatch batch, boolean isUnknown) {

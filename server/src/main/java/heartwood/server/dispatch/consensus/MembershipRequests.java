@@ -40,7 +40,7 @@ public final class MembershipRequests {
 
   public void submit(RaftLoopRequest ask, MembershipRequest request) {
     if (!node.isLeader()) {
-      apply.execute(() -> completion.notExecuted(ask));
+      apply.execute(() -> completion.giveBack(ask));
     } else if (request instanceof MembershipRequest.Transfer transfer) {
       transfer(ask, transfer.node(), PATIENCE_MILLIS, false);
     } else if (request instanceof MembershipRequest.Failover failover) {
@@ -169,7 +169,7 @@ public final class MembershipRequests {
 
   private void refuse(RaftLoopRequest ask, Reason reason, NodeId member) {
     if (reason == Reason.NOT_LEADER) {
-      apply.execute(() -> completion.notExecuted(ask));
+      apply.execute(() -> completion.giveBack(ask));
     } else {
       answer(ask, refusal(reason, member));
     }

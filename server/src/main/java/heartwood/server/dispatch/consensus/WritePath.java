@@ -175,6 +175,13 @@ public final class WritePath {
     return !queue.admitted().isEmpty() || !queue.unapplied().isEmpty();
   }
 
+  /** Whether a step of a {@link SlicedWrite} is proposed, and not known to be applied. */
+  public boolean hasUnappliedSlice() {
+    return queue.unapplied().stream()
+        .flatMap(entry -> entry.batches().stream())
+        .anyMatch(batch -> batch.sliced() != null);
+  }
+
   Iterable<CommandBatch> admittedBatches() {
     return queue.admitted();
   }

@@ -96,7 +96,12 @@ public final class Forwarder implements Forwarding {
     this.leaderWait = engine.leaderWait();
     this.shared =
         new ForwardingClient.Shared(
-            origin, leaderWait, engine.observer(), transport, engine.exchange().uncertain());
+            origin,
+            leaderWait,
+            engine::isApplyingBacklogAfter,
+            engine.observer(),
+            transport,
+            engine.exchange().uncertain());
     this.notReadySinceNanos = leaderWait.nowNanos();
     leadership.onChange(() -> loop.execute(this::onLeadership));
   }

@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,7 @@ final class ForwardingClient {
   record Shared(
       Origin origin,
       LeaderWait leaderWait,
+      LongPredicate isApplyingBacklogAfter,
       CommandObserver observer,
       ForwardTransport transport,
       UncertainMessages uncertain) {}
@@ -463,7 +465,9 @@ final class ForwardingClient {
                   .getBytes(StandardCharsets.UTF_8));
       case UNKNOWN -> fail(write, NoResult.UNCERTAIN);
       case OPEN -> {
-        if (shared.leaderWait().isOver(doubtSinceNanos)) {
+        // The outcome may be in the entries that this node has yet to apply.
+        if (shared.leaderWait().isOver(doubtSinceNanos)
+            && !shared.isApplyingBacklogAfter().test(term)) {
           fail(write, NoResult.UNCERTAIN);
         }
       }

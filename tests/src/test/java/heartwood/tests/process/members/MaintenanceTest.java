@@ -59,6 +59,24 @@ class MaintenanceTest {
   }
 
   @Test
+  void transferToAStoppedVoterWaitsUntilItIsAborted() throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(3)) {
+      int leader = cluster.awaitLeader();
+      int stopped = leader % 3 + 1;
+      cluster.stop(stopped);
+
+      try (RawConnection operator = cluster.connect(leader)) {
+        assertThat(operator.call("RAFT", "TRANSFER", "n" + stopped)).isEqualTo(OK);
+
+        assertThat(operator.call("INCR", "n")).isEqualTo(new Reply.IntegerReply(1));
+        assertThat(errorOf(operator.call("FAILOVER"))).contains("already in progress");
+        assertThat(operator.call("FAILOVER", "ABORT")).isEqualTo(OK);
+        assertThat(errorOf(operator.call("FAILOVER", "ABORT"))).contains("No failover");
+      }
+    }
+  }
+
+  @Test
   void shutdownKeepsEarlierWritesAndRunsNoLaterOne(@TempDir Path directory) throws Exception {
     try (ServerNode node = start(directory);
         RawConnection client = RawConnection.open(node.port())) {
