@@ -161,6 +161,7 @@ class UserFileTest {
   }
 
   @Test
+  @Tag("long")
   void allCommandsIncludeHistoryOnlyIfTheyAreGivenToAnOperator() throws Exception {
     write();
     List<String> changes =

@@ -51,7 +51,7 @@ final class StreamReader {
       readGroup(lastId);
     }
     if (code >= Codes.STREAM_LISTPACKS_4) {
-      skipIdempotence();
+      readIdempotence();
     }
   }
 
@@ -189,18 +189,24 @@ final class StreamReader {
     }
   }
 
-  private void skipIdempotence() throws RdbException {
+  private void readIdempotence() throws RdbException {
     input.number(); // How long ids are remembered.
     input.number(); // How many are remembered.
     for (long producers = input.count(); producers > 0; producers--) {
-      input.skipString();
+      byte[] producer = readName();
       for (long ids = input.count(); ids > 0; ids--) {
-        input.skipString();
-        readId();
+        visitor.idempotentId(producer, readName(), readId());
       }
     }
     input.number(); // How many were added.
     input.number(); // How many were duplicates.
+  }
+
+  /** Keeps only the last part, so a huge name needs no more memory than a skipped one. */
+  private byte[] readName() throws RdbException {
+    byte[][] last = {{}};
+    input.stringInParts(part -> last[0] = part);
+    return last[0];
   }
 
   private EntryId readId() throws RdbException {

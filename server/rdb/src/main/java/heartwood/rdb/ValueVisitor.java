@@ -60,6 +60,9 @@ public interface ValueVisitor {
   /** A pending entry of the last group that XNACK has released, so it has no consumer. */
   default void released(EntryId id) {}
 
+  /** An id that XADD IDMP remembers, with its entry. Each producer's oldest id comes first. */
+  default void idempotentId(byte[] producer, byte[] id, EntryId entry) {}
+
   /** A whole JSON document as text in UTF-8. The reader has not checked it. */
   default void document(byte[] text) {}
 

@@ -30,6 +30,24 @@ class ServerSourcesTest extends MigrationRig {
 
   @Test
   @Tag("long")
+  void copyKeepsTheIdempotentIdsOfASmallStreamAndNamesALargeOne() throws IOException {
+    try (Redis redis = new Redis(RealServer.REDIS_8_8, directory)) {
+      redis.client.run("XADD small * f v", "XCFGSET small IDMP-DURATION 3600");
+      String[] add = {"XADD", "small", "IDMP", "p", "i", "*", "f", "v"};
+      String id = Replied.text(redis.client.call(add));
+      redis.client.run("XADD large * f v", "XCFGSET large IDMP-DURATION 3600");
+      redis.client.call("XADD", "large", "IDMP", "p", "i", "*", "f", "x".repeat(2 << 20));
+
+      String report =
+          new ToolRun("copy", redis.url(), "-p", heartwood.port, "--match", "*", "--yes").expect(0);
+
+      assertThat(Replied.text(heartwood.call(add))).isEqualTo(id);
+      assertThat(report).contains("ids of XADD IDMP: 1 key, namely \"large\"");
+    }
+  }
+
+  @Test
+  @Tag("long")
   void aReplicaWhoseLinkIsSilentCannotCompleteAnImport() throws IOException {
     try (Redis master = new Redis(folder());
         Redis replica = replicaOf(master)) {

@@ -25,6 +25,7 @@ final class Copier {
   private final Journal journal;
   private final boolean replaces;
   private final Outcome outcome = new Outcome();
+  private final RememberedIds rememberedIds;
 
   /** Small keys of one shard. They follow each other in the plan, so none is repeated. */
   private final List<byte[]> batch = new ArrayList<>();
@@ -40,6 +41,7 @@ final class Copier {
     this.target = target;
     this.journal = journal;
     this.replaces = replaces;
+    rememberedIds = new RememberedIds(source, target, outcome);
   }
 
   /** Returns the options of {@code heartwood rewind} that select the writes of this copy. */
@@ -115,6 +117,7 @@ final class Copier {
     }
     wanted.forEachRemaining(outcome.vanished::add);
     if (!keys.isEmpty()) {
+      rememberedIds.addTo(batchShard, keys);
       writing =
           Background.start(
               () -> {
@@ -136,7 +139,7 @@ final class Copier {
 
   private void copyInPages(int shard, byte[] key, Progress progress) {
     awaitWrites();
-    new LargeKey(source, shard, key, target, new PartialKey(target, journal, progress))
-        .copy(replaces, outcome);
+    PartialKey partial = new PartialKey(target, journal, progress);
+    new LargeKey(source, shard, key, target, partial, rememberedIds).copy(replaces, outcome);
   }
 }

@@ -25,9 +25,17 @@ final class LargeKey implements FileVisitor {
   private final byte[] key;
   private final Target target;
   private final PartialKey partial;
+  private final RememberedIds rememberedIds;
   private @Nullable String unsupported;
 
-  LargeKey(Source source, int shard, byte[] key, Target target, PartialKey partial) {
+  LargeKey(
+      Source source,
+      int shard,
+      byte[] key,
+      Target target,
+      PartialKey partial,
+      RememberedIds rememberedIds) {
+    this.rememberedIds = rememberedIds;
     this.target = target;
     this.source = source;
     this.shard = shard;
@@ -67,6 +75,10 @@ final class LargeKey implements FileVisitor {
     long expiry = source.values(shard).expiryOf(source.database(), key);
     boolean isRead =
         expiry >= 0 && new ValuePages(server, source.database(), key).read(expiry, this);
+    if (partial.exists()
+        && Words.textOrEmpty(server.callIn(source.database(), "TYPE", key)).equals("stream")) {
+      rememberedIds.addTo(shard, key, partial);
+    }
     source.requireSameCluster();
     if (watching != null && !isUnchanged(watching)) {
       return false;

@@ -12,6 +12,8 @@ final class Outcome {
   /** Streams whose copy lacks something. */
   final KeyCount incomplete = new KeyCount();
 
+  final KeyCount withoutIds = new KeyCount();
+
   long writtenCount;
   long lastRevision;
 
@@ -24,6 +26,7 @@ final class Outcome {
     appeared.print("left as they are, because clients have created them meanwhile", out);
     vanished.print("deleted or expired in the source meanwhile", out);
     incomplete.print("streams whose deleted entries are no longer pending", out);
+    withoutIds.print("streams that have forgotten the ids of XADD IDMP", out);
     failed.print("NOT COPIED", out);
     if (hasFailures()) {
       out.println("The same command tries only those keys again.");

@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The commands that write one small key. Each RESTORE is a line in the audit log of every node, so
  * it serves only streams, which no other command copies exactly, and documents, which it checks
- * before it replaces anything. Immutable.
+ * before it replaces anything. Only {@link RememberedIds} adds commands later.
  *
  * @param goneAt see {@link ValueCommands#goneAt}
+ * @param streamPayload null for another type
  */
 @SuppressWarnings("ArrayRecordComponent") // Nothing compares or changes it.
-record SmallKey(byte[] name, List<List<byte[]>> commands, long goneAt) {
+record SmallKey(
+    byte[] name, List<List<byte[]>> commands, long goneAt, @Nullable DumpPayload streamPayload) {
   /**
    * Null if the source has no payload for the key, or one that Heartwood cannot read.
    *
@@ -33,11 +35,13 @@ record SmallKey(byte[] name, List<List<byte[]>> commands, long goneAt) {
     }
     Collected collected = new Collected();
     long goneAt = dump.expiry();
+    DumpPayload ofStream = null;
     try {
       byte[] bytes = DumpPayload.downgrade(Words.bytes(dump.payload()));
       DumpPayload payload = DumpPayload.of(bytes, 0, bytes.length);
       if (payload.type() == ValueType.STREAM || payload.type() == ValueType.JSON) {
         payload.read(MemoryLimit.NONE, new ValueVisitor() {});
+        ofStream = payload.type() == ValueType.STREAM ? payload : null;
         collected.all.add(
             Words.of("RESTORE", dump.key(), dump.expiry(), bytes, "ABSTTL", "REPLACE"));
       } else {
@@ -51,7 +55,7 @@ record SmallKey(byte[] name, List<List<byte[]>> commands, long goneAt) {
     if (!replaces && Words.name(collected.all.get(0)).equals("del")) {
       collected.all.remove(0);
     }
-    return new SmallKey(dump.key(), collected.all, goneAt);
+    return new SmallKey(dump.key(), collected.all, goneAt, ofStream);
   }
 
   private static final class Collected implements ValueCommands.Sink {

@@ -86,6 +86,29 @@ class CopyTest {
     assertThat(target.call("GET", "k:hash")).isEqualTo("mine");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {3, 1500})
+  @Tag("long")
+  void streamStillKnowsWhatItsProducersHaveSent(int entryCount) {
+    source.run("XADD s IDMP p forgotten * f v", "XCFGSET s IDMP-DURATION 3600 IDMP-MAXSIZE 2000");
+    String first = source.call("XADD", "s", "IDMPAUTO", "q", "*", "f", "v");
+    String last =
+        source.call(
+            "EVAL",
+            "local id; for i = 1, ARGV[1] do id = redis.call('xadd', 's', 'idmp', 'p', i, '*',"
+                + " 'f', string.rep('x', 1000)) end; return id",
+            "0",
+            "" + entryCount);
+
+    succeeding(copy("--match", "s", "--yes"));
+
+    assertThat(target.call("XADD", "s", "IDMP", "p", "" + entryCount, "*", "f", "v"))
+        .isEqualTo(last);
+    assertThat(target.call("XADD", "s", "IDMPAUTO", "q", "*", "f", "v")).isEqualTo(first);
+    assertThat(target.call("XINFO", "STREAM", "s"))
+        .contains("3600 idmp-maxsize 2000 pids-tracked 2 iids-tracked " + (entryCount + 1));
+  }
+
   @Test
   void nothingIsWrittenWithoutConsentAndPresentKeysStay() {
     source.run("MSET a old b old");
@@ -203,6 +226,7 @@ class CopyTest {
   }
 
   @Test
+  @Tag("long")
   void otherUserOfCopySeesNeitherALargeKeyNorTheJournal() {
     String rights =
         " reset on >p +@read +@write +@transaction +info +time +timeline|now +client|setname"

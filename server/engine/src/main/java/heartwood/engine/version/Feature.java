@@ -324,6 +324,8 @@ public enum Feature {
   ZERO_FOR_LOST_MESSAGES(13),
   /** The journal and the partial keys of a copy belong to its user. */
   OWNED_COPY_KEYS(13),
+  /** XINFO STREAM can list what XADD IDMP remembers, and XCFGSET can store it. */
+  COPIED_IDEMPOTENT_IDS(13),
   /** A deletion of users can depend on the revision of their last change. */
   CONDITIONAL_DELUSER(12),
   /** The state has the number and size of the users, so a change reads only those that it names. */

@@ -43,7 +43,7 @@ public final class IdempotentIds {
   private static final byte BY_ID = 2;
   private static final byte BY_PRODUCER = 3;
   private static final byte BY_NUMBER = 4;
-  private static final int HASH_BYTES = 16;
+  static final int HASH_BYTES = 16;
   private static final int SWEEP_IDS = 16;
   private static final byte[] NONE = {};
 
@@ -96,7 +96,8 @@ public final class IdempotentIds {
   public record Statistics(
       long producerCount, long idCount, long addedCount, long duplicateCount) {}
 
-  private record Known(long number, long stampMillis, byte[] producer, byte[] id, StreamId entry) {
+  @SuppressWarnings("ArrayRecordComponent") // Nothing compares or changes it.
+  record Known(long number, long stampMillis, byte[] producer, byte[] id, StreamId entry) {
     static Known decode(long number, ByteBuffer row) {
       ByteBuffer value = row.slice().position(1);
       long stampMillis = value.getLong();
@@ -161,8 +162,10 @@ public final class IdempotentIds {
    * deleted.
    */
   public void add(byte[] producerName, byte[] idText, StreamId entry) {
-    byte[] producer = producerHash(producerName);
-    byte[] id = hash(idText);
+    add(producerHash(producerName), hash(idText), entry, keyspace.context().stampMillis());
+  }
+
+  private void add(byte[] producer, byte[] id, StreamId entry, long stampMillis) {
     Known expired = find(producer, id);
     if (expired != null) {
       delete(expired);
@@ -170,11 +173,52 @@ public final class IdempotentIds {
       delete(oldestOf(producer));
     }
     long number = summary.addedCount++;
-    Known known = new Known(number, keyspace.context().stampMillis(), producer, id, entry);
+    Known known = new Known(number, stampMillis, producer, id, entry);
     stream.putRow(rawKey(BY_ID, producer, id), rowOf(number));
     stream.putRow(rawKey(BY_PRODUCER, producer, bytesOf(number)), new byte[] {FORMAT});
     stream.putRow(rawKey(BY_NUMBER, NONE, bytesOf(number)), known.encode());
     count(producer, 1);
+  }
+
+  /** Changes with the settings. The hashes of producers depend on it. */
+  long generation() {
+    return summary.firstValid;
+  }
+
+  /** Takes the generation of another stream. False if this one has ids of its own generation. */
+  boolean tryAdopt(long generation) {
+    if (generation != summary.firstValid && summary.idCount > 0) {
+      return false;
+    }
+    summary.firstValid = generation;
+    summary.addedCount = Math.max(summary.addedCount, generation);
+    stream.save(summary);
+    return true;
+  }
+
+  /** Stores an id of another stream with this generation, unless it has expired. */
+  void restore(byte[] producer, byte[] id, StreamId entry, long stampMillis) {
+    long now = keyspace.context().stampMillis();
+    if (stampMillis > now - summary.seconds * 1000) {
+      add(producer, id, entry, Math.min(stampMillis, now));
+    }
+  }
+
+  /** The valid ids with this number or a higher one, the oldest first. */
+  List<Known> page(long from, int count) {
+    List<Known> page = new ArrayList<>();
+    byte[] end = KeyLayout.after(rawKey(BY_NUMBER, NONE, NONE));
+    try (Cursor cursor = keyspace.reads().scan(rawKey(BY_NUMBER, NONE, bytesOf(from)), end)) {
+      while (page.size() < count && cursor.next()) {
+        keyspace.budget().onRow();
+        Known known = Known.decode(lastLong(cursor.key()), cursor.value());
+        if (!isExpired(known)) {
+          keyspace.clock().dependOn(expiryOf(known));
+          page.add(known);
+        }
+      }
+    }
+    return page;
   }
 
   /** Deletes a few expired ids. */
@@ -283,14 +327,16 @@ public final class IdempotentIds {
    * ids do not count toward the producer's limit.
    */
   private byte[] producerHash(byte[] name) {
-    return hash(
-        ByteBuffer.allocate(HASH_BYTES + Long.BYTES)
-            .put(hash(name))
-            .putLong(summary.firstValid)
-            .array());
+    return producerHash(name, summary.firstValid);
   }
 
-  private static byte[] hash(byte[] bytes) {
+  public static byte[] producerHash(byte[] name, long generation) {
+    return hash(
+        ByteBuffer.allocate(HASH_BYTES + Long.BYTES).put(hash(name)).putLong(generation).array());
+  }
+
+  /** The hash that identifies an idempotent id in row keys. */
+  public static byte[] hash(byte[] bytes) {
     return Arrays.copyOf(KeyLayout.sha256(bytes), HASH_BYTES);
   }
 

@@ -238,6 +238,10 @@ final class StreamCommands {
     StreamValue stream = StreamValue.open(keyspace, args.bytes(1));
     Errors.require(stream.exists(), Errors.NO_SUCH_KEY);
     Errors.require(args.count() != 2, "ERR At least one parameter must be specified");
+    if (IdempotentIdsCopy.isAskedAt(2, args, keyspace)) {
+      IdempotentIdsCopy.write(args, stream, reply);
+      return;
+    }
     long seconds = 0;
     long maxIds = 0;
     for (OptionCursor words = new OptionCursor(args, 2); words.hasNext(); ) {

@@ -33,6 +33,10 @@ final class StreamInfoCommands {
   /** XINFO STREAM key [FULL [COUNT count]]. */
   private static void stream(Arguments args, Keyspace keyspace, ReplySink reply) {
     StreamValue stream = requireStream(args, keyspace);
+    if (IdempotentIdsCopy.isAskedAt(3, args, keyspace)) {
+      IdempotentIdsCopy.read(args, stream, reply);
+      return;
+    }
     boolean isFull = args.count() > 3;
     long count = USUAL_COUNT;
     if (isFull && (!args.is(3, "full") || (args.count() != 4 && args.count() != 6))) {

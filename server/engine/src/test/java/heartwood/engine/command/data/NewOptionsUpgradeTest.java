@@ -2,13 +2,15 @@ package heartwood.engine.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes of older releases apply the same entries, so a new option of an old command fails as it
- * does there until the cluster has version 3. That includes reads, which a script may run.
+ * does there until the cluster has its version. That includes reads, which a script may run.
  */
 class NewOptionsUpgradeTest extends SteppedServer {
   @ParameterizedTest
@@ -37,6 +39,26 @@ class NewOptionsUpgradeTest extends SteppedServer {
 
     store.takeRules(3);
     assertThat(call(command)).doesNotStartWith("-");
+  }
+
+  @Test
+  void idempotentIdsAreStoredFromVersionThirteenOnAndOnlyForCopiedEntries() {
+    startAtVersion(12);
+    run("XADD s 5 f v");
+    String hashes = " pppppppppppppppp iiiiiiiiiiiiiiii ";
+    String ofSeven = "XCFGSET s IDMP-IDS 7" + hashes;
+    assertThat(call(ofSeven + "5-0 " + server.stampMillis)).isEqualTo("-ERR syntax error");
+    assertThat(call("XINFO STREAM s IDMP-IDS 0")).startsWith("-ERR");
+
+    store.takeRules(13);
+    run(ofSeven + "6-0 " + server.stampMillis, ofSeven + "5-0 " + Long.MIN_VALUE);
+    assertThat(call("XINFO STREAM s IDMP-IDS 0")).doesNotContain("ppp");
+    run(ofSeven + "5-0 " + Long.MAX_VALUE);
+    assertThat(call("XINFO STREAM s IDMP-IDS 0")).contains("ppp", "5-0").doesNotContain("92233");
+    for (String wrong :
+        List.of("8", "-1", "7 p i 5-0 0", "7" + hashes + "x 0", "7" + hashes + "5")) {
+      assertThat(call("XCFGSET s IDMP-IDS " + wrong)).as(wrong).startsWith("-ERR");
+    }
   }
 
   @ParameterizedTest
