@@ -39,6 +39,15 @@ public final class EncodedReply {
     return bytes[begin] == '*' && bytes[begin + 1] != '-';
   }
 
+  /** Whether the reply is a value, and neither null, an error nor empty. */
+  public boolean isValue() {
+    return begin < end && bytes[begin] != '-' && bytes[begin] != '_' && !isNullOfResp2();
+  }
+
+  private boolean isNullOfResp2() {
+    return (bytes[begin] == '*' || bytes[begin] == '$') && bytes[begin + 1] == '-';
+  }
+
   /** The elements of an {@link #isArray array}. */
   public List<EncodedReply> elements() {
     List<EncodedReply> elements = new ArrayList<>();

@@ -122,7 +122,7 @@ final class Observability {
         core.network.clients(),
         core.config,
         core.slowLog,
-        new NodeControls(core.observer, core.engine.pause(), shutdown),
+        new NodeControls(core.observer, core.engine.pause(), core.engine.drain()::begin, shutdown),
         core.dumps == null ? core.exports : core.dumps,
         password,
         core.engine.logins(),

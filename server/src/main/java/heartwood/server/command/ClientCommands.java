@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** CLIENT: lists, changes and closes connections. */
@@ -195,41 +197,52 @@ final class ClientCommands {
    */
   private void kill(Arguments args, Connection connection, ReplySink reply) {
     boolean isOldForm = args.count() == 3;
-    ClientFilter filter = new ClientFilter();
-    if (isOldForm) {
-      filter.address(args.text(2));
-    } else {
-      filter.skip(connection);
-      filter.readKillOptions(args, 2, users.table());
+    List<Connection> killed =
+        connection.heldWork().await(() -> killOthers(victims(args, connection), connection));
+    if (killed.contains(connection)) {
+      connection.closeAfterReply();
     }
-    int killed = kill(filter, connection);
     if (!isOldForm) {
-      reply.integer(killed);
-    } else if (killed > 0) {
-      reply.ok();
-    } else {
+      reply.integer(killed.size());
+    } else if (killed.isEmpty()) {
       reply.error("ERR No such client");
+    } else {
+      reply.ok();
     }
   }
 
-  private int kill(ClientFilter filter, Connection killer) {
+  private List<Connection> victims(Arguments args, Connection killer) {
+    ClientFilter filter = new ClientFilter();
+    if (args.count() == 3) {
+      filter.address(args.text(2));
+    } else {
+      filter.skip(killer);
+      filter.readKillOptions(args, 2, users.table());
+    }
     long now = clock.millis();
-    List<Connection> victims = new ArrayList<>();
+    return find(client -> filter.matches(client, now));
+  }
+
+  private List<Connection> find(Predicate<Connection> isWanted) {
+    List<Connection> found = new ArrayList<>();
     clients.forEach(
         client -> {
-          if (filter.matches(client, now)) {
-            victims.add(client);
+          if (isWanted.test(client)) {
+            found.add(client);
           }
         });
-    for (Connection victim : victims) {
-      if (victim.id() == killer.id()) {
-        killer.closeAfterReply();
-      } else {
-        victim.state().onKilled();
-        victim.close();
-      }
-    }
-    return victims.size();
+    return found;
+  }
+
+  /** Completes with the victims, once all but the killer are closed. */
+  private static CompletableFuture<List<Connection>> killOthers(
+      List<Connection> victims, Connection killer) {
+    return CompletableFuture.allOf(
+            victims.stream()
+                .filter(victim -> victim.id() != killer.id())
+                .map(Connection::kill)
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(closed -> victims);
   }
 
   /** CLIENT REPLY ON | OFF | SKIP: only ON gets a reply. */
@@ -271,7 +284,7 @@ final class ClientCommands {
     throw Errors.syntax();
   }
 
-  /** CLIENT UNBLOCK client-id [TIMEOUT | ERROR]: replies 1 if that client was waiting. */
+  /** CLIENT UNBLOCK client-id [TIMEOUT | ERROR]: replies 1 once it has ended that client's wait. */
   private void unblock(Arguments args, Connection connection, ReplySink reply) {
     boolean withError = args.count() == 4 && args.is(3, "error");
     boolean withTimeout = args.count() == 3 || (args.count() == 4 && args.is(3, "timeout"));
@@ -280,13 +293,13 @@ final class ClientCommands {
       return;
     }
     long id = Numbers.requireLong(args, 2);
-    List<Connection> found = new ArrayList<>();
-    clients.forEach(
-        client -> {
-          if (client.id() == id) {
-            found.add(client);
-          }
-        });
-    reply.integer(!found.isEmpty() && found.get(0).tryUnblock(withError) ? 1 : 0);
+    reply.integer(connection.heldWork().await(() -> unblock(id, withError)) ? 1 : 0);
+  }
+
+  private CompletableFuture<Boolean> unblock(long id, boolean withError) {
+    List<Connection> found = find(client -> client.id() == id);
+    return found.isEmpty()
+        ? CompletableFuture.completedFuture(false)
+        : found.get(0).unblock(withError);
   }
 }

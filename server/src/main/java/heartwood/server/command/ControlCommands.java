@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** The commands that stop or pause work: SHUTDOWN, FAILOVER and CLIENT PAUSE. */
 final class ControlCommands {
@@ -30,6 +31,10 @@ final class ControlCommands {
   void register(CommandTable table) {
     table.connection("shutdown", this::shutdown);
     MembershipRequest.register(table, "failover", this::failover);
+    registerPauses(table);
+  }
+
+  void registerPauses(CommandTable table) {
     table.connection("client|pause", this::pause);
     table.connection("client|unpause", this::unpause);
   }
@@ -107,7 +112,10 @@ final class ControlCommands {
     throw new CommandException("ERR FAILOVER target HOST and PORT is not a replica.");
   }
 
-  /** CLIENT PAUSE timeout [WRITE | ALL]: makes the commands that reach this node wait. */
+  /**
+   * CLIENT PAUSE timeout [WRITE | ALL]: makes the commands that reach this node wait. Replies when
+   * the earlier writes have ended.
+   */
   private void pause(Arguments args, Connection connection, ReplySink reply) {
     if (args.count() > 4) {
       throw Errors.wrongSubcommand(args);
@@ -118,8 +126,16 @@ final class ControlCommands {
     }
     long millis = Numbers.requireTimeout(args, 2);
     Errors.require(millis <= Long.MAX_VALUE - node.clock().millis(), "ERR timeout is out of range");
-    pause.begin(isAll ? ClientPause.Mode.ALL : ClientPause.Mode.WRITE, millis);
+    ClientPause.Mode mode = isAll ? ClientPause.Mode.ALL : ClientPause.Mode.WRITE;
+    Errors.require(
+        connection.heldWork().await(() -> beginPause(mode, millis)),
+        "ERR the pause has ended before the earlier writes, so data may still change");
     reply.ok();
+  }
+
+  private CompletableFuture<Boolean> beginPause(ClientPause.Mode mode, long millis) {
+    pause.begin(mode, millis);
+    return node.controls().drainWrites().get();
   }
 
   private void unpause(Arguments args, Connection connection, ReplySink reply) {

@@ -102,6 +102,7 @@ public final class CommandEngine {
   private final AddressSetting addressSetting;
   private final ExpiryListeners expiryListeners;
   private final Destinations destinations;
+  private final WriteDrain drain;
   private final LogTimeAdvancer logTimeAdvancer;
   private final MemberLimits memberLimits;
   private final PeerAdmission peerAdmission;
@@ -231,6 +232,7 @@ public final class CommandEngine {
             settings.firstTraits());
     state.applied().onProgress(this::maybeHastenUpgrade);
     destinations = new Destinations(node, local, freeSpace, leaderWait, writes, blocked);
+    drain = new WriteDrain(pause, destinations, apply, clock::monotonicNanos);
   }
 
   /**
@@ -272,6 +274,7 @@ public final class CommandEngine {
       Forwarding forwarding,
       ReplyScratch scratch,
       PendingBytes pendingBytes) {
+    drain.addLoop(loop, forwarding);
     return new LoopDispatcher(
         this, new LoopThreads(loop, timer, threads.apply()), forwarding, scratch, pendingBytes);
   }
@@ -312,6 +315,7 @@ public final class CommandEngine {
     destinations.blocked.tick(tickNanos);
     destinations.feeds.tick(tickNanos);
     writes.tick();
+    drain.tick();
     if (trackingTable.isOverfull()) { // CONFIG SET has lowered the limit.
       threads.apply().execute(() -> trackingTable.evict(MAX_EVICTED_KEYS));
     }
@@ -334,6 +338,7 @@ public final class CommandEngine {
         || logTimeAdvancer.needsTicks()
         || subscribers.needsTicks()
         || writes.needsTicks()
+        || drain.needsTicks()
         || trackingTable.isOverfull()
         || (node.isLeader() && state.sweeper().isSweepUnfinished())) {
       return 0;
@@ -600,6 +605,10 @@ public final class CommandEngine {
 
   public ClientPause pause() {
     return pause;
+  }
+
+  public WriteDrain drain() {
+    return drain;
   }
 
   public LeadershipView leadership() {

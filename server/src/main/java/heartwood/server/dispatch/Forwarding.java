@@ -12,6 +12,9 @@ public interface Forwarding {
   /** Whether a command must wait until the client's earlier forwarded commands are answered. */
   boolean mustHold(DispatchedClient client, CommandSpec spec);
 
+  /** Whether the leader may be about to run a forwarded write. */
+  boolean awaitsWrites();
+
   /** Ends a client's wait at the leader, with an error or as if it had timed out. */
   void unblock(DispatchedClient client, boolean withError);
 }

@@ -37,6 +37,7 @@ public final class LoopDispatcher implements Dispatcher {
   private final RecentReplies recentReplies;
   private final LocalReplies localReplies;
   private final HeldClients held;
+  private final PauseCheck pauses;
   private final Admission admission;
   private final Router router;
 
@@ -59,6 +60,7 @@ public final class LoopDispatcher implements Dispatcher {
         new LocalReplies(scratch, pendingBytes, engine.observer(), engine.state().recentScripts());
     held = new HeldClients(threads.loop(), engine.leader(), applied);
     router = new Router(engine, threads, forwarding, localReplies, pendingBytes);
+    pauses = new PauseCheck(engine.pause(), engine.drain(), table, leadership, engine.exemptions());
     admission =
         new Admission(
             table,
@@ -67,7 +69,7 @@ public final class LoopDispatcher implements Dispatcher {
             new AccessCheck(
                 engine.logins(), applied, engine.leaderWait(), localReplies, router.userChanges),
             new VersionCheck(applied, engine.leader(), localReplies),
-            new PauseCheck(engine.pause(), table, leadership, engine.exemptions()),
+            pauses,
             localReplies);
   }
 
@@ -189,6 +191,9 @@ public final class LoopDispatcher implements Dispatcher {
   public Outcome dispatchAgain(
       DispatchedClient client, UnexecutedCommand command, boolean isTooLate) {
     AppliedView.Point reached = applied.present();
+    if (pauses.holdsAgain(client, command)) {
+      return held.register(client, Outcome.AWAITS_TICK, reached);
+    }
     Outcome outcome =
         mayGoToCurrentLeader(client)
             ? router.routeAgain(client, command, isTooLate)

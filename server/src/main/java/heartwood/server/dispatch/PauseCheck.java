@@ -11,11 +11,17 @@ import heartwood.server.cluster.leadership.LeadershipView;
 import heartwood.server.dispatch.ScriptExemptions.Verdict;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.dispatch.client.UnexecutedCommand;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The part of {@link Admission} that concerns CLIENT PAUSE. Confined to an event loop. */
 record PauseCheck(
-    ClientPause pause, CommandTable table, LeadershipView leadership, ScriptExemptions exemptions) {
+    ClientPause pause,
+    WriteDrain drain,
+    CommandTable table,
+    LeadershipView leadership,
+    ScriptExemptions exemptions) {
   /** Returns why a paused command is held, or null if it may run. */
   @Nullable Outcome hold(DispatchedClient client, CommandSpec spec, Request request) {
     if (!isPaused(client, spec, request)) {
@@ -27,6 +33,14 @@ record PauseCheck(
     return Outcome.AWAITS_TICK;
   }
 
+  /** Whether a command that a leader has given back must wait for the end of a pause. */
+  boolean holdsAgain(DispatchedClient client, UnexecutedCommand command) {
+    return pause.mode() != ClientPause.Mode.NONE
+        && PausedWrites.mayWrite(command.spec())
+        && !command.isLostMessage()
+        && !client.isWaitingForElements();
+  }
+
   /**
    * A node that has lost its leadership lets forwarded commands pass, so that they return to their
    * node and go to the new leader.
@@ -36,6 +50,7 @@ record PauseCheck(
     if (mode == ClientPause.Mode.NONE
         || client.commands(table) != table
         || client.hasBegunCommand()
+        || client.heldWork().hasBegun(CompletableFuture.class) // Such as CLIENT PAUSE itself.
         || (client.isForwarded() && !leadership.present().isSelf())) {
       return false;
     }
@@ -53,6 +68,10 @@ record PauseCheck(
     } else {
       writes.add(spec, request);
     }
-    return writes.isAny() || exemptions.fromPause(client, writes.scripts()) != Verdict.EXEMPT;
+    // A stream of scripts that are exempt could keep the log from ever draining.
+    boolean delaysDrain = drain.isDraining() && !writes.scripts().isEmpty();
+    return writes.isAny()
+        || delaysDrain
+        || exemptions.fromPause(client, writes.scripts()) != Verdict.EXEMPT;
   }
 }

@@ -43,7 +43,7 @@ final class PausedWrites {
    * Whether the pause may apply to a command. Some logged commands are exempt: a follower's fence
    * changes no data, and clients do not see a change of users or settings as a write.
    */
-  private static boolean mayWrite(CommandSpec spec) {
+  static boolean mayWrite(CommandSpec spec) {
     if (UserWrites.is(spec)
         || BlockedRetry.is(spec)
         || spec.has(CommandTrait.NOT_PAUSED)

@@ -5,11 +5,12 @@ import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.Connection;
 import heartwood.engine.command.HeldWork;
 import heartwood.engine.command.PortKind;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A connection without a socket. */
 public final class FakeConnection implements Connection {
-  private final HeldWork heldWork = new HeldWork();
+  private final HeldWork heldWork = new HeldWork(() -> {});
   private final long id;
   private final PortKind portKind;
   private final ClientState state;
@@ -100,10 +101,16 @@ public final class FakeConnection implements Connection {
   }
 
   @Override
-  public boolean tryUnblock(boolean withError) {
+  public CompletableFuture<Boolean> unblock(boolean withError) {
     boolean was = isBlocked;
     isBlocked = false;
-    return was;
+    return CompletableFuture.completedFuture(was);
+  }
+
+  @Override
+  public CompletableFuture<Void> kill() {
+    close();
+    return CompletableFuture.allOf();
   }
 
   @Override

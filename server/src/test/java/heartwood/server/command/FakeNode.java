@@ -35,6 +35,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.disk.backup.BackupCommands;
 import heartwood.server.dispatch.Admission;
+import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterView;
@@ -59,6 +60,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +87,10 @@ public final class FakeNode
   final Map<String, Long> errors = new TreeMap<>(Map.of("ERR", 4L));
   final List<CommandStatistics> commandStatistics = new ArrayList<>();
   final List<DatabaseStatistics> databases = new ArrayList<>();
+
+  /** The connections of another rig; null for {@link #connections}. */
+  @Nullable Supplier<ClientRegistry> registry;
+
   Topology topology = topology(FIRST, FIRST);
   CacheStatus cache = CacheStatus.NONE;
   boolean isCutOff;
@@ -98,11 +104,12 @@ public final class FakeNode
   }
 
   /**
-   * @param shared the logins of another rig; null for a node whose users never change
+   * @param shared the engine of another rig, for its logins and pauses; null for a node whose users
+   *     never change
    */
-  FakeNode(@Nullable Logins shared, String[] flags) throws ConfigException {
+  FakeNode(@Nullable CommandEngine shared, String[] flags) throws ConfigException {
     config = new LiveConfig(ConfigReader.read(List.of(flags)), null);
-    Logins logins = shared == null ? new Logins(new Users(table)) : shared;
+    Logins logins = shared == null ? new Logins(new Users(table)) : shared.logins();
     logins.attachTo(
         new Logins.Sources(
             () ->
@@ -118,7 +125,8 @@ public final class FakeNode
     controls =
         new NodeControls(
             new CommandObserver(slowLog),
-            new ClientPause(() -> 0),
+            shared == null ? new ClientPause(() -> 0) : shared.pause(),
+            shared == null ? () -> CompletableFuture.completedFuture(true) : shared.drain()::begin,
             (client, options) -> shutdowns.add(client));
     controls.observer().latency().follow(config);
     ports =
@@ -323,7 +331,11 @@ public final class FakeNode
 
   @Override
   public void forEach(Consumer<Connection> consumer) {
-    connections.forEach(consumer);
+    if (registry == null) {
+      connections.forEach(consumer);
+    } else {
+      registry.get().forEach(consumer);
+    }
   }
 
   @Override

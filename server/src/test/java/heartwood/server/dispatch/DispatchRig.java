@@ -337,7 +337,7 @@ public final class DispatchRig implements NodeListener {
             () -> headroomBytes,
             () -> stateSpace);
     engine = new CommandEngine(local, node, space, 1);
-    config = ConnectionFamilies.register(table, engine.logins(), flags);
+    config = ConnectionFamilies.register(table, engine, this::clients, flags);
     standstills = new StandstillDetector(() -> monotonicNanos, engine.leadership(), 900);
     LoopContext.Shared shared =
         new LoopContext.Shared(
@@ -361,6 +361,10 @@ public final class DispatchRig implements NodeListener {
             new ClientQuota(1L << 30, 4711));
     node.start();
     settle();
+  }
+
+  private Connections clients() {
+    return connections;
   }
 
   private VersionedStore store(Applied applied) {

@@ -37,6 +37,9 @@ public final class PlayedLeader implements ForwardTransport, ForwardTransport.Li
   private boolean isConnected;
   public int openedLinks;
 
+  /** All records in their order: the name of a command, or {@code flags of 1} for client 1. */
+  public final List<String> records = new ArrayList<>();
+
   PlayedLeader(DispatchRig rig) {
     this.rig = rig;
   }
@@ -146,11 +149,13 @@ public final class PlayedLeader implements ForwardTransport, ForwardTransport.Li
         body,
         (client, flags, ticket, command) -> {
           if (command.length == 0) {
+            records.add("flags of " + client);
             return; // The client has left, or is unblocked.
           }
           Arguments arguments = new Arguments();
           arguments.decode(command, CommandHeader.argumentsOffset(command, 0));
           CommandSpec spec = rig.engine.table().requireId(CommandHeader.commandId(command, 0));
+          records.add(spec.name());
           received.add(new Received(client, ticket, spec, arguments, command));
           if ((flags & ForwardFormat.LONE) != 0) {
             lone.add(spec.name());

@@ -246,7 +246,7 @@ final class SimConnection implements MemorySocket.Peer {
   /** Simulates CLIENT UNBLOCK from another client. */
   void unblock(boolean withError) {
     if (!isGone) {
-      loop.execute(() -> atNode.connection().tryUnblock(withError));
+      loop.execute(() -> atNode.connection().unblock(withError));
     }
   }
 

@@ -1,5 +1,6 @@
 package heartwood.engine.command;
 
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,10 +95,18 @@ public interface Connection extends Caller {
   }
 
   /**
-   * Ends the wait of a blocking command. Returns false if the connection is not waiting. Any
-   * thread.
+   * Ends the wait of a blocking command. Any thread.
+   *
+   * @return completes when the wait is over; with false if there was none, or it got an element
    */
-  boolean tryUnblock(boolean withError);
+  CompletableFuture<Boolean> unblock(boolean withError);
+
+  /**
+   * Closes the connection for CLIENT KILL. Any thread.
+   *
+   * @return completes when the connection can take no element, and starts no command
+   */
+  CompletableFuture<Void> kill();
 
   /** Closes the connection once all replies, including the current command's, have been sent. */
   void closeAfterReply();

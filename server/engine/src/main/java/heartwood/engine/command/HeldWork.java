@@ -11,7 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeldWork {
 
+  private final Runnable wake;
   private @Nullable Object begun;
+
+  /**
+   * @param wake lets the held command run again. Any thread may call it
+   */
+  public HeldWork(Runnable wake) {
+    this.wake = wake;
+  }
 
   /**
    * Begins the work at the first call, and returns its result at the last.
@@ -20,8 +28,12 @@ public final class HeldWork {
    * @throws CompletionException if it has failed, unless with a {@link CommandException}
    */
   public <T> T await(Supplier<CompletableFuture<T>> work) {
+    boolean isNew = begun == null;
     CompletableFuture<T> result = beginOnce(work);
     if (!result.isDone()) {
+      if (isNew) {
+        result.whenComplete((value, failure) -> wake.run());
+      }
       throw new HeldException();
     }
     drop();

@@ -3,6 +3,7 @@ package heartwood.server.dispatch.client;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.BlockingRequest;
 import heartwood.engine.keyspace.limit.KeptMemory;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,9 @@ public final class BlockedState {
    */
   public @Nullable Ending ending;
 
+  /** Null unless a CLIENT UNBLOCK waits for its reply. */
+  private @Nullable CompletableFuture<Boolean> unblocked;
+
   /** When the next command began to wait for a future moment, by the monotonic clock. */
   private @Nullable Long momentSinceNanos;
 
@@ -99,6 +103,27 @@ public final class BlockedState {
     return isForGroup;
   }
 
+  /** Completes when the current wait ends: with false after {@link #onUnblockMissed}. */
+  public CompletableFuture<Boolean> unblocked() {
+    if (unblocked == null) {
+      unblocked = new CompletableFuture<>();
+    }
+    return unblocked;
+  }
+
+  /** The client has got an element, or has left, so no CLIENT UNBLOCK has ended its wait. */
+  public void onUnblockMissed() {
+    reportUnblocked(false);
+  }
+
+  private void reportUnblocked(boolean isUnblocked) {
+    CompletableFuture<Boolean> awaited = unblocked;
+    if (awaited != null) {
+      unblocked = null;
+      awaited.complete(isUnblocked);
+    }
+  }
+
   void releaseMemory() {
     memory.shrink(0);
   }
@@ -115,6 +140,7 @@ public final class BlockedState {
       request = null;
       isOnThisLeader = false;
       releaseMemory();
+      reportUnblocked(true);
     }
   }
 

@@ -29,7 +29,7 @@ public abstract class DispatchedClient implements Client {
   private final InternalQuery query = new InternalQuery();
   private final Transaction transaction = new Transaction();
   private final UserState userState = new UserState();
-  private final HeldWork heldWork = new HeldWork();
+  private final HeldWork heldWork = new HeldWork(() -> loop().execute(this::wake));
 
   /** The flags of the script that the held command calls; null if they were not needed. */
   public @Nullable ScriptLookup scriptLookup;

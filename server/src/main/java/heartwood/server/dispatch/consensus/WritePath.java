@@ -182,6 +182,15 @@ public final class WritePath {
         .anyMatch(batch -> batch.sliced() != null);
   }
 
+  /** Whether a client's write is still to be applied, unless it is parked for a trial. */
+  public boolean hasPendingWrites() {
+    maybePropose(); // The queue learns only then which entries have ended.
+    return loneWrites.hasPendingRuns()
+        || hasUnappliedCommands()
+        || queue.hasTurns()
+        || blocked.get().isEntryDue();
+  }
+
   Iterable<CommandBatch> admittedBatches() {
     return queue.admitted();
   }

@@ -36,7 +36,7 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
   /** Whether any of its commands went to another node. */
   boolean hasForwarded;
 
-  /** Whether the client's wait was ended because the node is stopping. */
+  /** Whether the client's wait was ended because its connection is about to close. */
   private boolean isWaitStopped;
 
   /** Null unless the current command has needed it. */
@@ -79,11 +79,12 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
   }
 
   /**
-   * Ends the client's wait for elements when the node is stopping. The client still gets an element
-   * that is in flight. Otherwise it only sees the connection close, as with Redis.
+   * Ends the client's wait for elements before the node stops, or kills the client. The client
+   * still gets an element that is in flight. Otherwise it only sees the connection close, as with
+   * Redis.
    */
   final void stopWaiting() {
-    isWaitStopped = isWaitingForElements() && context.dispatcher().tryUnblock(this, true);
+    isWaitStopped |= isWaitingForElements() && context.dispatcher().tryUnblock(this, true);
   }
 
   @Override
@@ -130,6 +131,9 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
         next += count;
         int offset = start;
         int length = ends[next - 1] - offset;
+        if (isWaitingForElements() && new EncodedReply(bytes, offset, offset + length).isValue()) {
+          blocked().onUnblockMissed();
+        }
         onAnswered(count, length);
         start += length;
         if (isAsking()) {
@@ -196,6 +200,9 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
     }
     try {
       beforeReply();
+      if (isWaitingForElements()) {
+        blocked().onUnblockMissed();
+      }
       onAnswered(1, large.readableBytes());
     } catch (RuntimeException | Error fault) {
       account.onTaken(large.readableBytes());

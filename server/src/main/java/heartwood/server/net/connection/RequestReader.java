@@ -153,6 +153,10 @@ final class RequestReader implements ClientSocket.Listener {
   @Override
   public void onInputShutdown() {
     client.guard(this::endInput);
+    if (client.isGone()) {
+      client.guard(
+          client::leaveLeader); // Before any later push. The event of the close is too late.
+    }
   }
 
   private void endInput() {
@@ -235,6 +239,10 @@ final class RequestReader implements ClientSocket.Listener {
   /** Any thread. */
   boolean isPaused() {
     return isPausedHere || isPausedAtLeader;
+  }
+
+  boolean isPausedAtLeader() {
+    return isPausedAtLeader;
   }
 
   private void flushAndClose() {

@@ -9,12 +9,16 @@ import heartwood.engine.command.Moment;
 import heartwood.engine.command.PortKind;
 import heartwood.engine.command.RawOutput;
 import heartwood.engine.keyspace.author.SenderText;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.net.reply.ReplyMemory;
 import heartwood.server.report.Refusal;
 import heartwood.storage.Sender;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +43,9 @@ final class SocketClient extends LoopClient implements Connection {
 
   private static final long SLICE_PAUSE_NANOS = 1_000_000;
 
+  /** How long CLIENT KILL waits for the leader to end a forwarded wait. */
+  private static final long MAX_KILL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final long id;
   private final ClientSocket socket;
   private final ClientSocket.Addresses addresses;
@@ -51,6 +58,7 @@ final class SocketClient extends LoopClient implements Connection {
   private final ClientPushes pushes;
   private final ClientDeadlines deadlines;
   private final ClientTally.Share tallied;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile long lastRequestMillis;
   private volatile @Nullable CommandSpec lastCommand;
   private volatile long queryBytes;
@@ -109,6 +117,15 @@ final class SocketClient extends LoopClient implements Connection {
 
   /** Releases all that the node keeps for the client. */
   void onClosed() {
+    try {
+      release();
+    } finally {
+      blocked().onUnblockMissed();
+      closed.complete(null);
+    }
+  }
+
+  private void release() {
     tallied.close();
     releasePendingReply();
     stopMonitoringAndTracking();
@@ -116,10 +133,16 @@ final class SocketClient extends LoopClient implements Connection {
     unsubscribeInSlices();
     state.tracking().receiver(late -> {}); // Its tracked keys may long outlive it.
     server.forget(this);
+    leaveLeader();
+    onLeft();
+  }
+
+  /** Tells the leader, if it knows the client, that the connection has closed. */
+  void leaveLeader() {
     if (hasForwarded) {
+      hasForwarded = false;
       context().forwarder().forget(this);
     }
-    onLeft();
   }
 
   private void unsubscribeInSlices() {
@@ -535,8 +558,39 @@ final class SocketClient extends LoopClient implements Connection {
   }
 
   @Override
-  public boolean tryUnblock(boolean withError) {
-    return context().dispatcher().tryUnblock(this, withError);
+  public CompletableFuture<Boolean> unblock(boolean withError) {
+    long wait = blocked().number();
+    return CompletableFuture.supplyAsync(() -> unblock(wait, withError), loop())
+        .thenCompose(Function.identity());
+  }
+
+  /** As in Redis, a command that a pause holds has not begun to wait. */
+  private CompletableFuture<Boolean> unblock(long wait, boolean withError) {
+    boolean isWaiting = wait == blocked().number() && !isGone() && !reader.isPausedAtLeader();
+    return isWaiting && context().dispatcher().tryUnblock(this, withError)
+        ? blocked().unblocked()
+        : CompletableFuture.completedFuture(false);
+  }
+
+  @Override
+  public CompletableFuture<Void> kill() {
+    state.onKilled();
+    loop().execute(() -> guard(this::closeKilled));
+    return closed;
+  }
+
+  /**
+   * The leader does not confirm that it knows of a close, so it could still serve the client from a
+   * later push. Its reply to the end of the wait does confirm that.
+   */
+  private void closeKilled() {
+    if (isWaitingForElements() && lane() == Lane.FORWARD && !reader.isPausedAtLeader()) {
+      isClosing = true;
+      stopWaiting();
+      loop().schedule(socket::close, MAX_KILL_NANOS);
+    } else {
+      socket.close();
+    }
   }
 
   @Override

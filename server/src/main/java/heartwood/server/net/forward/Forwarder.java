@@ -181,6 +181,11 @@ public final class Forwarder implements Forwarding {
     return forwarding != null && forwarding.mayAwaitLongRead();
   }
 
+  @Override
+  public boolean awaitsWrites() {
+    return clients.values().stream().anyMatch(ForwardingClient::awaitsWrite);
+  }
+
   /** Whether the client has an unanswered command with side effects. */
   public boolean hasPendingEffects(DispatchedClient client) {
     ForwardingClient forwarding = clients.get(client.id());

@@ -85,6 +85,9 @@ final class ForwardingClient {
   private int silentCount;
   private int questionCount;
 
+  /** Whether CLIENT PAUSE holds the first command at the leader. */
+  private boolean isPausedAtLeader;
+
   /** The link on which commands were sent. */
   private Forwarder.@Nullable LeaderLink link;
 
@@ -142,9 +145,20 @@ final class ForwardingClient {
     return mustWait;
   }
 
-  /** The client must have a sent command. */
+  /** The client must have a command. */
   boolean awaitsLongWork() {
     return !isBlocked() && commands.getFirst().ageNanos() > TimeUnit.SECONDS.toNanos(1);
+  }
+
+  /**
+   * Whether a write is in flight that should end soon. Long work does not count, because a pause at
+   * the leader may hold it after its trial, which this node cannot see.
+   */
+  boolean awaitsWrite() {
+    return commands.stream().anyMatch(each -> each.spec.writesOrPublishes())
+        && !isPausedAtLeader
+        && !isBlocked()
+        && !awaitsLongWork();
   }
 
   boolean mayAwaitLongRead() {
@@ -245,6 +259,7 @@ final class ForwardingClient {
   /** Handles a {@link ReplyRecord} of the leader. */
   void onReplies(Kind kind, int count, byte[] bytes) {
     if (kind == Kind.PAUSED) {
+      isPausedAtLeader = true;
       ((ReplyReceiver) client).onPausedAtLeader();
       return;
     }
@@ -563,6 +578,7 @@ final class ForwardingClient {
 
   private ForwardedCommand removeFirst() {
     ForwardedCommand first = commands.removeFirst();
+    isPausedAtLeader = false;
     count(first, -1);
     if (first.watched != null) {
       shared.origin().forget(first.watched);
