@@ -7,6 +7,7 @@ import heartwood.server.dispatch.DispatchRig;
 import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -282,7 +283,7 @@ class CacheTest {
   }
 
   @Test
-  void laggingEvictionDelaysOnlyCacheWritesAndNotForLong() {
+  void laggingEvictionDelaysCacheWritesUntilAnotherWriteWaitsBehindThem() {
     limit("50k");
     rig.isApplyStuck = true;
     client.run(sets("c:", 100, ""));
@@ -290,12 +291,60 @@ class CacheTest {
 
     rig.proxiedClient().run("SET order 1");
     assertThat(rig.node.core().lastIndex()).isEqualTo(lastIndex + 1);
+    rig.advance(1);
     rig.proxiedClient().run("SET c:late 1");
-    assertThat(rig.node.core().lastIndex()).isEqualTo(lastIndex + 1);
-
     rig.advance(250);
     rig.tick();
+    assertThat(rig.node.core().lastIndex()).isEqualTo(lastIndex + 1);
+
+    rig.proxiedClient().run("MSET c:other 1 order 2");
     assertThat(rig.node.core().lastIndex()).isEqualTo(lastIndex + 2);
+  }
+
+  @Test
+  void writesThatHaveQueuedForLongDoNotOutrunTheEviction() {
+    limit("2m");
+    client.run(sets("c:", 2000, ""));
+    AtomicLong peakBytes = new AtomicLong();
+    rig.state.applied().onProgress(() -> peakBytes.accumulateAndGet(status().bytes(), Math::max));
+
+    List<ScriptedClient> writers = queueLargeWrites(30);
+    rig.settle();
+
+    assertThat(peakBytes.get()).isBetween(2_000_000L, 2_500_000L);
+    assertThat(writers).allMatch(each -> each.heard.equals(List.of("+OK")));
+  }
+
+  @Test
+  @Tag("long")
+  void cacheFarAboveItsLimitTakesWritesWhileItShrinks() {
+    limit("2m");
+    rig.isApplyStuck = true;
+    client.runWords(
+        "EVAL", "for i = 1, 12000 do redis.call('SET', 'c:' .. i, ARGV[1]) end", "0", VALUE);
+    rig.applyOnce();
+
+    ScriptedClient writer = queueLargeWrites(1).get(0);
+    for (int i = 0; i < 100 && writer.heard.isEmpty(); i++) {
+      rig.applyOnce();
+    }
+
+    assertThat(writer.heard).containsExactly("+OK");
+    assertThat(status().bytes()).isGreaterThan(3_000_000);
+  }
+
+  /** Each write fills an entry, and has waited for a second when the apply thread goes on. */
+  private List<ScriptedClient> queueLargeWrites(int count) {
+    rig.advance(1);
+    rig.isApplyStuck = true;
+    List<ScriptedClient> writers =
+        IntStream.range(0, count)
+            .mapToObj(i -> rig.proxiedClient().run("SET c:large" + i + " " + VALUE.repeat(150)))
+            .toList();
+    rig.advance(1000);
+    rig.tick();
+    rig.isApplyStuck = false;
+    return writers;
   }
 
   @Test

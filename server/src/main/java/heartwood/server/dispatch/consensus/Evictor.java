@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the cache's work in pages, between the entries. Every node counts its cache. The leader also
  * searches for victims and logs them, one batch at a time. If writes outrun that, it does more in
- * each turn, because backpressure may delay them only briefly. Nothing runs while the cache is
- * counted and within its limit. Confined to the apply thread.
+ * each turn, because backpressure cannot always hold them. Nothing runs while the cache is counted
+ * and within its limit. Confined to the apply thread.
  */
 public final class Evictor {
   /**
@@ -113,6 +113,7 @@ public final class Evictor {
       isBusy = true;
       apply.execute(this::runPage);
     }
+    backpressure.setEvicting(isBusy);
   }
 
   /**
@@ -176,7 +177,8 @@ public final class Evictor {
       isBusy = true;
       batchesInFlight++;
       long index = state.appliedIndex();
-      log.accept(Eviction.encode(victims), () -> onBatchEnded(index));
+      long freedBytes = finished.freedBytes();
+      log.accept(Eviction.encode(victims), () -> onBatchEnded(index, freedBytes));
     }
   }
 
@@ -184,7 +186,8 @@ public final class Evictor {
    * Adjusts the {@link #effort} once all batches have ended. If they were refused, as by a full
    * log, the next attempt waits for another entry.
    */
-  private void onBatchEnded(long indexBefore) {
+  private void onBatchEnded(long indexBefore, long freedBytes) {
+    backpressure.onEvicted(freedBytes);
     if (--batchesInFlight > 0) {
       return;
     }
@@ -196,6 +199,8 @@ public final class Evictor {
     lastExcessBytes = excessBytes;
     if (state.appliedIndex() != indexBefore) {
       maybeStart();
+    } else {
+      backpressure.setEvicting(false);
     }
   }
 }
