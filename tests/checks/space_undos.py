@@ -17,6 +17,7 @@ from rig.writer import Writer
 MB = 1 << 20
 PAGE_BYTES = 5000
 PAGES_A_BATCH = 40
+MAX_BACKLOG_SECONDS = 0.2
 CACHE_REFUSALS = "on cache keys", "write to the cache"
 
 # The size of a value, and how many of them take about 40 MB of pages.
@@ -59,10 +60,13 @@ def delete_and_undo(rig: Rig, node: Node, options: argparse.Namespace) -> None:
 
 def fill_cache(rig: Rig, node: Node, megabytes_a_second: int) -> Writer:
     client: redis.Redis[bytes] = node.client()
-    value, began = os.urandom(PAGE_BYTES), time.monotonic()
+    value, due = os.urandom(PAGE_BYTES), time.monotonic()
 
     def write(batch: int) -> None:
-        time.sleep(max(0.0, began + batch * PAGES_A_BATCH * PAGE_BYTES / (megabytes_a_second * MB) - time.monotonic()))
+        # A refusal takes no time. So if lost time were made up without a limit, one short refusal would get the whole backlog.
+        nonlocal due
+        due = max(due + PAGES_A_BATCH * PAGE_BYTES / (megabytes_a_second * MB), time.monotonic() - MAX_BACKLOG_SECONDS)
+        time.sleep(max(0.0, due - time.monotonic()))
         client.mset({f"page:{batch}:{i}": value for i in range(PAGES_A_BATCH)})
 
     return Writer(rig, write)

@@ -38,8 +38,8 @@ record CacheCeilings(long sharedBytes, long hardBytes, long refusalBytes) {
    * @param freedBytes the part of history that is freed, or about to be
    */
   record Use(long usedBytes, long historyBytes, long cacheBytes, long freedBytes) {
-    private Use afterFreeing() {
-      return new Use(usedBytes - freedBytes, historyBytes - freedBytes, cacheBytes, 0);
+    Use withoutHistory(long bytes) {
+      return new Use(usedBytes - bytes, historyBytes - bytes, cacheBytes, 0);
     }
 
     /**
@@ -80,7 +80,7 @@ record CacheCeilings(long sharedBytes, long hardBytes, long refusalBytes) {
    * @param boost above the hard ceiling, the cache shrinks by twice the excess times this factor
    */
   long limitBytes(Use use, int boost) {
-    long keptBytes = Math.min(use.cacheBytes, sizeFor(use.afterFreeing(), boost));
+    long keptBytes = Math.min(use.cacheBytes, sizeFor(use.withoutHistory(use.freedBytes), boost));
     return Math.max(keptBytes, sizeFor(use, boost));
   }
 

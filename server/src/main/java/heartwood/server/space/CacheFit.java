@@ -36,8 +36,10 @@ record CacheFit(
    * Decides for a new measurement.
    *
    * @param cutBytes the bytes that dropping history is about to free
+   * @param yieldingBytes the history for which the quota refuses no write. A disk must hold its
+   *     pages until they are free
    */
-  CacheFit next(Measurement now, long cutBytes) {
+  CacheFit next(Measurement now, long cutBytes, long yieldingBytes) {
     Measurement.Cache cache = now.cache();
     if (cache == null) {
       return NONE;
@@ -67,11 +69,12 @@ record CacheFit(
     }
     long quotaBytes = ofQuota.limitBytes(use, newBoost);
     long limitBytes = Math.min(quotaBytes, diskBytes);
-    boolean isOfDisk = ofDisk.refusalBytes() < ofQuota.refusalBytes();
+    boolean isOfDisk = ofDisk.refusalBytes() < ofQuota.refusalBytes() + yieldingBytes;
     CacheCeilings tighter = isOfDisk ? ofDisk : ofQuota;
+    Use counted = isOfDisk ? use : use.withoutHistory(yieldingBytes);
     // Nothing is evicted during an import, so a refusal would never end.
     long refusedAboveBytes =
-        cache.isImporting() ? Long.MAX_VALUE : tighter.refusedAboveBytes(use, limitBytes);
+        cache.isImporting() ? Long.MAX_VALUE : tighter.refusedAboveBytes(counted, limitBytes);
 
     long pendingBytes = now.history().pendingBytes();
     long changedBytes =

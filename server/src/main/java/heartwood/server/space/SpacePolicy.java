@@ -38,7 +38,7 @@ public final class SpacePolicy {
     boolean isOverQuota = now.usedBytes() > now.quotaBytes() && !canCacheGiveWay(now);
     long lastSpanBytes = last == null ? Long.MAX_VALUE : last.offer().spanBytes();
     HistoryFit history = HistoryFit.of(now, ceiling, isOverQuota, lastSpanBytes);
-    CacheFit cache = memory.cache.next(now, history.cutBytes());
+    CacheFit cache = memory.cache.next(now, history.cutBytes(), yieldingHistoryBytes(now));
     long fixedBytes = fixedBytes(now, history);
     long filledBytes = SpaceReport.filledBytes(now, history, memory.filledBytes);
 
@@ -69,10 +69,27 @@ public final class SpacePolicy {
     return now.yieldingCacheBytes() > now.quotaBytes() / LEAST_CACHE;
   }
 
+  private static long slackBytes(long quotaBytes) {
+    return Math.max(quotaBytes / 4, LEAST_SLACK_BYTES);
+  }
+
+  /**
+   * The history for which the quota refuses no write to the cache: what is freed already, and what
+   * can still be dropped. The latter may take only half of the slack, so that writes to the cache
+   * are refused before the others.
+   */
+  private static long yieldingHistoryBytes(Measurement now) {
+    long droppableBytes =
+        HistoryFit.quotaBytes(now) == Measurement.NO_QUOTA
+            ? 0
+            : now.historyBytes() - HistoryFit.keptBytes(now, now.keeping().pinnedRevision());
+    return now.freedBytes() + Math.min(droppableBytes, slackBytes(now.quotaBytes()) / 2);
+  }
+
   private static long fixedBytes(Measurement now, HistoryFit history) {
     long usedBytes = now.usedBytes();
     long quotaBytes = now.quotaBytes();
-    if (usedBytes > quotaBytes + Math.max(quotaBytes / 4, LEAST_SLACK_BYTES)) {
+    if (usedBytes > quotaBytes + slackBytes(quotaBytes)) {
       return usedBytes;
     } else if (canCacheGiveWay(now)) {
       return Math.min(quotaBytes, now.liveBytes() - now.evictableBytes());

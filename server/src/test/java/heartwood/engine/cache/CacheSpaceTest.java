@@ -81,6 +81,10 @@ class CacheSpaceTest {
     assertThat(rig.state.spaceLimiter().share().bytes()).isGreaterThan(CAP / 4);
     assertThat(status().bytes())
         .isBetween(isHistoryKept ? 1 : CAP * 3 / 8, isHistoryKept ? CAP / 5 : CAP * 5 / 8);
+
+    lastingBytes = CAP / 4; // A burst, as of an undo.
+    measure();
+    assertThat(rig.ask(client, "SET c:new 1")).startsWith(isHistoryKept ? "-OOM" : "+OK");
   }
 
   @Test
