@@ -22,6 +22,8 @@ import heartwood.server.report.NamedMaster;
 import heartwood.server.report.ReplicationProgress;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,8 +47,8 @@ final class SentinelService {
   /** A switch of the master is published at once, and other events every tenth tick. */
   private final Cadence refreshes = new Cadence(10);
 
-  /** The master's number at the last refresh of the events. */
-  private int refreshedMaster;
+  /** The master's number at the last tick, whose events are published. Any thread may read it. */
+  private volatile int refreshedMaster;
 
   /**
    * The {@link #unwantedMaster} in this node's last gossip about it, so that a change is sent at
@@ -82,6 +84,20 @@ final class SentinelService {
   /** The master's number; 0 if none is known. Any thread. */
   int master() {
     return choice.master();
+  }
+
+  /**
+   * Waits until the leader has named another master, because this node is stopping. Some libraries
+   * reconnect only once, and fail if Sentinel still names this node. Must not be called on a loop.
+   */
+  void awaitOtherMaster(long maxMillis) {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxMillis);
+    while (choice.hasSentinels()
+        && refreshedMaster == core.self.id().number()
+        && !core.engine.leadership().present().isSelf()
+        && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+    }
   }
 
   /** The master that this node names in its gossip. */
@@ -136,13 +152,14 @@ final class SentinelService {
     }
     boolean isRefreshDue = refreshes.advance(count) || choice.master() != refreshedMaster;
     if (isRefreshDue && network.sentinelPort() != 0) {
-      refreshedMaster = choice.master();
       events.refresh(cluster.topology());
     }
+    refreshedMaster = choice.master();
   }
 
   private boolean mustYield(NodeId master) {
     return core.node.core().isLimping(master)
+        || core.watchdog.isStopping(master)
         || core.priority.outranks(master)
         || failover.isDue(master, core.contacts.silentNanos(master));
   }

@@ -533,6 +533,7 @@ public final class ServerNode implements AutoCloseable {
         logger.warn("leadership transfer before stopping failed node={}", data.identity().nodeId());
       }
       observability.status.onStopping();
+      sentinel.awaitOtherMaster(transfersLeadership ? FINISH_MILLIS : 0);
       core.network.finish(FINISH_MILLIS);
       if (core.dumps != null && !core.dumps.beforeStop(shutdownOptions, this::hasFailed)) {
         hasShutdownSaveFailed = isShutdownRequested.get() && shutdownOptions.contains("save");

@@ -22,8 +22,8 @@ record SendCheck(
   /** Refuses or holds a command, or returns null if it may be sent. */
   @Nullable Outcome refuse(DispatchedClient client, CommandSpec spec, Request request) {
     if (leader.view().isRemoved() && !client.isForwarded()) {
-      client.dropRest(); // After an error, a library would stay on this node.
-      return Outcome.AWAITS_CLOSE;
+      // The node soon closes the connection. After an error, a library would stay here.
+      return Outcome.AWAITS_TICK;
     }
     try {
       ListCheck.requireReadable(spec, request);

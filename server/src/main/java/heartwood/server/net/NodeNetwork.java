@@ -74,6 +74,9 @@ public final class NodeNetwork {
   private static final int TICKS_PER_CHECK = 10;
   private static final int TICKS_PER_SECOND = 100;
 
+  /** Clients of a removed node wait so long, so that all Sentinels name another master first. */
+  private static final int DISMISS_TICKS = 25;
+
   /** Ports that Linux does not give to outgoing connections by default. */
   private static final int FIRST_HIGH_PORT = 61_000;
 
@@ -99,8 +102,8 @@ public final class NodeNetwork {
   private final Cadence loopTicks = new Cadence(TICKS_PER_CHECK);
   private final Cadence seconds = new Cadence(TICKS_PER_SECOND);
 
-  /** Whether this node was removed, and has closed the connections that it had then. */
-  private boolean hasDismissedClients;
+  /** For how long this node has been removed; 0 while it is not. */
+  private long removedTicks;
 
   // Any thread may ask for the ports.
   private volatile int redirectPort;
@@ -462,9 +465,8 @@ public final class NodeNetwork {
         context.loop().execute(context::tick);
       }
     }
-    boolean isSecondOver = seconds.advance(count);
-    maybeDismissClients(isSecondOver);
-    if (isSecondOver) {
+    maybeDismissClients();
+    if (seconds.advance(count)) {
       transport.sendGossip();
 
       clients.check(System.nanoTime());
@@ -476,15 +478,14 @@ public final class NodeNetwork {
    * Closes all connections when this node is removed, so that their clients look for another node.
    * Later connections are closed if they need the cluster, so an operator can still inspect it.
    */
-  private void maybeDismissClients(boolean isRepeatDue) {
-    boolean isRemoved = leadership.isRemoved();
-    if (isRemoved && !hasDismissedClients) {
+  private void maybeDismissClients() {
+    removedTicks = leadership.isRemoved() ? removedTicks + 1 : 0;
+    if (removedTicks == DISMISS_TICKS) {
       clients.dismiss(true);
       sentinelClients.dismiss(true);
-    } else if (isRemoved && isRepeatDue) {
+    } else if (removedTicks > 0 && removedTicks % DISMISS_TICKS == 0) {
       clients.dismiss(false);
     }
-    hasDismissedClients = isRemoved;
   }
 
   /** No more ticks will come. Any thread. */
@@ -494,6 +495,9 @@ public final class NodeNetwork {
 
   /** How many ticks after the last one may be skipped. */
   public int idleTicks() {
+    if (leadership.isRemoved()) {
+      return 0;
+    }
     for (LoopContext context : contexts.values()) {
       if (context.needsTicks()) {
         return Math.min(loopTicks.idleTicks(), seconds.idleTicks());

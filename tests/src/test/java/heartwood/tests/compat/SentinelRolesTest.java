@@ -73,6 +73,18 @@ class SentinelRolesTest {
   }
 
   @Test
+  void aStoppingMasterIsReplacedBeforeItClosesItsConnections() throws IOException {
+    ServerNode master = awaitMaster();
+    try (RawConnection listener = RawConnection.open(master.sentinelPort())) {
+      listener.call("SUBSCRIBE", "+switch-master");
+
+      cluster.stop(nodes.indexOf(master) + 1);
+
+      assertThat(Replied.texts(listener.receive())).contains("+switch-master");
+    }
+  }
+
+  @Test
   void aNodeWithoutAMajorityKeepsOnlyTheClientsThatItCanServe() throws IOException {
     ServerNode node = nodes.get(0);
     try (RawConnection idle = open(node.proxyPort(), "PING");

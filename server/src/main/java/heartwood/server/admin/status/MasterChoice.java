@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any live member would do, since each forwards what it cannot answer. But clients drop their
  * connections when the master changes. So the leader keeps the present master, even one that no
- * longer leads, until that one limps, cannot be reached, has a lower leader-priority, or a {@link
- * PendingFailover} names it. Then the leader names itself. The followers repeat what the leader
- * tells them, because some clients ask all nodes in turn and would switch back and forth between
- * two answers.
+ * longer leads, until that one limps, stops, cannot be reached, has a lower leader-priority, or a
+ * {@link PendingFailover} names it. Then the leader names itself. The followers repeat what the
+ * leader tells them, because some clients ask all nodes in turn and would switch back and forth
+ * between two answers.
  */
 public final class MasterChoice implements SentinelView {
   /**

@@ -135,6 +135,12 @@ public final class Watchdog {
     maybeAnnounce(vitals());
   }
 
+  /** Whether a peer has reported that it is stopping. */
+  public boolean isStopping(NodeId peer) {
+    Report report = reports.get(peer);
+    return report != null && report.vitals().readiness() == Readiness.STOPPING;
+  }
+
   /** A new leader compares its progress with that of its peers, so each term needs a report. */
   private void maybeAnnounce(Vitals now) {
     long term = node.core().currentTerm();

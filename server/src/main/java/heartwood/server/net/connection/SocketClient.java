@@ -377,9 +377,9 @@ final class SocketClient extends LoopClient implements Connection {
 
   /** Closes the connection after its replies if it {@link #mustLeave}. */
   void leaveRemovedNode(boolean includesAll) {
-    if (mustLeave(includesAll) && !isClosing()) {
+    if (mustLeave(includesAll) && (!isClosing() || inFlight().hasReturned())) {
       stopWaiting();
-      closeAfterReply();
+      dropRest();
     }
   }
 
