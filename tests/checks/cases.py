@@ -124,6 +124,8 @@ SYSTEM_CHECKS = {
             rotating={"--kills 2 --only celery rq sidekiq socket.io redisvl glide-patient redis-py-cache merged-replies": 130,
                       "--kills 2 --only redis-om langchain langgraph bullmq socket.io-sharded socket.io-streams bullmq-flows": 100},
             packages="python3-celery ruby-sidekiq"),
+        "planned": Case("planned", "Sidekiq, BullMQ and Socket.IO through restarts, transfers, Sentinel failovers, erasures and new members",
+            ["--operations 6"], packages="ruby-sidekiq"),
         "applications": Case("applications", "SeaweedFS, Nchan and Redisson's expiry listener beside Redis, while leaders are killed",
             rotating={"": 90}, packages="libnginx-mod-nchan"),
         "pages": Case("pages", "an edit and an undo in Chromium and Firefox while the leader dies, with init's TLS and behind nginx",

@@ -60,13 +60,16 @@ class Run:
     """One start of a library. Its failure is a result, and does not end the other libraries."""
 
     def __init__(self, rig: Rig, library: str, label: str, command: Sequence[object], port: int, *mode: str,
-                 login: str = "") -> None:
-        """A login has the form USER:PASSWORD@. Only BullMQ and the job frameworks use it."""
+                 login: str = "", sentinel_ports: Sequence[int] = ()) -> None:
+        """A login has the form USER:PASSWORD@. Only BullMQ and the job frameworks use it.
+
+        Given the ports of Sentinels, Sidekiq, BullMQ and Socket.IO ask those for their server.
+        """
         self.rig, self.name, self.has_jobs = rig, f"{library}-{label}", library in JOB_FRAMEWORKS
         self.sent, self.done = rig.directory / f"{self.name}.sent", rig.directory / f"{self.name}.done"
         self.done.touch()
         variables = ENVIRONMENT | {"REDIS_URL": f"redis://{login}{HOST}:{port}/0", "PYTHONDONTWRITEBYTECODE": "1",
-                                   "SENT": str(self.sent), "DONE": str(self.done)}
+                                   "SENT": str(self.sent), "DONE": str(self.done), "SENTINEL_PORTS": " ".join(map(str, sentinel_ports))}
         commands = {"": command, "-worker": JOB_FRAMEWORKS[library][0]} if self.has_jobs else {"": [*command, port, *mode]}
         self.processes = [Process(rig, self.name + role, *words, is_watched=False, cwd=SOURCES / "job-frameworks", env=variables)
                           for role, words in commands.items()]

@@ -1,13 +1,13 @@
 // BullMQ and Valkey GLIDE for tests/check frameworks.
 import { deepEqual, equal } from 'node:assert/strict';
 import { once } from 'node:events';
-import { address, isCluster, repeat, runOneOf } from './steps.mjs';
+import { address, isCluster, repeat, runOneOf, target } from './steps.mjs';
 
 async function bullmq() {
   const { Queue, Worker } = await import('bullmq');
   const { Cluster } = await import('ioredis');
   const { username, password } = new URL(process.env.REDIS_URL);
-  const connection = isCluster ? new Cluster([address]) : { ...address, username, password };
+  const connection = isCluster ? new Cluster([address]) : { ...target, username, password };
   const queue = new Queue('{steps}', { connection });
   const worker = new Worker(queue.name, async job => job.data, { connection });
   await repeat(async text => {

@@ -8,13 +8,13 @@ import { createAdapter as createStreamsAdapter } from '@socket.io/redis-streams-
 import { Cluster, Redis } from 'ioredis';
 import { Server } from 'socket.io';
 import { io } from 'socket.io-client';
-import { address, isCluster, repeat, runOneOf } from './steps.mjs';
+import { address, isCluster, repeat, runOneOf, target } from './steps.mjs';
 
 const NAMESPACE = `/${process.argv[2]}`; // The adapters would otherwise hear each other.
 const SERVERS = 2;
 const BROADCAST_MILLIS = 10;
 
-const connect = options => (isCluster ? new Cluster([address], options) : new Redis(address));
+const connect = options => (isCluster ? new Cluster([address], options) : new Redis(target));
 
 async function start(adapter) {
   const http = createServer();

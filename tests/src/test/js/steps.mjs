@@ -1,4 +1,4 @@
-// The programs of tests/check frameworks take a library's name, a port, and perhaps the word "cluster".
+// The programs of tests/check frameworks and planned take a library's name, a port, and perhaps the word "cluster".
 // They handle no errors, so the first one ends them.
 import { setTimeout } from 'node:timers/promises';
 
@@ -6,6 +6,11 @@ const PAUSE_MILLIS = 10;
 
 export const address = { host: '127.0.0.1', port: Number(process.argv[3]) };
 export const isCluster = process.argv[4] === 'cluster';
+
+const sentinels = (process.env.SENTINEL_PORTS ?? '').split(' ').filter(Boolean).map(port => ({ host: address.host, port: Number(port) }));
+
+/** The options with which ioredis finds its server. */
+export const target = sentinels.length > 0 ? { sentinels, name: 'mymaster' } : address;
 
 /** Runs the named library's function. */
 export async function runOneOf(libraries) {
