@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects a node whose state differs from what the log should have produced. Causes are a command
- * that was not deterministic, a disk that lost or changed data, or bad memory.
+ * that was not deterministic, a disk that lost or changed data, or bad memory. The majority can
+ * also be wrong: a node that starts from an old copy of its disk can elect a leader that lacks a write.
  *
  * <p>From time to time the leader sends the digest of its state to all members. A node with a
  * different digest at that index sends its own to all members and asks for theirs. So every
@@ -154,7 +155,8 @@ final class DivergenceCheck {
                   + Long.toHexString(own)
                   + " (expected: "
                   + Long.toHexString(received.digest())
-                  + ")"));
+                  + "). This node may hold an acknowledged write that the others lack, if another"
+                  + " node has started from an old copy of its disk. So keep its directory"));
     }
   }
 

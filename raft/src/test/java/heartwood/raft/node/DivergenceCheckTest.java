@@ -59,7 +59,9 @@ class DivergenceCheckTest {
     assertThat(rig.failure)
         .isInstanceOf(DivergenceException.class)
         .hasMessage(
-            "the state of n1 differs from that of a majority at index 2: digest 3ea (expected: 7)");
+            "the state of n1 differs from that of a majority at index 2: digest 3ea (expected: 7)."
+                + " This node may hold an acknowledged write that the others lack, if another node"
+                + " has started from an old copy of its disk. So keep its directory");
   }
 
   @Test
