@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects a node whose state differs from what the log should have produced. Causes are a command
  * that was not deterministic, a disk that lost or changed data, or bad memory. The majority can
- * also be wrong: a node that starts from an old copy of its disk can elect a leader that lacks a write.
+ * also be wrong: a node that starts from an old copy of its disk can elect a leader that lacks a
+ * write.
  *
  * <p>From time to time the leader sends the digest of its state to all members. A node with a
  * different digest at that index sends its own to all members and asks for theirs. So every

@@ -8,8 +8,9 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Measures how long something takes. It has percentiles for the last second, and counts since the
- * start, which can be summed over several nodes. Thread-safe. Recording takes some tens of
- * nanoseconds.
+ * start, which can be summed over several nodes. One thread takes the samples, and any thread may
+ * record or read. No method waits for another thread, because event loops call them. Recording
+ * takes some tens of nanoseconds.
  */
 public final class DurationMeter {
   private static final long MAX_MICROS = TimeUnit.MINUTES.toMicros(1);
@@ -26,10 +27,8 @@ public final class DurationMeter {
   /** What {@link #all} held at the last sample. */
   private final Histogram sampled = new Histogram(MAX_MICROS, DIGITS);
 
-  private final long[] upTo = new long[BOUNDS];
   private volatile boolean hasRecorded;
-  private long count;
-  private double sumSeconds;
+  private volatile Totals totals = new Totals(0, 0, new long[BOUNDS]);
   private volatile Percentiles lastSecond = Percentiles.NONE;
 
   /**
@@ -63,7 +62,7 @@ public final class DurationMeter {
    * Must be called once a second. What was recorded since the last call becomes the result for the
    * last second.
    */
-  public synchronized void sample() {
+  public void sample() {
     if (!hasRecorded) {
       lastSecond = Percentiles.NONE;
       return;
@@ -79,12 +78,15 @@ public final class DurationMeter {
       return;
     }
     lastSecond = new Percentiles(millis(taken, 50), millis(taken, 99), millis(taken, 99.9));
-    count += recorded;
-    sumSeconds += taken.getMean() * recorded / 1e6;
+    Totals before = totals();
+    long[] upTo = before.upTo;
     for (int i = 0; i < BOUNDS; i++) {
       long bound = FIRST_BOUND_MICROS << i;
       upTo[i] += bound >= taken.getMaxValue() ? recorded : taken.getCountBetweenValues(0, bound);
     }
+    totals =
+        new Totals(
+            before.count + recorded, before.sumSeconds + taken.getMean() * recorded / 1e6, upTo);
   }
 
   private static double millis(Histogram taken, double percentile) {
@@ -96,7 +98,8 @@ public final class DurationMeter {
   }
 
   /** The counts at the last sample. */
-  public synchronized Totals totals() {
-    return new Totals(count, sumSeconds, upTo.clone());
+  public Totals totals() {
+    Totals last = totals;
+    return new Totals(last.count, last.sumSeconds, last.upTo.clone());
   }
 }

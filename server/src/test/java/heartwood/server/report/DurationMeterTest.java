@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.report.NodeReport.Percentiles;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +21,17 @@ final class DurationMeterTest {
 
     assertThat(meter.lastSecond()).isEqualTo(new Percentiles(0.04, 0.04, 0.04));
     assertThat(meter.totals().upTo()).startsWith(3, 3, 13, 13);
+  }
+
+  @Test
+  void sampleTakesNoLock() {
+    meter.record(1);
+
+    synchronized (meter) {
+      assertThat(CompletableFuture.runAsync(meter::sample)).succeedsWithin(Duration.ofSeconds(10));
+    }
+
+    assertThat(meter.totals().count()).isEqualTo(1);
   }
 
   @Test
