@@ -122,6 +122,7 @@ class Founding:
         for node in self.founders:
             require_every_kind(node)
         assert not has_on_disk(self.late, self.marker), "the refused node has got entries"
+        assert leader.info("raft_command_budget") > SMALL_BUDGET, "the refused node has lowered the budget"
         return refusal
 
     def require_third(self) -> None:

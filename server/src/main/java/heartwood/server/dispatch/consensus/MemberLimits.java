@@ -1,5 +1,6 @@
 package heartwood.server.dispatch.consensus;
 
+import heartwood.engine.keyspace.RevisionMeter;
 import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.engine.version.NodeLimits;
@@ -97,16 +98,27 @@ public final class MemberLimits {
     return peers().stream().filter(peer -> maxVersionOf(peer) < ClusterVersion.FLOOR).toList();
   }
 
-  /** The largest budget that this node and all running members accept. */
+  /**
+   * The largest budget that this node and all running members accept. A member that {@link
+   * PeerAdmission} refuses applies no entry, so it only keeps the budget from rising.
+   */
   long maxBudgetBytes() {
     long bytes = maxBudgetBytes.getAsLong();
     for (NodeId peer : peers()) {
       NodeLimits limits = freshOf(peer);
       if (limits != null) {
-        bytes = Math.min(bytes, limits.budgetBytes());
+        long leastBytes = canCatchUp(peer, limits) ? 0 : applied.budgetBytes();
+        bytes = Math.min(bytes, Math.max(leastBytes, limits.budgetBytes()));
       }
     }
     return bytes;
+  }
+
+  /** A peer's report arrives before its first refusal, so this cannot wait for one. */
+  private boolean canCatchUp(NodeId peer, NodeLimits limits) {
+    long neededBytes = applied.largeEntries().bytesAfter(node.core().matchIndex(peer));
+    return maxVersionOf(peer) >= applied.clusterVersion()
+        && RevisionMeter.fits(neededBytes, limits.affordableBytes());
   }
 
   boolean isAnySilent() {

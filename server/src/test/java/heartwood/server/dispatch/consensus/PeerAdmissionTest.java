@@ -59,11 +59,36 @@ class PeerAdmissionTest {
     assertThat(peers.maySend(RIVAL, entriesAfter(2))).isTrue();
   }
 
+  @Test
+  void peerThatIsRefusedForItsHeapLowersTheBudgetOnlyOnceItHasTheLargeEntries() {
+    long budgetBytes = rig.state.applied().budgetBytes();
+    rig.ask(rig.proxiedClient(), "EVAL return#string.rep('x',9e6) 0");
+
+    report(LATEST, 4 * MB);
+    rig.tick();
+    assertThat(rig.state.applied().budgetBytes()).isEqualTo(budgetBytes);
+
+    long term = rig.node.core().currentTerm();
+    rig.node.receive(RIVAL, new Message.AppendEntriesAccepted(term, rig.node.core().lastIndex()));
+    rig.tick();
+    assertThat(rig.state.applied().budgetBytes()).isEqualTo(4 * MB);
+  }
+
+  @Test
+  void peerThatIsRefusedForItsVersionDoesNotLowerTheBudget() {
+    long budgetBytes = rig.state.applied().budgetBytes();
+
+    report(FLOOR, 4 * MB);
+    rig.tick();
+
+    assertThat(rig.state.applied().budgetBytes()).isEqualTo(budgetBytes);
+  }
+
   private static Message entriesAfter(long index) {
     return new Message.AppendEntries(1, index, 1, index, List.of());
   }
 
-  /** The leader gets no tick, so the budget stays as it is. */
+  /** The budget stays as it is until the leader's next tick. */
   private void report(int version, long affordableBytes) {
     rig.engine.onGossip(
         RIVAL,
