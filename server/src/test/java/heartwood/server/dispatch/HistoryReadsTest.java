@@ -337,6 +337,20 @@ class HistoryReadsTest {
   }
 
   @Test
+  void aFollowerDoesNotRepeatAHeavyReadDuringWhichTheLeaderWasLost() {
+    rig.follow();
+    client.send("TIMELINE SUMMARY -1s now", "TIMELINE NOW");
+    assertThat(rig.forwardedRequests()).hasSize(2);
+
+    rig.leader.breakLink();
+    rig.leader.welcome();
+
+    assertThat(rig.forwardedRequests())
+        .containsExactly("TIMELINE SUMMARY -1s now", "TIMELINE NOW", "TIMELINE NOW");
+    assertThat(client.heard).containsExactly("-" + ErrorReplies.HEAVY_READ_LOST);
+  }
+
+  @Test
   void leaderAdvancesLogTimePastTheRequestedTimeBeforeReading() {
     apply("SET k old");
     rig.advance(SECOND);

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client for commands that may be repeated. It repeats them after a lost connection or a passing
- * error, at the next address that it knows. It must not be given scripts, which can return any
- * error after they have written. Confined to one thread.
+ * error, at the next address that it knows. {@link LostReads} has the exceptions. It must not be
+ * given scripts, which can return any error after they have written. Confined to one thread.
  */
 public final class RetryingClient implements AutoCloseable {
   public static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -27,6 +27,9 @@ public final class RetryingClient implements AutoCloseable {
 
   /** With {@link #waitWhileAlive}, a reply may take so many timeouts: an hour by default. */
   private static final int MAX_TIMEOUTS = 40;
+
+  /** A server that takes longer to answer a PING counts as dead. */
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -298,9 +301,10 @@ public final class RetryingClient implements AutoCloseable {
    * the last must have short replies, because none is read until all are sent.
    */
   public List<Reply> callTogether(int database, List<List<byte[]>> commands) {
+    LostReads lost = new LostReads();
     while (true) {
       try {
-        return exchange(database, commands);
+        return exchange(database, commands, lost);
       } catch (RejectedException e) {
         throw Failure.failed(this + ": " + e.getMessage());
       } catch (IOException e) {
@@ -309,7 +313,8 @@ public final class RetryingClient implements AutoCloseable {
     }
   }
 
-  private List<Reply> exchange(int database, List<List<byte[]>> commands) throws IOException {
+  private List<Reply> exchange(int database, List<List<byte[]>> commands, LostReads lost)
+      throws IOException {
     RespConnection connection = connection();
     if (database != selectedDatabase) {
       connection.send(Words.of("SELECT", database));
@@ -322,7 +327,16 @@ public final class RetryingClient implements AutoCloseable {
     connection.sendAll(commands);
     List<Reply> replies = new ArrayList<>(commands.size());
     for (int i = 0; i < commands.size(); i++) {
-      Reply reply = awaitReply(connection);
+      Reply reply;
+      try {
+        reply = awaitReply(connection);
+      } catch (RejectedException e) {
+        throw e;
+      } catch (IOException e) {
+        close();
+        lost.onLost(commands.get(i), options().withTimeout(PROBE_TIMEOUT));
+        throw e;
+      }
       String error = Words.error(reply);
       ServerError refusal = ServerError.of(error);
       if (refusal.isTemporary() && !(returnsQuotaErrors && refusal.isOverQuota())) {

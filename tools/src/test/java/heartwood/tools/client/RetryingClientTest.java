@@ -1,16 +1,19 @@
 package heartwood.tools.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.SingleNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +60,37 @@ class RetryingClientTest {
 
       assertThat(client.takeAhead()).isNull();
       assertThat(client.call("ECHO", "again")).isEqualTo(Reply.BulkString.utf8("again"));
+    }
+  }
+
+  @Test
+  void heavyReadIsNotRepeatedAfterItsNodeHasDied() throws IOException {
+    try (FragileServer first = new FragileServer("SUMMARY");
+        FragileServer second = new FragileServer("SUMMARY");
+        RetryingClient client =
+            RetryingClient.connect(List.of(first.options(), second.options()))) {
+      assertThatThrownBy(() -> client.call("TIMELINE", "SUMMARY", "-1h", "now"))
+          .hasMessageContainingAll(first.options().address(), "TIMELINE SUMMARY", "not sent again");
+
+      assertThat(client.call("PING")).as("the second node is alive").isEqualTo(FragileServer.OK);
+    }
+  }
+
+  @Test
+  void otherReadOfHistorySurvivesTheDeathOfOneNodeButDoesNotGoOnAfterTwo() throws IOException {
+    try (FragileServer first = new FragileServer("@1");
+        FragileServer second = new FragileServer("@2");
+        FragileServer third = new FragileServer("@2");
+        FragileServer fourth = new FragileServer("@2");
+        RetryingClient client =
+            RetryingClient.connect(
+                Stream.of(first, second, third, fourth).map(FragileServer::options).toList())) {
+      assertThat(client.call("TIMELINE", "SHOW", "@1")).isEqualTo(FragileServer.OK);
+
+      assertThatThrownBy(() -> client.call("TIMELINE", "SHOW", "@2"))
+          .hasMessageContainingAll(second.options().address(), third.options().address());
+
+      assertThat(client.call("PING")).as("the last node is alive").isEqualTo(FragileServer.OK);
     }
   }
 

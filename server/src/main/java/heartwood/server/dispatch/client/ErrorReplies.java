@@ -26,6 +26,12 @@ public final class ErrorReplies {
   public static final String TOO_STALE =
       "MASTERDOWN Link with MASTER is down and this node's data may be older than"
           + " read-staleness-max";
+
+  /** Its code is not one after which tools and libraries send a command again. */
+  public static final String HEAVY_READ_LOST =
+      "ERR the leader was lost during this read. The read may have been the cause, so no other node"
+          + " has run it";
+
   public static final String UNCERTAIN = NoResult.UNCERTAIN.error();
   public static final String UNCERTAIN_CHANGE =
       "UNCERTAIN The leader was lost before it could answer: RAFT MEMBERS shows the result";

@@ -554,6 +554,9 @@ public final class Forwarder implements Forwarding {
       } else if (link == this && wasReady) {
         wasReady = false;
         notReadySinceNanos = leaderWait.nowNanos();
+        clients.values().stream()
+            .filter(client -> client.isOn(this))
+            .forEach(ForwardingClient::failHeavyReads);
         beginDoubts(this, notReadySinceNanos); // The link reconnects by itself.
       }
     }

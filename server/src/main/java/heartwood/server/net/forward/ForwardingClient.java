@@ -2,6 +2,7 @@ package heartwood.server.net.forward;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.command.spec.CommandTrait;
 import heartwood.engine.pubsub.UncertainMessages;
 import heartwood.raft.message.MalformedException;
 import heartwood.resp.EncodedReplies;
@@ -385,6 +386,18 @@ final class ForwardingClient {
       }
     }
     withdrawUnsent();
+  }
+
+  /** The link has broken while its node was the leader, so that node may have died. */
+  void failHeavyReads() {
+    for (ForwardedCommand command : commands) {
+      if (command.state == State.SENT && command.spec.has(CommandTrait.HEAVY_READ)) {
+        command.hasNoResult = true;
+        answer(
+            command,
+            ("-" + ErrorReplies.HEAVY_READ_LOST + "\r\n").getBytes(StandardCharsets.US_ASCII));
+      }
+    }
   }
 
   private void onReplyLost(ForwardedCommand command, long sinceNanos) {

@@ -33,6 +33,11 @@ public enum CommandTrait {
 
   /** A read that moves a cursor, so a follower must not send it again after a lost reply. */
   NOT_REPEATABLE,
+  /**
+   * A read that compares or surveys a whole interval of history. If a node is lost during it, it
+   * may have been the cause, so neither a follower nor a tool sends it to another node.
+   */
+  HEAVY_READ,
   /** Runs a script, which may read and write each of its keys. */
   RUNS_SCRIPT,
   /**
