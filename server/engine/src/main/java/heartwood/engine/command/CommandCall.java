@@ -11,6 +11,7 @@ import heartwood.engine.keyspace.limit.ImportRunningException;
 import heartwood.engine.keyspace.limit.LargeChangeException;
 import heartwood.engine.keyspace.limit.LongReadException;
 import heartwood.engine.keyspace.limit.StoppedWriteException;
+import heartwood.engine.version.Feature;
 import heartwood.resp.ReplySink;
 import heartwood.storage.StorageException;
 import java.util.Locale;
@@ -62,6 +63,7 @@ public final class CommandCall {
     }
     keyspace.present().participants().calls().onCall(spec.id(), args, database);
     long mark = reply.mark();
+    keyspace.meter().countHistory(spec.isRead() && keyspace.has(Feature.METERED_HISTORY));
     try {
       if (!run(spec.keyspaceCommand(), args, database, place, keyspace, reply)) {
         throw new InnerFailure(spec.name());
@@ -69,6 +71,8 @@ public final class CommandCall {
     } catch (RollbackException e) {
       keyspace.present().participants().calls().onReturn(e.reply());
       throw e;
+    } finally {
+      keyspace.meter().countHistory(false);
     }
     keyspace.present().participants().calls().onReturn(reply.errorAt(mark));
   }

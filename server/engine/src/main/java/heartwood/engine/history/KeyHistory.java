@@ -194,6 +194,7 @@ public final class KeyHistory {
           return false;
         }
         youngerBorn = versions.born();
+        keyspace.command().onPastName(key.length); // Each version's row has a long name whole.
         HistoryEvent event =
             HistoryEvent.ofRow(keyspace, versions.born(), key, rawKey, versions.value());
         if (versions.born() <= span.first()) {

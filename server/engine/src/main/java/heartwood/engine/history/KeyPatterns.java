@@ -128,6 +128,10 @@ public final class KeyPatterns {
     return glob.toByteArray();
   }
 
+  public int nodeCount() {
+    return nodeCount;
+  }
+
   /** Stops the patterns from widening, so that from now on a name always gets the same one. */
   public void freeze() {
     isFrozen = true;

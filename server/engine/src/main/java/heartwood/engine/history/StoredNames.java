@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -31,8 +32,8 @@ public final class StoredNames {
     this.past = keyspace.history().past();
   }
 
-  /** Visits about {@code count} names, and returns the next cursor. */
-  public byte[] page(byte[] cursor, int count, Consumer<byte[]> visitor) {
+  /** Visits about {@code count} names, or until the page is full. Returns the next cursor. */
+  public byte[] page(byte[] cursor, int count, Consumer<byte[]> visitor, BooleanSupplier isFull) {
     int database = keyspace.databases().selected();
     int[] namespaces =
         Namespaces.spans(past, database, past.horizon(), keyspace.history().lastRevision()).stream()
@@ -44,13 +45,19 @@ public final class StoredNames {
       byte[] end = KeyLayout.after(begin);
       if (Arrays.compareUnsigned(cursor, end) < 0) {
         byte[] from = Arrays.compareUnsigned(cursor, begin) < 0 ? begin : cursor;
-        return page(namespace, from, end, count, visitor);
+        return page(namespace, from, end, count, visitor, isFull);
       }
     }
     return new byte[0];
   }
 
-  private byte[] page(int namespace, byte[] from, byte[] end, int count, Consumer<byte[]> visitor) {
+  private byte[] page(
+      int namespace,
+      byte[] from,
+      byte[] end,
+      int count,
+      Consumer<byte[]> visitor,
+      BooleanSupplier isFull) {
     NavigableSet<byte[]> rawKeys = new TreeSet<>(Arrays::compareUnsigned);
     rawKeys.addAll(
         past.keys(from, end, past.horizon(), keyspace.history().lastRevision(), count + 1));
@@ -69,7 +76,8 @@ public final class StoredNames {
     for (byte[] rawKey : rawKeys) {
       // The cursor ends before the name, which the user may have no right to read.
       byte[] position = Arrays.copyOf(rawKey, KeyLayout.DIRECTORY_HEAD);
-      if (visited++ >= count && Arrays.compareUnsigned(position, from) > 0) {
+      if ((visited++ >= count || isFull.getAsBoolean())
+          && Arrays.compareUnsigned(position, from) > 0) {
         return position;
       }
 

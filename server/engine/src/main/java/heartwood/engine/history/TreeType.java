@@ -24,8 +24,13 @@ public interface TreeType extends ScalarType {
    */
   List<GlobPattern> stepsOf(Keyspace keyspace, byte[] path);
 
-  /** A path that leads through these members, as a report of conflicts shows it. */
-  byte[] pathOf(List<byte[]> names);
+  /** The beginning of the text of a key that exists. */
+  Excerpt textOf(Keyspace keyspace, KeyEntry entry, int maxBytes);
+
+  /**
+   * The beginning of a path that leads through these members, as a report of conflicts shows it.
+   */
+  byte[] pathOf(List<byte[]> names, int maxBytes);
 
   /** Reads one path from the values of this type. */
   @FunctionalInterface
@@ -73,8 +78,8 @@ public interface TreeType extends ScalarType {
     /** Whether both trees have equal leaves at a path, or equal branches in the same order. */
     boolean isSameLeaf(List<byte[]> path, Tree other);
 
-    /** The value at a path, as a report of conflicts shows it. It must exist. */
-    byte[] shown(List<byte[]> path);
+    /** The beginning of the text of the value at a path, which must exist. */
+    Excerpt shown(List<byte[]> path, int maxBytes);
 
     /**
      * Reports the differences from an older value, and returns about how many bytes it has read.

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the {@link ScriptMemory} of the running script.
  * </ul>
  *
+ * <p>What a read collects in its views of the past counts too, see {@link #countsHistory}.
+ *
  * <p>Invariant: these amounts and the budget are the same on every node, so all nodes discard the
  * same revisions. The meter is off below cluster version 3, whose commands have fixed limits of
  * their own.
@@ -76,6 +78,7 @@ public final class RevisionMeter {
 
   private long collectedBytes;
   private long heldBytes;
+  private long keptBytes;
   private @Nullable ScriptMemory script;
 
   /** Up to this amount, no limit is reached. {@code Long.MAX_VALUE} while the meter is off. */
@@ -83,6 +86,12 @@ public final class RevisionMeter {
 
   /** Invariant: null during a write, whose outcome must not depend on this node's memory. */
   private @Nullable Runnable largeReadWatch;
+
+  /** Whether this is a read inside a write, or a view of a read, that counts history. */
+  private boolean isInRead;
+
+  /** In a view of the past, the meter that counts what the view collects; otherwise null. */
+  private @Nullable RevisionMeter account;
 
   RevisionMeter() {}
 
@@ -167,6 +176,26 @@ public final class RevisionMeter {
   void beginViewOf(RevisionMeter outer) {
     largeReadWatch = outer.largeReadWatch;
     maxReadBytes = outer.rows != null ? budgetBytes : outer.maxReadBytes;
+    isInRead = outer.countsHistory();
+    account = isInRead ? outer : null;
+  }
+
+  /**
+   * Whether the running command counts the memory and steps of its work on history. Every read
+   * does, except inside a write below cluster version 13. A write such as REWIND limits itself.
+   */
+  public boolean countsHistory() {
+    return isInRead || (rows == null && isOn());
+  }
+
+  /** Sets whether the running inner command of a write {@link #countsHistory}. */
+  public void countHistory(boolean counts) {
+    isInRead = counts;
+  }
+
+  /** Stops counting what a view collects, because its owner limits that in another way. */
+  public void leaveAccount() {
+    account = null;
   }
 
   /**
@@ -178,6 +207,7 @@ public final class RevisionMeter {
     rows = txn;
     collectedBytes = 0;
     heldBytes = 0;
+    keptBytes = 0;
     long allowed = Math.min(budgetBytes, affordableBytes + toleranceOf(affordableBytes));
     safeBytes = txn == null ? allowed : Math.min(allowed, freeInEntry(allowed));
   }
@@ -246,10 +276,36 @@ public final class RevisionMeter {
     heldBytes -= bytes;
   }
 
+  /**
+   * Counts what a read keeps for its reply. That is no part of {@link #heldBytes}, by which a merge
+   * decides whether it may run, because a preview must show what the undo would do.
+   */
+  public void keep(long bytes) {
+    keptBytes += bytes;
+    check();
+  }
+
   /** Counts memory that is held until the innermost running command ends. */
   public void collect(long bytes) {
+    if (account != null) {
+      account.collectOfView(bytes);
+    } else {
+      collectedBytes += bytes;
+      check();
+    }
+  }
+
+  /**
+   * Old values may be from the time of a larger budget. So outside a write, only this node's memory
+   * limits them.
+   */
+  private void collectOfView(long bytes) {
     collectedBytes += bytes;
-    check();
+    if (rows != null) {
+      check();
+    } else {
+      requireFree(collectedBytes + heldBytes + keptBytes);
+    }
   }
 
   /** Counts a key that stays open beside many others until the innermost running command ends. */
@@ -259,12 +315,12 @@ public final class RevisionMeter {
 
   /** What the running commands have collected, for {@link #dropCollectedSince}. */
   public long collectedBytes() {
-    return collectedBytes;
+    return account == null ? collectedBytes : account.collectedBytes;
   }
 
   /** Releases what was collected since {@link #collectedBytes} returned this mark. */
   public void dropCollectedSince(long mark) {
-    collectedBytes = mark;
+    (account == null ? this : account).collectedBytes = mark;
   }
 
   /**
@@ -272,7 +328,10 @@ public final class RevisionMeter {
    * a read, by this node's memory.
    */
   public void requireFree(long bytes) {
-    if (rows != null) {
+    if (account != null) {
+      account.collectOfView(bytes);
+      account.collectedBytes -= bytes;
+    } else if (rows != null) {
       hold(bytes);
       release(bytes);
     } else if (bytes > maxReadBytes) {
@@ -287,7 +346,7 @@ public final class RevisionMeter {
    * @throws HeapTooSmallException if other nodes go on with the command, but this node cannot
    */
   void check() {
-    long bytes = heldBytes();
+    long bytes = heldBytes() + keptBytes;
     if (bytes <= safeBytes) {
       onNeeded(bytes);
       return;

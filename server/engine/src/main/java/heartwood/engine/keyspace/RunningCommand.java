@@ -252,6 +252,13 @@ public final class RunningCommand {
     }
   }
 
+  /** Charges a read of history for a name that it has loaded, compared or hashed. */
+  public void onPastName(int nameBytes) {
+    if (meter.countsHistory()) {
+      onRepeatedName(nameBytes);
+    }
+  }
+
   /** Charges for one lookup of a name that a command sends once, but may look up many times. */
   public void onRepeatedName(int nameBytes) {
     if (nameBytes > FREE_NAME_BYTES && (writes == null || has(Feature.CHARGED_COMPUTING))) {

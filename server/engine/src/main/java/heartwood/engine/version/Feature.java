@@ -338,7 +338,9 @@ public enum Feature {
   /** A leader can move the horizon to a revision, to free a known amount of space. */
   HISTORY_CUTS(12),
   /** The pin of a restore keeps the backup's history, however old that is. */
-  RESTORED_HISTORY(12);
+  RESTORED_HISTORY(12),
+  /** A read of history inside a write counts its old values and long names against the budgets. */
+  METERED_HISTORY(13);
 
   private final int since;
 

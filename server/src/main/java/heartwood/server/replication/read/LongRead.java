@@ -53,7 +53,9 @@ final class LongRead {
   private BooleanSupplier takeSlot = () -> false;
   private boolean hasSlot;
   private long beginCpuNanos;
-  private int rows;
+
+  /** The rows since the last check of the limits. A long value counts as many. */
+  private long rows;
 
   /**
    * @param limit checked regularly while the read runs
@@ -74,6 +76,7 @@ final class LongRead {
     this.calls = replies.newRecorder();
     this.isFull = replies.unobserved()::isFull;
     snapshot = new ReaderSnapshot(state, state.store().snapshot(this::onProgress));
+    snapshot.rows().reportValuesTo(bytes -> rows += bytes / ReadBudget.BYTES_A_ROW);
     runner = parent.forkTo(snapshot);
     runner.onLarge(this::becomeLarge);
     snapshot.lifecycle().listenToCalls(calls);
@@ -169,7 +172,8 @@ final class LongRead {
 
   private void onProgress() {
     // Reading the clock for each row would cost as much as the row itself.
-    if (++rows % ReadBudget.WATCH_RUNS_A_CHECK == 0) {
+    if (++rows >= ReadBudget.WATCH_RUNS_A_CHECK) {
+      rows = 0;
       limit.check();
       if (!hasSlot && THREADS.getCurrentThreadCpuTime() - beginCpuNanos > NANOS_WITHOUT_SLOT) {
         requireSlot();

@@ -1,5 +1,6 @@
 package heartwood.engine.history.diff;
 
+import heartwood.engine.history.Excerpt;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -107,6 +108,33 @@ public final class DiffPage {
       count++;
     }
     return true;
+  }
+
+  /** The length to which an excerpt must be cut. */
+  public int maxValueBytes() {
+    return maxValueBytes;
+  }
+
+  /** Like {@link #add}, for values that are known to differ. */
+  public boolean addExcerpts(
+      String kind, Excerpt name, @Nullable Excerpt before, @Nullable Excerpt after) {
+    long longest =
+        Math.max(
+            name.length(),
+            Math.max(before == null ? 0 : before.length(), after == null ? 0 : after.length()));
+    spendOnBytes(longest);
+    changes.add(
+        new Change(kind, keep(name), null, keep(before), keep(after), longest > maxValueBytes));
+    count++;
+    return true;
+  }
+
+  private byte @Nullable [] keep(@Nullable Excerpt text) {
+    if (text == null) {
+      return null;
+    }
+    bytes += text.start().length;
+    return text.start();
   }
 
   private static int lengthOf(@Nullable ByteBuffer value) {

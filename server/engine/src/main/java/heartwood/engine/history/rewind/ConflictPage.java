@@ -438,7 +438,7 @@ public final class ConflictPage {
           if (merge.conflicts() > skipped && merge.conflicts() <= end) {
             add(
                 "member",
-                type.pathOf(path),
+                type.pathOf(path, ShownValue.MAX_BYTES),
                 run,
                 revision -> ShownValue.of(type, merge.at(revision), path, revision));
           }

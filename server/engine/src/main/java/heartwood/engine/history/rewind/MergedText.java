@@ -31,7 +31,7 @@ public final class MergedText {
     if (type instanceof TreeType trees) {
       TreeMerge merge = new TreeMerge(past, trees);
       complete(keyspace, merge::advance);
-      return merge.result().shown(List.of());
+      return merge.result().shown(List.of(), Integer.MAX_VALUE).start();
     } else if (type instanceof BytesType) {
       StringMerge merge = new StringMerge(past, trace, type.code());
       complete(keyspace, merge::advance);

@@ -1,5 +1,6 @@
 package heartwood.engine.history.rewind;
 
+import heartwood.engine.history.Excerpt;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ShownValue(
     KeyType type, long size, long expiry, long revision, List<byte[]> content) {
   /** Names and contents are cut to these limits, so that a reply is bounded. */
-  private static final int MAX_BYTES = 4096;
+  static final int MAX_BYTES = 4096;
 
   private static final int MAX_PARTS = 100;
 
@@ -54,9 +55,9 @@ public record ShownValue(
     if (tree.shape(path) == TreeType.Shape.ABSENT) {
       return null;
     }
-    byte[] shown = tree.shown(path);
-    byte[] kept = Arrays.copyOf(shown, Math.min(shown.length, maxBytes));
-    return new ShownValue(type, shown.length, KeyEntry.NO_EXPIRY, revision, List.of(kept));
+    Excerpt shown = tree.shown(path, maxBytes);
+    return new ShownValue(
+        type, shown.length(), KeyEntry.NO_EXPIRY, revision, List.of(shown.start()));
   }
 
   static @Nullable ShownValue of(
@@ -75,13 +76,15 @@ public record ShownValue(
     if (type == null) {
       return null;
     }
+    Excerpt text =
+        type instanceof TreeType trees ? trees.textOf(version.keyspace(), entry, MAX_BYTES) : null;
     List<byte[]> content =
-        type instanceof TreeType trees
-            ? List.of(trees.bytesOf(version.keyspace(), entry))
+        text != null
+            ? List.of(text.start())
             : ValueOperations.of(entry).excerpt(version.keyspace(), entry, MAX_PARTS, MAX_BYTES);
     return new ShownValue(
         type,
-        type instanceof TreeType ? content.get(0).length : entry.size(),
+        text != null ? text.length() : entry.size(),
         entry.expiry(),
         version.keyspace().context().revision(),
         cut(content.stream().map(ByteBuffer::wrap).toList()));

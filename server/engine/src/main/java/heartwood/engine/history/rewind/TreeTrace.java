@@ -259,6 +259,7 @@ final class TreeTrace {
     if (entry.exists() && (entry.type() != type || entry.size() > maxBytes)) {
       throw new NotMergeableException();
     }
+    version.keyspace().meter().leaveAccount(); // Only a few such versions are open at a time.
     return type.tree(version.keyspace(), entry);
   }
 

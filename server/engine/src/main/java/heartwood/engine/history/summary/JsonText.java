@@ -2,10 +2,10 @@ package heartwood.engine.history.summary;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  * does not check what is between the commas. Immutable.
  */
 final class JsonText {
+  static final JsonText EMPTY_OBJECT = new JsonText(new byte[] {'{', '}'});
+
   /** An object with more members counts as one value. */
   private static final int MAX_MEMBERS = 200_000;
 
   private static final int BROKEN = -1;
+  private static final int UNIT_BYTES = 6;
 
   private final byte[] text;
   private final int from;
@@ -38,34 +41,65 @@ final class JsonText {
     to = end;
   }
 
-  byte[] bytes() {
-    return Arrays.copyOfRange(text, from, to);
+  int length() {
+    return to - from;
+  }
+
+  byte[] shortened() {
+    return Part.shortened(text, from, to);
   }
 
   boolean isSame(JsonText other) {
     return Arrays.equals(text, from, to, other.text, other.from, other.to);
   }
 
+  /** Whether it has the braces of an object. {@link #memberStarts} checks more. */
+  boolean hasBraces() {
+    return to - from >= 2 && text[from] == '{' && text[to - 1] == '}';
+  }
+
   /**
-   * The members by name, with each byte of a name as one character. Null unless this is an object.
+   * The position of each member, and then the position after the last one's comma or end. Null
+   * unless this is an object.
    */
-  @Nullable Map<String, JsonText> members() {
-    if (to - from < 2 || text[from] != '{' || text[to - 1] != '}') {
+  int @Nullable [] memberStarts() {
+    if (!hasBraces()) {
       return null;
     }
-    Map<String, JsonText> members = new LinkedHashMap<>();
-    JsonText inside = new JsonText(text, from + 1, to - 1);
-    for (int at = inside.from; at < inside.to; ) {
+    IntStream.Builder starts = IntStream.builder();
+    JsonText inside = inside();
+    int at = inside.from;
+    for (int count = 0; at < inside.to; count++) {
       int colon = inside.find(':', at);
       int comma = colon == BROKEN || colon == inside.to ? BROKEN : inside.find(',', colon + 1);
-      String name = comma == BROKEN ? null : new JsonText(text, at, colon).asName();
-      if (name == null || members.size() == MAX_MEMBERS) {
+      if (comma == BROKEN || count == MAX_MEMBERS) {
         return null;
       }
-      members.put(name, new JsonText(text, colon + 1, comma));
+      starts.add(at);
       at = comma + 1;
     }
-    return members;
+    return starts.add(at).build().toArray();
+  }
+
+  /** The name of the member at a position, without its escapes. Null if it is no valid string. */
+  byte @Nullable [] nameAt(int start) {
+    JsonText name = new JsonText(text, start, find(':', start));
+    boolean isQuoted = name.length() >= 2 && text[name.from] == '"' && text[name.to - 1] == '"';
+    return isQuoted ? unescaped(name.from + 1, name.to - 1) : null;
+  }
+
+  JsonText valueAt(int start) {
+    int colon = find(':', start);
+    return new JsonText(text, colon + 1, inside().find(',', colon + 1));
+  }
+
+  /** The text between two positions. */
+  JsonText slice(int start, int end) {
+    return new JsonText(text, start, end);
+  }
+
+  private JsonText inside() {
+    return new JsonText(text, from + 1, to - 1);
   }
 
   /**
@@ -92,35 +126,47 @@ final class JsonText {
     return depth == 0 && !isInString ? to : BROKEN;
   }
 
-  private @Nullable String asName() {
-    if (to - from < 2 || text[from] != '"' || text[to - 1] != '"') {
-      return null;
-    }
-    byte[] quoted = Arrays.copyOfRange(text, from + 1, to - 1);
-    String name = Part.text(quoted);
-    return name.indexOf('\\') < 0 ? name : unescaped(new String(quoted, UTF_8));
-  }
-
-  private static @Nullable String unescaped(String quoted) {
-    StringBuilder name = new StringBuilder();
-    for (int at = 0; at < quoted.length(); at++) {
-      char each = quoted.charAt(at);
-      if (each != '\\') {
-        name.append(each);
-      } else if (quoted
-          .substring(at, Math.min(quoted.length(), at + 6))
-          .matches(".u\\p{XDigit}{4}")) {
-        name.append((char) HexFormat.fromHexDigits(quoted, at + 2, at + 6));
-        at += 5;
-      } else {
-        int escape = ++at < quoted.length() ? "\"\\/bfnrt".indexOf(quoted.charAt(at)) : BROKEN;
+  private byte @Nullable [] unescaped(int start, int end) {
+    ByteBuffer name = ByteBuffer.allocate(end - start);
+    for (int at = start; at < end; ) {
+      if (text[at] != '\\') {
+        name.put(text[at++]);
+        continue;
+      }
+      int unit = unitAt(at, end);
+      if (unit == BROKEN) {
+        int escape = at + 1 < end ? "\"\\/bfnrt".indexOf(text[at + 1]) : BROKEN;
         if (escape == BROKEN) {
           return null;
         }
-        name.append("\"\\/\b\f\n\r\t".charAt(escape));
+        name.put((byte) "\"\\/\b\f\n\r\t".charAt(escape));
+        at += 2;
+        continue;
       }
+      at += UNIT_BYTES;
+      int next = unitAt(at, end);
+      if (Character.isSurrogatePair((char) unit, (char) next)) {
+        unit = Character.toCodePoint((char) unit, (char) next);
+        at += UNIT_BYTES;
+      }
+      name.put(Character.toString(unit).getBytes(UTF_8));
     }
-    return Part.text(name.toString().getBytes(UTF_8));
+    return name.hasRemaining() ? Arrays.copyOf(name.array(), name.position()) : name.array();
+  }
+
+  /** The UTF-16 unit of an escape with four hex digits; {@link #BROKEN} if there is none. */
+  private int unitAt(int at, int end) {
+    if (end - at < UNIT_BYTES || text[at] != '\\' || text[at + 1] != 'u') {
+      return BROKEN;
+    }
+    int unit = 0;
+    for (int i = at + 2; i < at + UNIT_BYTES; i++) {
+      if (!HexFormat.isHexDigit(text[i])) {
+        return BROKEN;
+      }
+      unit = unit << 4 | HexFormat.fromHexDigit(text[i]);
+    }
+    return unit;
   }
 
   private static boolean isBlank(byte each) {

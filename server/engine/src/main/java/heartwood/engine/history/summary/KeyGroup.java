@@ -1,15 +1,20 @@
 package heartwood.engine.history.summary;
 
+import heartwood.engine.keyspace.limit.ReadBudget;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * The written keys of one database that have one pattern, such as {@code user:*}, and their rows in
  * the summary.
  */
 final class KeyGroup {
+  /** The memory of a group, besides its texts, folders and rows. */
+  private static final int GROUP_BYTES = 400;
+
   final int database;
   String glob;
 
@@ -55,6 +60,15 @@ final class KeyGroup {
     return folders.get(step);
   }
 
+  /** About its memory, without that of its rows. */
+  long ownBytes() {
+    long bytes = GROUP_BYTES + 2L * (glob.length() + example.length());
+    for (NameFolder each : folders) {
+      bytes += each.bytes();
+    }
+    return bytes;
+  }
+
   int sampleCount() {
     int count = 0;
     for (NameFolder each : folders) {
@@ -67,12 +81,12 @@ final class KeyGroup {
    * Whether this group should absorb another: its pattern covers the other's, their names have
    * equally many separators, and they have a row in common.
    */
-  boolean isPatternOf(KeyGroup other) {
+  boolean isPatternOf(KeyGroup other, ReadBudget budget) {
     return other.database == database
         && !other.glob.equals(glob)
         && other.rows.keySet().stream().anyMatch(rows::containsKey)
         && levelsOf(other.example) == levelsOf(example)
-        && NameFolder.covers(glob, other.glob);
+        && NameFolder.covers(glob, other.glob, budget);
   }
 
   private static long levelsOf(String name) {
@@ -90,14 +104,14 @@ final class KeyGroup {
   }
 
   /** Gives each row the current patterns of its names, and merges the rows that then are equal. */
-  void refold() {
+  void refold(ReadBudget budget) {
     List<SummaryRow> all = List.copyOf(rows.values());
     rows.clear();
     for (SummaryRow row : all) {
       List<String> globs = new ArrayList<>(row.id.globs().names());
       for (int step = 0; step < globs.size(); step++) {
         String name = row.example().part().names().get(step);
-        globs.set(step, folder(step).refold(globs.get(step), name));
+        globs.set(step, folder(step).refold(globs.get(step), name, budget));
       }
       Part part = new Part(row.id.globs().kind(), globs);
       put(row, new SummaryRow.Id(row.id.type(), part, row.id.kind()), true);
@@ -118,18 +132,27 @@ final class KeyGroup {
     out.each(rows.values(), row -> row.save(out));
   }
 
-  static KeyGroup load(CursorReader in, int maxItems) {
+  /**
+   * @param onLoaded gets the memory of each part that was loaded, and may throw
+   */
+  static KeyGroup load(CursorReader in, int maxItems, LongConsumer onLoaded) {
     KeyGroup group = new KeyGroup(in.upTo(Short.MAX_VALUE), in.text(), in.text());
+    onLoaded.accept(group.ownBytes());
     group.keyCount = in.number();
     group.isIncomplete = in.flag();
     in.repeat(
         SummaryRow.MAX_STEPS,
-        () -> in.texts(maxItems).forEach(group.folder(group.folders.size())::globOf));
+        () -> {
+          NameFolder folder = group.folder(group.folders.size());
+          in.texts(maxItems).forEach(folder::globOf);
+          onLoaded.accept(folder.bytes());
+        });
     in.repeat(
         maxItems,
         () -> {
           SummaryRow row = SummaryRow.load(group, in);
           group.rows.put(row.id, row);
+          onLoaded.accept(row.bytes());
         });
     return group;
   }

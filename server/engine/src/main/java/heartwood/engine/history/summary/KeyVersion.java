@@ -2,6 +2,7 @@ package heartwood.engine.history.summary;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import heartwood.engine.history.Excerpt;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.ScalarType;
 import heartwood.engine.history.TreeType;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyVersion {
   /** A longer string or document is compared as a whole, and shown by its size. */
-  private static final int MAX_TEXT_BYTES = 16 << 20;
+  private static final int MAX_STORED_BYTES = 16 << 20;
 
   final long revision;
   final HistoryEvent event;
@@ -85,33 +86,53 @@ final class KeyVersion {
     return entry;
   }
 
+  /** The longest text that is compared. Two must fit into the command budget, beside the rows. */
+  static int maxTextBytes(Keyspace present) {
+    return (int) (present.meter().limitBytes() / 3);
+  }
+
+  private boolean mayHaveText() {
+    return type() instanceof ScalarType
+        && event.size() <= Math.min(MAX_STORED_BYTES, maxTextBytes(present));
+  }
+
   /** The bytes of a string or JSON document. Null for other types, and if it is too long. */
   byte @Nullable [] text() {
-    if (!(type() instanceof ScalarType scalar) || event.size() > MAX_TEXT_BYTES) {
+    if (!(type() instanceof ScalarType scalar) || !mayHaveText()) {
       return null;
     } else if (event.value() != null) {
       return event.value();
     }
-    long mark = view().meter().collectedBytes();
-    byte[] text = scalar.bytesOf(view(), entry());
-    view().meter().dropCollectedSince(mark);
-    present.budget().onSteps(text.length);
+    byte[] text;
+    if (scalar instanceof TreeType trees) {
+      Excerpt excerpt = trees.textOf(view(), entry(), maxTextBytes(present));
+      text = excerpt.isCut() ? null : excerpt.start();
+    } else {
+      text = scalar.bytesOf(view(), entry());
+    }
+    present.budget().onSteps(text == null ? 0 : text.length);
     return text;
   }
 
-  /** Whether this is a document that has a {@link #text}, and is stored in several rows. */
+  /** Whether this is a document that may have a {@link #text}, and is stored in several rows. */
   boolean isPagedTree() {
-    return type() instanceof TreeType && event.size() <= MAX_TEXT_BYTES && entry().hasElementRows();
+    return type() instanceof TreeType && mayHaveText() && entry().hasElementRows();
   }
 
   /**
-   * The value as a summary shows it: its text, or its size as in {@code 3 elements}. Null if the
-   * key is absent.
+   * The value as a summary shows it: the beginning of its text, or its size as in {@code 3
+   * elements}. Null if the key is absent.
    */
   byte @Nullable [] shown() {
     KeyType type = type();
+    if (type instanceof TreeType trees && mayHaveText()) {
+      return trees.textOf(view(), entry(), Listing.MAX_VALUE_BYTES + 1).start();
+    }
     byte[] text = text();
-    return type == null || text != null ? text : sizeText(type, event.size());
+    if (text != null) {
+      return Part.shortened(text);
+    }
+    return type == null ? null : sizeText(type, event.size());
   }
 
   static byte[] sizeText(KeyType type, long size) {

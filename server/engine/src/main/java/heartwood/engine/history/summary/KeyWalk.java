@@ -6,7 +6,6 @@ import heartwood.engine.history.KeyDiff;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.Namespaces;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -128,11 +127,11 @@ public final class KeyWalk {
     int database = present.databases().selected();
     boolean isFlushed =
         Namespaces.spans(present.history().past(), database, from, until).size() > 1;
-    Set<ByteBuffer> transients = new HashSet<>();
+    Set<Long> transients = new HashSet<>(); // The hashes of their names, which may be long.
     diff.visitWritten(
         key -> {
           // The diff reports a key that exists at neither moment once more for each flush.
-          if (!isFlushed || transients.add(ByteBuffer.wrap(key))) {
+          if (!isFlushed || transients.add(present.layout().hash(key))) {
             visitor.accept(key);
           }
           return !isFull.getAsBoolean();

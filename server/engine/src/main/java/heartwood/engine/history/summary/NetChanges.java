@@ -48,6 +48,7 @@ public final class NetChanges implements ChangeSource {
   private final boolean beginsAtFirstValues;
   private final UndoScope.Operations operations;
   private final WriteFacts facts;
+  private final long maxJoinedBytes;
 
   /**
    * @param beginsAtFirstValues whether a part that was absent at first is compared with the first
@@ -66,6 +67,7 @@ public final class NetChanges implements ChangeSource {
     this.beginsAtFirstValues = beginsAtFirstValues;
     this.operations = operations;
     facts = new WriteFacts(present, operations);
+    maxJoinedBytes = Math.min(MAX_JOINED_BYTES, present.meter().limitBytes() / 2);
   }
 
   @Override
@@ -75,14 +77,13 @@ public final class NetChanges implements ChangeSource {
     return changes.isComplete;
   }
 
-  private boolean isWanted(Part part) {
+  private boolean isWanted(Part.Kind kind, List<byte[]> names) {
     if (!scope.hasParts()) {
       return true;
     }
-    List<byte[]> names = part.names().stream().map(Part::bytes).toList();
-    return part.kind().isField()
+    return kind.isField()
         ? scope.parts().hasField(names.get(0), present.budget())
-        : part.kind().isPath() && scope.parts().hasPath(names, present.budget());
+        : kind.isPath() && scope.parts().hasPath(names, present.budget());
   }
 
   /** The changes of one key. */
@@ -173,7 +174,7 @@ public final class NetChanges implements ChangeSource {
      * this change covers the whole interval.
      */
     private void visitDeletedList(KeyVersion list, KeyVersion deletion, KeyVersion last) {
-      if (isWanted(Part.KEY)) {
+      if (isWanted(Part.Kind.KEY, List.of())) {
         visitor.accept(
             new PartChange(
                 requireNonNull(list.type()).redisName(),
@@ -260,12 +261,12 @@ public final class NetChanges implements ChangeSource {
       if (beginsAtFirstValues && older.before() == null && newer != null) {
         return;
       } else if (newer == null) {
-        joinedBytes +=
-            BYTES_PER_CHANGE + Listing.lengthOf(older.before()) + Listing.lengthOf(older.after());
-        if (joinedBytes <= MAX_JOINED_BYTES) {
+        joinedBytes += BYTES_PER_CHANGE + older.textBytes();
+        present.meter().onNeeded(joinedBytes);
+        if (joinedBytes <= maxJoinedBytes) {
           joined.put(older.part(), older);
         }
-        isComplete &= joinedBytes <= MAX_JOINED_BYTES;
+        isComplete &= joinedBytes <= maxJoinedBytes;
         return;
       }
       byte[] after = newer.after();

@@ -86,6 +86,10 @@ public final class NumberRules {
   private final List<Rule> candidates = new ArrayList<>();
   private boolean hasDropped;
 
+  int candidateCount() {
+    return candidates.size();
+  }
+
   /** Null unless the value is a number in plain notation. */
   static @Nullable BigDecimal decimalOf(byte @Nullable [] value) {
     return value == null || Double.isNaN(numberOf(value))

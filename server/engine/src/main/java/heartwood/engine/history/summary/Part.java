@@ -2,6 +2,9 @@ package heartwood.engine.history.summary;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartwood.storage.Hash64;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntPredicate;
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * on. Immutable.
  *
  * @param names the name of a field or member, or one name for each step of a path. Each character
- *     is a byte
+ *     is a byte, and a long name is {@link #shortened}
  */
 public record Part(Kind kind, List<String> names) {
   static final Part KEY = new Part(Kind.KEY, List.of());
@@ -50,7 +53,34 @@ public record Part(Kind kind, List<String> names) {
   }
 
   static Part of(Kind kind, byte[] name) {
-    return new Part(kind, List.of(text(name)));
+    return new Part(kind, List.of(text(shortened(name))));
+  }
+
+  static byte[] shortened(byte[] bytes) {
+    return bytes.length <= Listing.MAX_VALUE_BYTES ? bytes : shortened(bytes, 0, bytes.length);
+  }
+
+  /**
+   * A copy of a name or value. A summary shows only the beginning of a long one, and tests whether
+   * two are equal, so the rest is replaced by a hash.
+   */
+  static byte[] shortened(byte[] bytes, int from, int to) {
+    if (to - from <= Listing.MAX_VALUE_BYTES) {
+      return Arrays.copyOfRange(bytes, from, to);
+    }
+    return ByteBuffer.allocate(Listing.MAX_VALUE_BYTES + Long.BYTES)
+        .put(bytes, from, Listing.MAX_VALUE_BYTES)
+        .putLong(Hash64.hash(0, bytes, from, to - from))
+        .array();
+  }
+
+  /** The length of all its names. */
+  int nameBytes() {
+    int bytes = 0;
+    for (String name : names) {
+      bytes += name.length();
+    }
+    return bytes;
   }
 
   static String text(byte[] bytes) {

@@ -56,6 +56,11 @@ public record PartChange(
     }
   }
 
+  /** The length of its names and values. */
+  long textBytes() {
+    return (long) part.nameBytes() + Listing.lengthOf(before) + Listing.lengthOf(after);
+  }
+
   /** A copy whose values and names are cut to this length. */
   public PartChange cut(int maxBytes) {
     Part shown =

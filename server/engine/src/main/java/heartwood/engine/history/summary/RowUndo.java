@@ -56,6 +56,7 @@ public record RowUndo(
     private record Keys(byte[] match, @Nullable List<byte[]> excluded) {}
 
     private final Summary summary;
+    private final ReadBudget budget;
     private final List<GlobPattern> patterns;
     private final Parts asked;
     private final Map<KeyGroup, Keys> keysOfGroups = new HashMap<>();
@@ -64,8 +65,9 @@ public record RowUndo(
     /**
      * @param scope the summary's request, with its patterns and parts
      */
-    public Finder(Summary summary, UndoScope scope) {
+    public Finder(Summary summary, UndoScope scope, ReadBudget budget) {
       this.summary = summary;
+      this.budget = budget;
       patterns = scope.patterns();
       asked = scope.parts();
     }
@@ -79,21 +81,23 @@ public record RowUndo(
       }
       List<SummaryRow> others = new ArrayList<>(row.group.rows.values());
       others.remove(row);
-      return RowUndo.of(row, others, asked, keys.match, keys.excluded);
+      others.forEach(each -> budget.onSteps((long) ReadBudget.STEPS_A_ROW * each.names.size()));
+      return RowUndo.of(row, others, asked, keys.match, keys.excluded, budget);
     }
 
     private Keys keysOf(KeyGroup group) {
       // A request may have a narrower pattern than the row.
       String given = Part.text(patterns.get(0).bytes());
-      byte[] glob = Part.bytes(NameFolder.covers(given, group.glob) ? group.glob : given);
+      byte[] glob = Part.bytes(NameFolder.covers(given, group.glob, budget) ? group.glob : given);
       GlobPattern match = new GlobPattern(glob);
       List<byte[]> excluded = new ArrayList<>();
       patterns.stream().skip(1).forEach(each -> excluded.add(each.bytes()));
       for (KeyGroup other : summary.groups()) {
         if (other != group
             && other.database == group.database
-            && match.matches(Part.bytes(other.example))) {
-          if (excluded.size() == MAX_EXCLUDED || NameFolder.matches(other.glob, group.example)) {
+            && match.matches(Part.bytes(other.example), budget)) {
+          if (excluded.size() == MAX_EXCLUDED
+              || NameFolder.matches(other.glob, group.example, budget)) {
             return new Keys(glob, null);
           }
           excluded.add(Part.bytes(other.glob));
@@ -104,11 +108,16 @@ public record RowUndo(
   }
 
   private static @Nullable RowUndo of(
-      SummaryRow row, List<SummaryRow> others, Parts asked, byte[] match, List<byte[]> excluded) {
+      SummaryRow row,
+      List<SummaryRow> others,
+      Parts asked,
+      byte[] match,
+      List<byte[]> excluded,
+      ReadBudget budget) {
     Part.Kind part = row.id.globs().kind();
     Kind kind = row.id.kind();
-    List<byte[]> fields = part.isField() ? fieldsOf(row, others, asked) : List.of();
-    List<byte[]> paths = part == Part.Kind.PATH ? pathsOf(row, others, asked) : List.of();
+    List<byte[]> fields = part.isField() ? fieldsOf(row, others, asked, budget) : List.of();
+    List<byte[]> paths = part == Part.Kind.PATH ? pathsOf(row, others, asked, budget) : List.of();
     boolean isRemoval = kind == Kind.DELETED || kind == Kind.RECREATED || kind == Kind.EMPTIED;
     boolean isWhole = !isRemoval && !isSelectable(part);
     boolean hasOtherFields = others.stream().anyMatch(each -> isSelectable(each.id.globs().kind()));
@@ -145,7 +154,7 @@ public record RowUndo(
    * item:[0-9]*} and {@code item:???*}, and last the request's patterns.
    */
   private static @Nullable List<byte[]> fieldsOf(
-      SummaryRow row, List<SummaryRow> others, Parts asked) {
+      SummaryRow row, List<SummaryRow> others, Parts asked, ReadBudget budget) {
     String glob = row.id.globs().names().get(0);
     List<String> literals =
         row.names.stream().map(steps -> NameFolder.literal(steps.get(0))).toList();
@@ -172,10 +181,11 @@ public record RowUndo(
             .map(steps -> steps.get(0))
             .toList();
     for (List<String> choice : choices) {
-      if (asked.contain(new Parts(patternsOf(choice.stream()), List.of()), new ReadBudget())
+      if (asked.contain(new Parts(patternsOf(choice.stream()), List.of()), budget)
           && choice.stream()
               .noneMatch(
-                  each -> foreign.stream().anyMatch(name -> NameFolder.matches(each, name)))) {
+                  each ->
+                      foreign.stream().anyMatch(name -> NameFolder.matches(each, name, budget)))) {
         return choice.stream().map(Part::bytes).toList();
       }
     }
@@ -191,7 +201,7 @@ public record RowUndo(
    * any outside the request.
    */
   private static @Nullable List<byte[]> pathsOf(
-      SummaryRow row, List<SummaryRow> others, Parts asked) {
+      SummaryRow row, List<SummaryRow> others, Parts asked, ReadBudget budget) {
     List<List<String>> foreign =
         namesOfOthers(row, others.stream().filter(each -> each.id.globs().kind() == Part.Kind.PATH))
             .toList();
@@ -208,7 +218,7 @@ public record RowUndo(
         patternsOf(
             IntStream.range(0, steps.size())
                 .mapToObj(i -> row.variesAt(i) ? "*" : NameFolder.literal(steps.get(i))));
-    if (!isStarTooWide && asked.contain(new Parts(List.of(), List.of(starred)), new ReadBudget())) {
+    if (!isStarTooWide && asked.contain(new Parts(List.of(), List.of(starred)), budget)) {
       return List.of(example.path(row::variesAt));
     } else if (row.hasMoreNames || foreign.stream().anyMatch(other -> isBelow(other, row.names))) {
       return null;

@@ -20,6 +20,11 @@ public final class SummaryRow {
 
   static final int MAX_STEPS = 16;
 
+  // The memory of a row, and of a step of a name, an address or a rule in it, besides their texts.
+  private static final int ROW_BYTES = 700;
+  private static final int STEP_BYTES = 60;
+  private static final int ITEM_BYTES = 200;
+
   private static final int MAX_NAMES = 16;
   private static final int MAX_ADDRESSES = WriteSelector.MAX_VALUES;
 
@@ -41,6 +46,9 @@ public final class SummaryRow {
 
   /** The first 16 distinct names of its parts, each as the steps of a path. */
   final Set<List<String>> names = new LinkedHashSet<>();
+
+  /** The memory of {@link #names}. */
+  private long nameBytes;
 
   boolean hasMoreNames;
 
@@ -126,7 +134,7 @@ public final class SummaryRow {
     boolean isLong = steps.stream().anyMatch(each -> each.length() > MAX_EXAMPLE_BYTES);
     hasMoreNames |= isLong || names.size() == MAX_NAMES;
     if (names.size() < MAX_NAMES) {
-      names.add(steps.stream().map(NameFolder::cut).toList());
+      keepName(steps.stream().map(NameFolder::cut).toList());
     }
     if (id.globs.kind().isField()) {
       String name = steps.get(0);
@@ -136,6 +144,19 @@ public final class SummaryRow {
       hasDigitAtStar &=
           star >= 0 && star < name.length() && name.charAt(star) >= '0' && name.charAt(star) <= '9';
     }
+  }
+
+  private void keepName(List<String> steps) {
+    if (names.add(steps)) {
+      steps.forEach(each -> nameBytes += STEP_BYTES + 2L * each.length());
+    }
+  }
+
+  /** About its memory. A text counts twice, because the cursor or the reply has it again. */
+  long bytes() {
+    long textBytes = exampleKey.length() + example.textBytes() + id.globs.nameBytes();
+    long itemCount = (long) countsByAddress.size() + rules.candidateCount();
+    return ROW_BYTES + 2 * textBytes + nameBytes + ITEM_BYTES * itemCount;
   }
 
   /** Moves the row to a group, under an id that may have wider patterns. */
@@ -290,7 +311,7 @@ public final class SummaryRow {
             WriteSpan.of(0),
             in.number());
     SummaryRow row = new SummaryRow(group, new Id(type, globs, kind), key, example);
-    in.repeat(MAX_NAMES, () -> row.names.add(namesLike(globs, in)));
+    in.repeat(MAX_NAMES, () -> row.keepName(namesLike(globs, in)));
     row.hasMoreNames = in.flag();
     row.shortestNameBytes = in.upTo(Integer.MAX_VALUE);
     row.hasDigitAtStar = in.flag();

@@ -65,7 +65,7 @@ public final class UndoPreview implements ChangeSource {
               new PartChange(
                   type.redisName(), part, kind, before, after, null, 0, WriteSpan.of(0), 0));
         };
-    ValueDiff diff = new ValueDiff(present, part -> true, parts);
+    ValueDiff diff = new ValueDiff(present, ValueDiff.Filter.ALL, parts);
     byte[] cursor = {};
     int pageCount = 0;
     do {
@@ -136,8 +136,17 @@ public final class UndoPreview implements ChangeSource {
     } else if (result.type() instanceof ScalarType) {
       byte[] text = requireNonNull(contentOf(result));
       boolean isCut = text.length < result.size();
-      diff.compareTexts(
-          result.type(), now.text(), isCut ? MergedText.of(present, scope, operations, key) : text);
+      byte[] before = now.text();
+      if (before == null && now.type() != null) { // It is too long to compare.
+        parts.onPart(
+            result.type(),
+            Part.KEY,
+            now.shown(),
+            KeyVersion.sizeText(result.type(), result.size()));
+      } else {
+        diff.compareTexts(
+            result.type(), before, isCut ? MergedText.of(present, scope, operations, key) : text);
+      }
     } else {
       parts.onPart(
           result.type(), Part.KEY, now.shown(), KeyVersion.sizeText(result.type(), result.size()));

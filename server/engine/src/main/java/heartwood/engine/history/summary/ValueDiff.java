@@ -1,8 +1,10 @@
 package heartwood.engine.history.summary;
 
+import static heartwood.engine.history.summary.JsonMembers.ABSENT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.Excerpt;
 import heartwood.engine.history.ScalarType;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.history.TreeType.Shape;
@@ -17,14 +19,16 @@ import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.PackedElements;
 import heartwood.engine.keyspace.ValueComparison;
 import heartwood.engine.keyspace.collection.MemberType;
+import heartwood.engine.keyspace.limit.ReadBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the parts in which two values of a key differ. Valid within one command. */
+/**
+ * Finds the parts in which two values of a key differ. It counts its steps and its memory, so any
+ * call may end with a {@code LargeChangeException}. Valid within one command.
+ */
 final class ValueDiff {
   /**
    * A comparison gives up after this many pages of members, because a page of the summary cannot
@@ -37,21 +41,39 @@ final class ValueDiff {
   /** An object that is nested deeper than this counts as one value. */
   private static final int MAX_DEPTH = 16;
 
-  /** Gets each part that differs. A null value means that the part is absent. */
+  /** Chooses the parts to visit, by their whole names. */
+  @FunctionalInterface
+  interface Filter {
+    Filter ALL = (kind, names) -> true;
+
+    boolean wants(Part.Kind kind, List<byte[]> names);
+  }
+
+  /**
+   * Gets each part that differs. A null value means that the part is absent, and a long one is
+   * {@linkplain Part#shortened shortened}.
+   */
   @FunctionalInterface
   interface Visitor {
     void onPart(KeyType type, Part part, byte @Nullable [] before, byte @Nullable [] after);
   }
 
   private final Keyspace present;
-  private final Predicate<Part> isWanted;
+  private final Filter filter;
   private final Visitor visitor;
+
+  /** The names that lead to the member of a JSON object that is being compared. */
+  private final List<byte[]> path = new ArrayList<>();
+
+  /** The same names as a {@link Part} has them, so that the members below them share them. */
+  private final List<String> steps = new ArrayList<>();
+
   private boolean isComplete = true;
   private boolean omitsArrays;
 
-  ValueDiff(Keyspace present, Predicate<Part> isWanted, Visitor visitor) {
+  ValueDiff(Keyspace present, Filter filter, Visitor visitor) {
     this.present = present;
-    this.isWanted = isWanted;
+    this.filter = filter;
     this.visitor = visitor;
   }
 
@@ -108,8 +130,8 @@ final class ValueDiff {
   }
 
   private void visitKey(KeyType type, KeyVersion older, KeyVersion newer) {
-    if (isWanted.test(Part.KEY)) {
-      visitor.onPart(type, Part.KEY, older.shown(), newer.shown());
+    if (filter.wants(Part.Kind.KEY, List.of())) {
+      report(type, Part.KEY, older.shown(), newer.shown());
     }
   }
 
@@ -118,15 +140,14 @@ final class ValueDiff {
    * share most of their pages, which are not even read.
    */
   private void compareTrees(TreeType type, KeyVersion older, KeyVersion newer) {
-    long olderMark = older.view().meter().collectedBytes();
-    long newerMark = newer.view().meter().collectedBytes();
+    long mark = present.meter().collectedBytes();
     Tree was = type.tree(older.view(), older.entry());
     Tree is = type.tree(newer.view(), newer.entry());
     TreeChanges changes = new TreeChanges(type, was, is);
     present.budget().onSteps(is.changesSince(was, changes));
-    boolean isReordered = changes.last == null && !is.isSameLeaf(List.of(), was);
-    older.view().meter().dropCollectedSince(olderMark);
-    newer.view().meter().dropCollectedSince(newerMark);
+    boolean isReordered = !changes.hasChange && !is.isSameLeaf(List.of(), was);
+    leaveTo(0);
+    present.meter().dropCollectedSince(mark);
     if (isReordered) {
       compareWhole(type, older, newer);
     }
@@ -138,8 +159,8 @@ final class ValueDiff {
     private final Tree older;
     private final Tree newer;
 
-    /** The path that was compared last, with all its members. Null before the first change. */
-    private @Nullable List<String> last;
+    /** Whether {@link #path} was compared, with all its members. */
+    private boolean hasChange;
 
     TreeChanges(TreeType type, Tree older, Tree newer) {
       this.type = type;
@@ -149,27 +170,50 @@ final class ValueDiff {
 
     @Override
     public void onChange(List<byte[]> fullPath, Shape olderShape, boolean isArray) {
-      List<byte[]> path = fullPath.subList(0, Math.min(fullPath.size(), MAX_DEPTH));
-      List<String> names = path.stream().map(Part::text).toList();
-      if (last != null
-          && names.size() >= last.size()
-          && names.subList(0, last.size()).equals(last)) {
+      int depth = Math.min(fullPath.size(), MAX_DEPTH);
+      int shared = 0;
+      while (shared < Math.min(depth, path.size())
+          && Arrays.equals(path.get(shared), fullPath.get(shared))) {
+        shared++;
+      }
+      if (hasChange && shared == path.size()) {
         return;
       }
-      last = names;
+      hasChange = true;
+      leaveTo(shared);
+      fullPath.subList(shared, depth).forEach(ValueDiff.this::enter);
       if (isArray && omitsArrays) {
-        visit(type, names.isEmpty() ? Part.KEY : new Part(Part.Kind.PATH, names), null, null);
-      } else if (names.isEmpty()) {
-        compareTexts(type, older.shown(path), newer.shown(path));
+        visitPath(type, null, null);
       } else {
-        int end = names.size() - 1;
-        compareMember(
-            type, names.subList(0, end), names.get(end), textAt(older, path), textAt(newer, path));
+        compareExcerpts(textOf(older), textOf(newer));
       }
     }
 
-    private static @Nullable JsonText textAt(Tree tree, List<byte[]> path) {
-      return tree.shape(path) == Shape.ABSENT ? null : new JsonText(tree.shown(path));
+    private @Nullable Excerpt textOf(Tree tree) {
+      if (tree.shape(path) == Shape.ABSENT) {
+        return null;
+      }
+      Excerpt text = tree.shown(path, KeyVersion.maxTextBytes(present));
+      // A text that is cut is only shown.
+      return text.isCut() ? new Excerpt(Part.shortened(text.start()), text.length()) : text;
+    }
+
+    private void compareExcerpts(@Nullable Excerpt was, @Nullable Excerpt is) {
+      byte[] before = was == null ? null : was.start();
+      byte[] after = is == null ? null : is.start();
+      if ((was != null && was.isCut()) || (is != null && is.isCut())) {
+        isComplete = false;
+        visitPath(type, shortened(before), shortened(after));
+      } else if (path.isEmpty()) {
+        compareTexts(type, before, after);
+      } else {
+        long bytes = collect(before, after);
+        compareMember(
+            type,
+            before == null ? null : new JsonText(before),
+            after == null ? null : new JsonText(after));
+        present.meter().collect(-bytes);
+      }
     }
   }
 
@@ -199,7 +243,7 @@ final class ValueDiff {
     }
     boolean hasMembers = compareObjects(type, before, after);
     if (!hasMembers || before == null || after == null) {
-      visit(type, Part.KEY, before, after);
+      visitPath(type, shortened(before), shortened(after));
     }
   }
 
@@ -207,53 +251,98 @@ final class ValueDiff {
    * Visits the members that differ. Returns false if none does, or if a text is not a JSON object.
    */
   private boolean compareObjects(KeyType type, byte @Nullable [] before, byte @Nullable [] after) {
-    Map<String, JsonText> older = before == null ? Map.of() : new JsonText(before).members();
-    Map<String, JsonText> newer = after == null ? Map.of() : new JsonText(after).members();
-    return older != null && newer != null && compareMembers(type, List.of(), older, newer);
-  }
-
-  private boolean compareMembers(
-      KeyType type, List<String> path, Map<String, JsonText> older, Map<String, JsonText> newer) {
-    boolean differs = false;
-    for (Map.Entry<String, JsonText> each : newer.entrySet()) {
-      differs |=
-          compareMember(type, path, each.getKey(), older.get(each.getKey()), each.getValue());
-    }
-    for (Map.Entry<String, JsonText> each : older.entrySet()) {
-      if (!newer.containsKey(each.getKey())) {
-        differs |= compareMember(type, path, each.getKey(), each.getValue(), null);
-      }
-    }
+    long bytes = collect(before, after);
+    JsonText older = before == null ? JsonText.EMPTY_OBJECT : new JsonText(before);
+    JsonText newer = after == null ? JsonText.EMPTY_OBJECT : new JsonText(after);
+    int[] pairs = JsonMembers.differences(present, older, newer);
+    boolean differs = pairs != null && compareMembers(type, older, newer, pairs);
+    present.meter().collect(-bytes);
     return differs;
   }
 
-  private boolean compareMember(
-      KeyType type,
-      List<String> parent,
-      String name,
-      @Nullable JsonText before,
-      @Nullable JsonText after) {
-    if (before != null && after != null && before.isSame(after)) {
-      return false;
+  /** Counts the memory of two texts, and returns it. */
+  private long collect(byte @Nullable [] before, byte @Nullable [] after) {
+    long bytes = (long) Listing.lengthOf(before) + Listing.lengthOf(after);
+    present.meter().collect(bytes);
+    return bytes;
+  }
+
+  /**
+   * Compares the members of the objects at {@link #path}. Returns whether one differs.
+   *
+   * @param pairs as from {@link JsonMembers#differences}
+   */
+  private boolean compareMembers(KeyType type, JsonText older, JsonText newer, int[] pairs) {
+    long bytes = (long) Integer.BYTES * pairs.length;
+    present.meter().collect(bytes);
+    boolean differs = false;
+    for (int i = 0; i < pairs.length; i += 2) {
+      int was = pairs[i];
+      int is = pairs[i + 1];
+      enter(requireNonNull(is == ABSENT ? older.nameAt(was) : newer.nameAt(is)));
+      differs |=
+          compareMember(
+              type,
+              was == ABSENT ? null : older.valueAt(was),
+              is == ABSENT ? null : newer.valueAt(is));
+      leaveTo(path.size() - 1);
     }
-    List<String> path = new ArrayList<>(parent);
-    path.add(name);
-    Part part = new Part(type instanceof TreeType ? Part.Kind.PATH : Part.Kind.STRING_PATH, path);
-    Map<String, JsonText> older =
-        before == null || path.size() == MAX_DEPTH ? null : before.members();
-    Map<String, JsonText> newer =
-        after == null || path.size() == MAX_DEPTH ? null : after.members();
-    if (older != null && newer != null) {
-      return compareMembers(type, path, older, newer);
-    } else if (isWanted.test(part)) {
-      visit(
-          type, part, before == null ? null : before.bytes(), after == null ? null : after.bytes());
-    } else {
+    present.meter().collect(-bytes);
+    return differs;
+  }
+
+  /** Compares the values at {@link #path}. Returns whether they differ. */
+  private boolean compareMember(KeyType type, @Nullable JsonText before, @Nullable JsonText after) {
+    present.budget().onRow();
+    boolean isDeepest = path.size() == MAX_DEPTH;
+    if (before != null && after != null) {
+      if (before.isSame(after)) {
+        return false;
+      }
+      int[] pairs = isDeepest ? null : JsonMembers.differences(present, before, after);
+      if (pairs != null) {
+        return compareMembers(type, before, after, pairs);
+      }
+    }
+    boolean isWanted =
+        visitPath(
+            type,
+            before == null ? null : before.shortened(),
+            after == null ? null : after.shortened());
+    if (!isWanted && !isDeepest) {
       // An object that was added or removed may hold a member that is wanted.
+      JsonText older = JsonMembers.objectOrEmpty(present, before);
+      JsonText newer = JsonMembers.objectOrEmpty(present, after);
       compareMembers(
-          type, path, older == null ? Map.of() : older, newer == null ? Map.of() : newer);
+          type, older, newer, requireNonNull(JsonMembers.differences(present, older, newer)));
     }
     return true;
+  }
+
+  private void enter(byte[] name) {
+    present.budget().onSteps(name.length);
+    present.meter().collect(name.length);
+    path.add(name);
+    steps.add(Part.text(Part.shortened(name)));
+  }
+
+  /** Shortens {@link #path} to so many names. */
+  private void leaveTo(int depth) {
+    while (path.size() > depth) {
+      present.meter().collect(-path.remove(path.size() - 1).length);
+      steps.remove(steps.size() - 1);
+    }
+  }
+
+  /** Visits the member at {@link #path}, or the key if that is empty. False if it is not wanted. */
+  private boolean visitPath(KeyType type, byte @Nullable [] before, byte @Nullable [] after) {
+    Part.Kind ofMember = type instanceof TreeType ? Part.Kind.PATH : Part.Kind.STRING_PATH;
+    Part.Kind kind = path.isEmpty() ? Part.Kind.KEY : ofMember;
+    boolean isWanted = filter.wants(kind, path);
+    if (isWanted) {
+      report(type, new Part(kind, List.copyOf(steps)), before, after);
+    }
+    return isWanted;
   }
 
   private void compareMembers(MemberType type, KeyVersion older, KeyVersion newer) {
@@ -273,8 +362,12 @@ final class ValueDiff {
       boolean isLast = ((DiffType) type).diff(values, page);
       present.budget().onSteps(page.work());
       for (Change each : page.take()) {
-        Part part = Part.of(Part.Kind.of(each.kind()), requireNonNull(each.name()));
-        visit(type, part, each.before(), each.after());
+        visitMember(
+            type,
+            Part.Kind.of(each.kind()),
+            requireNonNull(each.name()),
+            each.before(),
+            each.after());
       }
       if (isLast) {
         return;
@@ -297,15 +390,15 @@ final class ValueDiff {
       int found = isInOrder ? expected : older.find(name);
       expected = isInOrder ? older.next(expected) : expected;
       if (found == PackedElements.NONE) {
-        visit(type, Part.of(kind, name), null, shown(type, newer, at));
+        visitMember(type, kind, name, null, shown(type, newer, at));
       } else if (!older.value(found).equals(newer.value(at))) {
-        visit(type, Part.of(kind, name), shown(type, older, found), shown(type, newer, at));
+        visitMember(type, kind, name, shown(type, older, found), shown(type, newer, at));
       }
     }
     for (int at = expected; at < older.end(); at = older.next(at)) {
       byte[] name = older.name(at);
       if (newer.find(name) == PackedElements.NONE) {
-        visit(type, Part.of(kind, name), shown(type, older, at), null);
+        visitMember(type, kind, name, shown(type, older, at), null);
       }
     }
   }
@@ -315,8 +408,9 @@ final class ValueDiff {
   }
 
   void compareExpiries(KeyType type, Part part, long before, long after) {
-    if (before != after) {
-      visit(type, part, expiryText(before), expiryText(after));
+    if (before != after
+        && filter.wants(part.kind(), part.names().stream().map(Part::bytes).toList())) {
+      report(type, part, expiryText(before), expiryText(after));
     }
   }
 
@@ -324,9 +418,23 @@ final class ValueDiff {
     return millis == KeyEntry.NO_EXPIRY ? null : Long.toString(millis).getBytes(US_ASCII);
   }
 
-  private void visit(KeyType type, Part part, byte @Nullable [] before, byte @Nullable [] after) {
-    if (isWanted.test(part)) {
-      visitor.onPart(type, part, before, after);
+  private void visitMember(
+      KeyType type,
+      Part.Kind kind,
+      byte[] name,
+      byte @Nullable [] before,
+      byte @Nullable [] after) {
+    if (filter.wants(kind, List.of(name))) {
+      report(type, Part.of(kind, name), shortened(before), shortened(after));
     }
+  }
+
+  private void report(KeyType type, Part part, byte @Nullable [] before, byte @Nullable [] after) {
+    present.budget().onSteps(ReadBudget.STEPS_A_ROW + (long) part.nameBytes());
+    visitor.onPart(type, part, before, after);
+  }
+
+  private static byte @Nullable [] shortened(byte @Nullable [] value) {
+    return value == null ? null : Part.shortened(value);
   }
 }

@@ -14,7 +14,6 @@ import heartwood.engine.keyspace.author.CommandRecord;
 import heartwood.engine.keyspace.author.WriteMark;
 import heartwood.storage.Past;
 import heartwood.storage.Sender;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +32,10 @@ final class WriteFacts {
    * The commands of a revision, as operations that include their {@link WriteMark}.
    *
    * @param first that of the first change, which is a flush if the revision has one
-   * @param others those that differ from the first, for the keys of the selected database
+   * @param others those that differ from the first, for the keys of the selected database. Hashes
+   *     stand for the keys, which may be long
    */
-  private record Commands(int first, Map<ByteBuffer, Integer> others) {}
+  private record Commands(int first, Map<Long, Integer> others) {}
 
   private final Keyspace present;
   private final UndoScope.Operations operations;
@@ -118,7 +118,14 @@ final class WriteFacts {
       commands.put(revision, known);
       cachedKeyCount += 1 + Math.min(known.others.size(), MAX_CACHED_KEYS / 2);
     }
-    return known.others.getOrDefault(ByteBuffer.wrap(key), known.first);
+    return known.others.isEmpty()
+        ? known.first
+        : known.others.getOrDefault(hashOf(key), known.first);
+  }
+
+  private long hashOf(byte[] key) {
+    present.command().onPastName(key.length);
+    return present.layout().hash(key);
   }
 
   private Commands read(long revision) {
@@ -129,13 +136,13 @@ final class WriteFacts {
         return new Commands(first, Map.of());
       }
     }
-    Map<ByteBuffer, Integer> others = new HashMap<>();
+    Map<Long, Integer> others = new HashMap<>();
     try (ChangeScan scan = new ChangeScan(present, ChangeId.endOf(revision - 1), revision)) {
       while (scan.next()) {
         if (scan.markedOperation() != first
             && !scan.isReset()
             && scan.database() == cachedDatabase) {
-          others.put(ByteBuffer.wrap(scan.key()), scan.markedOperation());
+          others.put(hashOf(scan.key()), scan.markedOperation());
         }
       }
     }

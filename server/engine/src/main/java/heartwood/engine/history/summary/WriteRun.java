@@ -3,11 +3,13 @@ package heartwood.engine.history.summary;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.PackedElements;
 import heartwood.engine.keyspace.collection.MemberType;
+import heartwood.engine.keyspace.limit.LargeChangeException;
 import heartwood.storage.Row;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Successive writes of one key that the request selects, without another write between them. Valid
@@ -18,6 +20,12 @@ final class WriteRun {
   static final int MAX_VERSIONS = 256;
 
   private static final int MAX_PARTS = 100_000;
+
+  /** The memory of a part in one of the maps, besides its names. */
+  private static final int PART_BYTES = 160;
+
+  /** The maps may take this share of the command budget. */
+  private static final int SHARE_OF_BUDGET = 4;
 
   /** The key after the last write. */
   final KeyVersion after;
@@ -46,11 +54,15 @@ final class WriteRun {
 
   private int jumpsComparedCount;
 
+  /** The memory that is left for the maps. No versions are compared once it is negative. */
+  private long freeBytes;
+
   WriteRun(Keyspace present, KeyVersion after) {
     this.present = present;
     this.after = after;
     before = after;
     versions.add(after);
+    freeBytes = present.meter().limitBytes() / SHARE_OF_BUDGET;
   }
 
   /**
@@ -78,19 +90,11 @@ final class WriteRun {
     if (born > before.revision) {
       return born;
     }
-    while (!writes.containsKey(part)
-        && comparedCount + 1 < versions.size()
-        && writes.size() < MAX_PARTS) {
+    while (!writes.containsKey(part) && comparedCount + 1 < versions.size() && !isFull(writes)) {
       KeyVersion newer = versions.get(comparedCount++);
-      ValueDiff.Visitor remember =
-          (type, each, was, is) -> {
-            if (writes.size() < MAX_PARTS) {
-              writes.putIfAbsent(each, newer.revision);
-            }
-          };
-      new ValueDiff(present, each -> true, remember)
-          .omittingArrays()
-          .compareAllParts(versions.get(comparedCount), newer);
+      compare(
+          diff -> diff.compareAllParts(versions.get(comparedCount), newer),
+          (type, each, was, is) -> remember(writes, each, newer.revision));
     }
     return writes.getOrDefault(part, 0L);
   }
@@ -106,24 +110,46 @@ final class WriteRun {
     while (!jumps.containsKey(part) && jumpsComparedCount + 1 < versions.size()) {
       int position = versions.size() - 2 - jumpsComparedCount;
       KeyVersion newer = versions.get(position);
-      if (jumps.size() == MAX_PARTS) {
+      if (isFull(jumps)) {
         return WriteSpan.of(0);
       } else if (newer.revision >= lastWrite) {
         break;
       }
-      ValueDiff.Visitor remember =
+      compare(
+          diff -> diff.compare(versions.get(position + 1), newer),
           (type, each, was, is) -> {
-            if (jumps.size() < MAX_PARTS && NumberRules.isJump(was, is)) {
-              jumps.putIfAbsent(each, newer.revision);
+            if (NumberRules.isJump(was, is)) {
+              remember(jumps, each, newer.revision);
             }
-          };
-      new ValueDiff(present, each -> true, remember)
-          .omittingArrays()
-          .compare(versions.get(position + 1), newer);
+          });
       jumpsComparedCount++;
     }
     long firstJump = jumps.getOrDefault(part, lastWrite);
     return firstJump < lastWrite ? new WriteSpan(firstJump, lastWrite) : WriteSpan.of(lastWrite);
+  }
+
+  /**
+   * Compares two versions while the caller holds two others. If that needs too much memory, the
+   * caller's changes are still known, and only their writes are not.
+   */
+  private void compare(Consumer<ValueDiff> comparison, ValueDiff.Visitor visitor) {
+    long mark = present.meter().collectedBytes();
+    try {
+      comparison.accept(new ValueDiff(present, ValueDiff.Filter.ALL, visitor).omittingArrays());
+    } catch (LargeChangeException e) {
+      present.meter().dropCollectedSince(mark);
+      freeBytes = -1;
+    }
+  }
+
+  private void remember(Map<Part, Long> revisions, Part part, long revision) {
+    if (!isFull(revisions) && revisions.putIfAbsent(part, revision) == null) {
+      freeBytes -= PART_BYTES + part.nameBytes();
+    }
+  }
+
+  private boolean isFull(Map<Part, Long> revisions) {
+    return revisions.size() == MAX_PARTS || freeBytes < 0;
   }
 
   /**

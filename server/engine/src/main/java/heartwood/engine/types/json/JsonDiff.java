@@ -2,18 +2,16 @@ package heartwood.engine.types.json;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.engine.history.diff.Change;
+import heartwood.engine.history.Excerpt;
 import heartwood.engine.history.diff.DiffPage;
 import heartwood.engine.history.diff.SequenceDiff;
 import heartwood.engine.history.diff.ValuePair;
-import heartwood.engine.types.json.text.JsonPrinter;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.types.json.value.JsonDocument;
 import heartwood.engine.types.json.value.JsonKind;
-import heartwood.engine.types.json.value.JsonMeter;
 import heartwood.engine.types.json.value.JsonValue;
 import heartwood.engine.types.json.value.VersionComparison;
 import heartwood.engine.types.json.value.VersionComparison.Span;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -56,20 +54,24 @@ final class JsonDiff {
   }
 
   private final VersionComparison versions;
-  private final JsonMeter meter;
+  private final Keyspace view;
   private final DiffPage page;
 
-  private JsonDiff(VersionComparison versions, JsonMeter meter, DiffPage page) {
+  private JsonDiff(VersionComparison versions, Keyspace view, DiffPage page) {
     this.versions = versions;
-    this.meter = meter;
+    this.view = view;
     this.page = page;
   }
 
   static boolean diff(ValuePair values, DiffPage page) {
+    long mark = values.after().meter().collectedBytes();
     JsonDocument was = JsonType.JSON.open(values.before(), values.was());
     JsonDocument is = JsonType.JSON.open(values.after(), values.is());
-    return new JsonDiff(is.comparedWith(was), JsonMeter.of(values.after()), page)
-        .diffAt(null, was.exists() ? was.root() : null, is.exists() ? is.root() : null);
+    boolean isComplete =
+        new JsonDiff(is.comparedWith(was), values.after(), page)
+            .diffAt(null, was.exists() ? was.root() : null, is.exists() ? is.root() : null);
+    values.after().meter().dropCollectedSince(mark);
+    return isComplete;
   }
 
   private boolean diffAt(@Nullable Path path, @Nullable JsonValue was, @Nullable JsonValue is) {
@@ -87,9 +89,9 @@ final class JsonDiff {
     return page.inOrder(
         () -> emptied == null || diffAt(path, was, emptied),
         () ->
-            page.add(
+            page.addExcerpts(
                 "path",
-                Change.text(textOf(path)),
+                textOf(path).finish(),
                 print(emptied == null ? was : emptied),
                 print(unfilled == null ? is : unfilled)),
         () -> unfilled == null || diffAt(path, unfilled, is));
@@ -192,15 +194,15 @@ final class JsonDiff {
     return left;
   }
 
-  private @Nullable ByteBuffer print(@Nullable JsonValue value) {
-    return value == null ? null : ByteBuffer.wrap(JsonPrinter.compact(value, meter));
+  private @Nullable Excerpt print(@Nullable JsonValue value) {
+    return value == null ? null : JsonTree.textOf(value, view, page.maxValueBytes());
   }
 
-  private static StringBuilder textOf(@Nullable Path path) {
+  private PathText textOf(@Nullable Path path) {
     if (path == null) {
-      return new StringBuilder("$");
+      return new PathText(page.maxValueBytes());
     }
-    return textOf(path.parent)
-        .append(path.name == null ? "[" + path.index + "]" : JsonType.stepTo(path.name));
+    PathText above = textOf(path.parent);
+    return path.name == null ? above.addIndex(path.index) : above.addName(path.name);
   }
 }

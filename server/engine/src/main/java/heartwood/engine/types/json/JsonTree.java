@@ -2,10 +2,12 @@ package heartwood.engine.types.json;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.Excerpt;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.history.TreeType.Changes;
 import heartwood.engine.history.TreeType.Shape;
 import heartwood.engine.history.TreeType.Tree;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.types.json.text.JsonPrinter;
 import heartwood.engine.types.json.value.JsonDocument;
 import heartwood.engine.types.json.value.JsonKind;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * A document as a merge sees it: objects are the branches of a {@link TreeType}, and all other
  * values are leaves. Confined to the thread of its keyspace, valid within one command.
  */
-record JsonTree(JsonDocument document, JsonMeter meter) implements Tree {
+record JsonTree(JsonDocument document, Keyspace keyspace) implements Tree {
   @Override
   public Shape shape(List<byte[]> path) {
     return shapeOf(find(path));
@@ -52,8 +54,16 @@ record JsonTree(JsonDocument document, JsonMeter meter) implements Tree {
   }
 
   @Override
-  public byte[] shown(List<byte[]> path) {
-    return JsonPrinter.compact(get(path), meter);
+  public Excerpt shown(List<byte[]> path, int maxBytes) {
+    return textOf(get(path), keyspace, maxBytes);
+  }
+
+  /** An old log entry prints the whole text, because it must fail for the same lack of memory. */
+  static Excerpt textOf(JsonValue value, Keyspace keyspace, int maxBytes) {
+    JsonMeter meter = JsonMeter.of(keyspace);
+    return keyspace.meter().countsHistory()
+        ? JsonPrinter.excerpt(value, meter, maxBytes)
+        : Excerpt.of(JsonPrinter.compact(value, meter), maxBytes);
   }
 
   @Override

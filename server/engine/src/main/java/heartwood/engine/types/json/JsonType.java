@@ -7,6 +7,7 @@ import heartwood.engine.command.acl.Selector;
 import heartwood.engine.command.data.DataType;
 import heartwood.engine.command.data.DocumentType;
 import heartwood.engine.command.data.PayloadCheck;
+import heartwood.engine.history.Excerpt;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.history.diff.DiffPage;
 import heartwood.engine.history.diff.ValuePair;
@@ -93,12 +94,22 @@ public enum JsonType implements DataType, TreeType, DocumentType {
 
   @Override
   public byte[] bytesOf(Keyspace keyspace, KeyEntry entry) {
-    return entry.exists() ? tree(keyspace, entry).shown(List.of()) : new byte[0];
+    return entry.exists() ? textOf(keyspace, entry, Integer.MAX_VALUE).start() : new byte[0];
+  }
+
+  @Override
+  public Excerpt textOf(Keyspace keyspace, KeyEntry entry, int maxBytes) {
+    long mark = keyspace.meter().collectedBytes();
+    Excerpt text = tree(keyspace, entry).shown(List.of(), maxBytes);
+    if (keyspace.meter().countsHistory()) {
+      keyspace.meter().dropCollectedSince(mark);
+    }
+    return text;
   }
 
   @Override
   public Tree tree(Keyspace keyspace, KeyEntry entry) {
-    return new JsonTree(open(keyspace, entry), JsonMeter.of(keyspace));
+    return new JsonTree(open(keyspace, entry), keyspace);
   }
 
   /** Shows what JSON.GET would: the first match of a legacy path, or an array of all matches. */
@@ -132,18 +143,15 @@ public enum JsonType implements DataType, TreeType, DocumentType {
   }
 
   @Override
-  public byte[] pathOf(List<byte[]> names) {
-    StringBuilder path = new StringBuilder("$");
-    names.forEach(name -> path.append(stepTo(name)));
-    return path.toString().getBytes(UTF_8);
+  public byte[] pathOf(List<byte[]> names, int maxBytes) {
+    PathText path = new PathText(maxBytes);
+    names.forEach(path::addName);
+    return path.finish().start();
   }
 
   /** The part of a path that selects a member. */
   public static String stepTo(byte[] name) {
-    String text = new String(name, UTF_8);
-    // A string in a path has only these two escapes.
-    String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"");
-    return text.matches("[A-Za-z_]\\w*") ? "." + text : "[\"" + escaped + "\"]";
+    return new String(JSON.pathOf(List.of(name), Integer.MAX_VALUE), UTF_8).substring(1);
   }
 
   @Override

@@ -21,7 +21,7 @@ class JsonTypeTest {
     JsonRig rig = new JsonRig(RespVersion.RESP2);
     rig.call("JSON.SET", "k", "$", "{" + quoted + ":7}");
 
-    String path = new String(JsonType.JSON.pathOf(List.of(name)), UTF_8);
+    String path = new String(JsonType.JSON.pathOf(List.of(name), 100), UTF_8);
 
     assertThat(rig.call("JSON.GET", "k", path)).isEqualTo("$[7]");
   }

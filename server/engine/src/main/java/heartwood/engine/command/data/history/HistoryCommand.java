@@ -11,6 +11,7 @@ import heartwood.engine.command.Errors;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.RevisionCauses;
+import heartwood.engine.command.data.common.FoundBytes;
 import heartwood.engine.history.FieldHistory;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
@@ -29,10 +30,7 @@ import heartwood.engine.version.Feature;
 import heartwood.resp.ReplySink;
 import heartwood.storage.Sender;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,16 +149,16 @@ public final class HistoryCommand {
     KeyHistory keyHistory = new KeyHistory(keyspace, key);
     Options options = Options.parse(args, keyspace, moments, keyHistory);
     keyspace.budget().willVisit(options.rows());
-    List<HistoryEvent> events = events(keyspace, key, options, keyHistory);
-    reply.array(events.size());
-    for (HistoryEvent event : events) {
-      reply(event, keyspace, key, options, keyHistory.horizon(), reply);
+    Gathered events = events(keyspace, key, options, keyHistory);
+    reply.array(events.count());
+    while (events.count() > 0) {
+      reply(events.take(), keyspace, key, options, keyHistory.horizon(), reply);
     }
   }
 
-  private static List<HistoryEvent> events(
+  private static Gathered events(
       Keyspace keyspace, byte[] key, Options options, KeyHistory keyHistory) {
-    Gathered gathered = new Gathered(options);
+    Gathered gathered = new Gathered(options, keyspace);
     boolean isWhole;
     HistoryEvent base;
     if (options.path != null) {
@@ -188,7 +186,7 @@ public final class HistoryCommand {
     if (base != null && gathered.hasRoom() && wasThereAt(horizon, base, keyspace, options)) {
       gathered.add(base);
     }
-    return gathered.events();
+    return gathered;
   }
 
   private static TreeType treeType(Keyspace keyspace) {
@@ -209,8 +207,12 @@ public final class HistoryCommand {
     private final Options options;
     private long valueBytes;
 
-    Gathered(Options options) {
+    /** Counts the values that the events hold; null in an old log entry. */
+    private final @Nullable FoundBytes held;
+
+    Gathered(Options options, Keyspace keyspace) {
       this.options = options;
+      held = keyspace.meter().countsHistory() ? new FoundBytes(keyspace) : null;
     }
 
     boolean hasRoom() {
@@ -222,12 +224,13 @@ public final class HistoryCommand {
       events.addLast(event);
       valueBytes += valueBytesOf(event);
       if (options.isOldestFirst && events.size() > options.count) {
-        valueBytes -= valueBytesOf(events.removeFirst());
+        valueBytes -= valueBytesOf(counted(events.removeFirst(), -1));
       }
       if (valueBytes > MAX_VALUE_BYTES) {
         throw new CommandException(
             "ERR the values of these versions exceed 64 MB: use a lower COUNT, or NOVALUES");
       }
+      counted(event, 1);
       return hasRoom();
     }
 
@@ -237,12 +240,21 @@ public final class HistoryCommand {
       return hasValue && !options.hasNoValues ? event.size() : 0;
     }
 
-    List<HistoryEvent> events() {
-      List<HistoryEvent> list = new ArrayList<>(events);
-      if (options.isOldestFirst) {
-        Collections.reverse(list);
+    int count() {
+      return events.size();
+    }
+
+    /** Removes the next event of the reply, which then holds its value. */
+    HistoryEvent take() {
+      return counted(options.isOldestFirst ? events.removeLast() : events.removeFirst(), -1);
+    }
+
+    private HistoryEvent counted(HistoryEvent event, long sign) {
+      byte[] value = event.value();
+      if (held != null && value != null) {
+        held.add(sign * value.length);
       }
-      return list;
+      return event;
     }
   }
 

@@ -52,6 +52,7 @@ public final class PurgeCommand {
     Page page = new Page(args, keyspace, DEFAULT_COUNT, 1, KeyLayout.DIRECTORY_HEAD);
     keyspace.budget().willVisit(ROWS_A_NAME * page.count);
     List<byte[]> keys = new ArrayList<>();
+    PageNames names = new PageNames(keyspace);
     byte[] next =
         new StoredNames(keyspace)
             .page(
@@ -60,8 +61,10 @@ public final class PurgeCommand {
                 key -> {
                   if (page.isWanted.test(key)) {
                     keys.add(key);
+                    names.add(key);
                   }
-                });
+                },
+                names::isFull);
     beginPage(next, keys.size(), reply);
     keys.forEach(reply::bulk);
   }

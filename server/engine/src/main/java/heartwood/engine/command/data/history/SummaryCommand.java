@@ -22,6 +22,7 @@ import heartwood.engine.history.summary.UndoPreview;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.Rights;
+import heartwood.engine.keyspace.limit.LargeChangeException;
 import heartwood.resp.ReplySink;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -105,8 +106,8 @@ final class SummaryCommand {
         in == null
             ? KeyWalk.begin(keyspace, scope, hasAllDatabases)
             : KeyWalk.resume(keyspace, in, hasAllDatabases);
-    Summary summary = in == null ? new Summary() : Summary.load(in);
-    Listing listing = isList ? new Listing() : null;
+    Summary summary = in == null ? new Summary(keyspace) : Summary.load(keyspace, in);
+    Listing listing = isList ? new Listing(keyspace.meter()) : null;
     readPage(scope, sourceOf(scope, interval), walk, summary, listing);
 
     boolean isLast = walk.isDone();
@@ -120,7 +121,7 @@ final class SummaryCommand {
     field(reply, "visited", summary.visitedKeyCount());
     field(reply, "keys", summary.changedKeyCount());
     field(reply, "incomplete", summary.incompleteKeyCount());
-    SummaryReply rows = new SummaryReply(table, scope, reply);
+    SummaryReply rows = new SummaryReply(table, scope, keyspace.budget(), reply);
     if (listing != null) {
       rows.changes(listing);
     } else {
@@ -257,10 +258,15 @@ final class SummaryCommand {
             : new NetChanges(
                 keyspace, scope, interval.until.stampMillis(), beginsAtFirstValues, operations);
     return (key, visitor) -> {
+      long mark = keyspace.meter().collectedBytes();
       try {
         return source.visit(key, visitor);
       } catch (BelowFloorException e) {
         return true; // A key without history has no changes to show, and no undo takes it.
+      } catch (LargeChangeException e) {
+        return false; // One key that is too large for the memory must not hide all others.
+      } finally {
+        keyspace.meter().dropCollectedSince(mark);
       }
     };
   }

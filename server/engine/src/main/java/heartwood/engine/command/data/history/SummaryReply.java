@@ -14,6 +14,7 @@ import heartwood.engine.history.summary.RowUndo;
 import heartwood.engine.history.summary.Summary;
 import heartwood.engine.history.summary.SummaryRow;
 import heartwood.engine.history.summary.WriteSpan;
+import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.resp.ReplySink;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the last field of a reply of TIMELINE SUMMARY. Confined to one command. */
-record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
+record SummaryReply(CommandTable table, UndoScope scope, ReadBudget budget, ReplySink reply) {
   private static final List<String> EXPIRY_COMMANDS =
       List.of("expire", "pexpire", "expireat", "pexpireat", "persist");
 
@@ -35,7 +36,7 @@ record SummaryReply(CommandTable table, UndoScope scope, ReplySink reply) {
     List<SummaryRow> rows = isLast ? summary.rows() : List.of();
     reply.bulk("rows");
     reply.array(rows.size());
-    RowUndo.Finder undos = new RowUndo.Finder(summary, scope);
+    RowUndo.Finder undos = new RowUndo.Finder(summary, scope, budget);
     for (SummaryRow row : rows) {
       reply.map(18);
       field(reply, "db", row.database());

@@ -115,6 +115,7 @@ public final class TimelineCommands {
     }
 
     boolean matches(byte[] key, Keyspace keyspace) {
+      keyspace.command().onPastName(key.length);
       return pattern.matches(key, keyspace.budget())
           && excluded.stream().noneMatch(each -> each.matches(key, keyspace.budget()));
     }
@@ -194,18 +195,21 @@ public final class TimelineCommands {
 
     keyspace.budget().willVisit(options.count * ROWS_A_DIFFERENCE);
     List<Difference> found = new ArrayList<>();
+    PageNames names = new PageNames(keyspace);
     String wanted = options.type;
     long next =
         diff.page(
             options.cursor,
             options.count,
             (key, change, type, revision, laterRevision) -> {
+              keyspace.command().onPastName(key.length);
               if ((wanted == null || wanted.equalsIgnoreCase(type.redisName()))
                   && options.pattern.matches(key, keyspace.budget())
                   && keyspace.rights().mayRead(args, key)) {
                 found.add(new Difference(key, change, revision, laterRevision));
+                names.add(key);
               }
-              return true;
+              return !names.isFull();
             });
     reply.array(2);
     reply.bulk(Long.toString(next));

@@ -133,12 +133,14 @@ final class UndoCommands {
             until,
             true);
     Set<ByteBuffer> keys = new LinkedHashSet<>();
+    PageNames names = new PageNames(keyspace);
     Predicate<byte[]> add =
         key -> {
           if (page.matches(key, keyspace) && keyspace.rights().mayRead(args, key)) {
             keys.add(ByteBuffer.wrap(key));
+            names.add(key);
           }
-          return keys.size() < page.count;
+          return keys.size() < page.count && !names.isFull();
         };
     diff.visitTransient(add);
     TimelineCommands.requireCursor(diff, page.cursor);

@@ -1,5 +1,6 @@
 package heartwood.engine.types.json.text;
 
+import heartwood.engine.history.Excerpt;
 import heartwood.engine.types.json.value.JsonMeter;
 import heartwood.engine.types.json.value.JsonSink;
 import heartwood.engine.types.json.value.JsonValue;
@@ -28,6 +29,11 @@ public final class JsonPrinter implements JsonSink {
   }
 
   private static final int PART_BYTES = 32 << 10;
+  private static final int FIRST_BYTES = 128;
+
+  /** A longer excerpt is measured first, because a buffer that grows needs thrice its memory. */
+  private static final int MAX_GROWN_BYTES = 1 << 20;
+
   private static final int STEPS_A_VALUE = 15;
   private static final int STEPS_A_DOUBLE = 100;
   private static final int STEPS_AN_ESCAPE = 10;
@@ -36,7 +42,7 @@ public final class JsonPrinter implements JsonSink {
 
   private final JsonMeter meter;
   private final Layout layout;
-  private byte[] bytes = new byte[128];
+  private byte[] bytes = new byte[FIRST_BYTES];
   private int length;
   private int depth;
 
@@ -47,6 +53,11 @@ public final class JsonPrinter implements JsonSink {
 
   /** Takes the text in parts; null if the buffer keeps all of it. */
   private @Nullable Consumer<ByteBuffer> drain;
+
+  /** The text beyond this length is only counted. */
+  private long maxLength = Long.MAX_VALUE;
+
+  private long omittedBytes;
 
   public JsonPrinter(JsonMeter meter) {
     this(meter, Layout.COMPACT);
@@ -62,6 +73,23 @@ public final class JsonPrinter implements JsonSink {
     JsonPrinter printer = new JsonPrinter(meter);
     value.emit(printer);
     return printer.toArray();
+  }
+
+  /** The beginning of the compact text. The caller does not keep it for long, or meters it. */
+  public static Excerpt excerpt(JsonValue value, JsonMeter meter, int maxBytes) {
+    Excerpt first = excerpt(value, meter, 0, Math.min(maxBytes, MAX_GROWN_BYTES));
+    int wanted = (int) Math.min(maxBytes, first.length());
+    return first.start().length == wanted ? first : excerpt(value, meter, wanted, wanted);
+  }
+
+  private static Excerpt excerpt(JsonValue value, JsonMeter meter, int minBytes, int maxBytes) {
+    JsonPrinter printer = new JsonPrinter(meter);
+    printer.maxLength = maxBytes;
+    printer.reserve(minBytes);
+    value.emit(printer);
+    meter.collect(FIRST_BYTES - printer.bytes.length);
+    return new Excerpt(
+        Excerpt.of(printer.bytes, printer.length).start(), printer.length + printer.omittedBytes);
   }
 
   /** Passes the compact text of a value on in parts. Each is valid only during the call. */
@@ -238,35 +266,40 @@ public final class JsonPrinter implements JsonSink {
   }
 
   private void put(char ascii) {
-    reserve(1);
-    bytes[length++] = (byte) ascii;
+    if (reserve(1) == 1) {
+      bytes[length++] = (byte) ascii;
+    }
   }
 
   private void put(String ascii) {
-    reserve(ascii.length());
-    for (int i = 0; i < ascii.length(); i++) {
+    int kept = reserve(ascii.length());
+    for (int i = 0; i < kept; i++) {
       bytes[length++] = (byte) ascii.charAt(i);
     }
   }
 
   private void put(byte[] source, int offset, int count) {
     if (count > 0) {
-      reserve(count);
-      System.arraycopy(source, offset, bytes, length, count);
-      length += count;
+      int kept = reserve(count);
+      System.arraycopy(source, offset, bytes, length, kept);
+      length += kept;
     }
   }
 
-  private void reserve(int count) {
+  /** Makes space for more text, and returns how much of it is kept. */
+  private int reserve(int wanted) {
+    int count = (int) Math.min(wanted, maxLength - length);
+    omittedBytes += wanted - count;
     if (drain != null && length >= PART_BYTES) {
       drain.accept(ByteBuffer.wrap(bytes, 0, length));
       length = 0;
     }
     if (count > bytes.length - length) {
-      long capacity = (long) length + count + Math.max(length / 2, 128);
+      long capacity = Math.min(maxLength, (long) length + count + Math.max(length / 2, 128));
       meter.requireFree(capacity); // The old buffer is held until it is copied.
       meter.collect(capacity - bytes.length);
       bytes = Arrays.copyOf(bytes, Math.toIntExact(capacity));
     }
+    return count;
   }
 }
