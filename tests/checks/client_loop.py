@@ -3,6 +3,7 @@ import collections
 import itertools
 import os
 import statistics
+import sys
 
 from rig import Rig, require, require_linux
 from rig.certificates import Certificates
@@ -33,7 +34,9 @@ def client_loop(rig: Rig) -> None:
         before = server.thread_micros(lambda name: thread in name)
         Server(rig, tls_port if has_tls else server.port).benchmark(
             f"-t {command} -r 10000 -n {options.count} -c {options.clients}", *["--tls", "--cacert", tls.authority] * has_tls)
-        micros[has_tls, command, server].append((server.thread_micros(lambda name: thread in name) - before) / options.count)
+        used = (server.thread_micros(lambda name: thread in name) - before) / options.count
+        micros[has_tls, command, server].append(used)
+        print(f"{server.name} {command}{' with TLS' * has_tls}: {used:.1f} µs", file=sys.stderr)
 
     print("| command | TLS | the client loop, in µs | Redis' thread, in µs | ratio |\n|---|---|---|---|---|")
     for has_tls, command in loads:
