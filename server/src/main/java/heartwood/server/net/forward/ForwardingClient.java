@@ -493,13 +493,17 @@ final class ForwardingClient {
                   .getBytes(StandardCharsets.UTF_8));
       case UNKNOWN -> fail(write, NoResult.UNCERTAIN);
       case OPEN -> {
-        // The outcome may be in the entries that this node has yet to apply.
-        if (shared.leaderWait().isOver(doubtSinceNanos)
-            && !shared.isApplyingBacklogAfter().test(term)) {
+        if (hasDoubtedTooLong()) {
           fail(write, NoResult.UNCERTAIN);
         }
       }
     }
+  }
+
+  /** A backlog extends the wait, because the outcome may be in the unapplied entries. */
+  private boolean hasDoubtedTooLong() {
+    return shared.leaderWait().isOver(doubtSinceNanos)
+        && !shared.isApplyingBacklogAfter().test(term);
   }
 
   /** Passes on the first commands, which all have an outcome. */

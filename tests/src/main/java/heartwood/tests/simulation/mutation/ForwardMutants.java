@@ -54,10 +54,7 @@ final class ForwardMutants {
                 + ".filter(each -> Arrays.equals(each.reply(), bytes))"
                 + ".findAny().orElse(noResultOf(kind));"),
         forward(
-            "does not wait for the log",
-            CLIENT,
-            "if (shared.leaderWait().isOver(doubtSinceNanos)) {",
-            "if (doubtCount > 0) {"),
+            "does not wait for the log", CLIENT, "if (hasDoubtedTooLong())", "if (isInDoubt())"),
         forward(
             "replies before the invalidation",
             SERVER + "net/forward/ForwardedCommand.java",
