@@ -80,6 +80,9 @@ public final class KeyspaceLifecycle {
         present.command().isCounted() ? new CountedReads(view, then.budget()) : view,
         new CommandContext(stampMillis, 0, revision).as(present.rights()));
     then.meter().beginViewOf(present.meter());
+    if (present.isWriting() && present.meter().countsHistory()) {
+      then.budget().chargeStepsTo(present.budget()); // No limit of time ends a write.
+    }
     then.databases().select(present.databases().selected());
     return then;
   }

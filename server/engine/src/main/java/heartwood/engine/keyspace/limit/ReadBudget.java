@@ -40,6 +40,7 @@ public final class ReadBudget {
   private long matchStepsLeft = Long.MAX_VALUE;
   private Runnable stepWatch = () -> {};
   private @Nullable LongSupplier stopwatchNanos;
+  private @Nullable ReadBudget account;
 
   public void begin(boolean forWrite) {
     isWrite = forWrite;
@@ -83,6 +84,11 @@ public final class ReadBudget {
     maxRows = other.maxRows;
     stepWatch = other.stepWatch;
     stopwatchNanos = other.stopwatchNanos;
+  }
+
+  /** Makes a view of the past charge its steps to the write that has opened it. */
+  public void chargeStepsTo(ReadBudget ofWrite) {
+    account = ofWrite;
   }
 
   /** The limit for views of the past that the current command opens. */
@@ -138,6 +144,10 @@ public final class ReadBudget {
    * at any step.
    */
   public void onSteps(long more) {
+    if (account != null) {
+      account.onSteps(more);
+      return;
+    }
     steps += more;
     requireShort(steps / STEPS_A_ROW);
     for (long runs = Math.min(more / STEPS_A_PORTION, WATCH_RUNS_A_CHECK); runs >= 0; runs--) {

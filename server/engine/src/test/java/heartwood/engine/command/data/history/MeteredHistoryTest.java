@@ -81,6 +81,17 @@ class MeteredHistoryTest {
     assertThat(reply instanceof List).isEqualTo(fits);
   }
 
+  @ParameterizedTest
+  @CsvSource({"12, false", "13, true"})
+  void aWritePaysForPrintingAnOldDocument(int version, boolean pays) {
+    server = serverAt(version);
+    call("JSON.SET k $ [" + "1.5,".repeat(20_000) + "1]");
+
+    server.exec(List.of(words("INCR n"), words("HISTORY k")));
+
+    assertThat(server.keyspace.budget().visitedRows() > 5000).isEqualTo(pays);
+  }
+
   private static DataServer serverAt(int clusterVersion) {
     return new DataServer(StrictStore.stepped(1 << 28, clusterVersion));
   }
