@@ -152,7 +152,7 @@ public interface ClusterDirectives {
           .help(
               "The reply to a client of this node whose PUBLISH or SPUBLISH may have been lost in a"
                   + " failover: the error UNCERTAIN, or 0 for libraries that never handle an error."
-                  + " If it is not set, it is error for data that began below cluster version 13.");
+                  + " If it is not set, it is error for data that began in an earlier release.");
   Directive<Integer> ASOF_MAX_WAIT =
       CLUSTER_GROUP
           .live("asof-max-wait", integer(0, 600_000), "1000")
