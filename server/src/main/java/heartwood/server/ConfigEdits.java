@@ -121,7 +121,7 @@ final class ConfigEdits {
       throws ConfigException {
     if (!userKeys(last).equals(userKeys(now)) && awaitLog()) {
       file.markEdited(USER, userKeys(now));
-      applyEdits(users, Map.of(), userKeys(last), userKeys(now));
+      applyEdits(logins.spread().granted(users), Map.of(), userKeys(last), userKeys(now));
     }
     if (!core.hasFailed()) {
       file.write(now);

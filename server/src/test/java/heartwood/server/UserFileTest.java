@@ -238,6 +238,42 @@ class UserFileTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("long")
+  void editedLinesOfAServerGetHistoryOnlyInOlderData(boolean isOlder) throws Exception {
+    write(APP);
+    if (isOlder) {
+      foundAtVersion12();
+    } else {
+      run("SET code 4711", "DEL code");
+    }
+
+    write(APP + " -keys", "added on >pw ~code +@all");
+
+    try (ServerNode node = start()) {
+      assertThat(readsHistory(node, "app")).isEqualTo(isOlder);
+      assertThat(readsHistory(node, "added")).isEqualTo(isOlder);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void serverOnTheDataOfADropInSavesAFormerOperatorWithItsHistory() throws Exception {
+    isDropIn = true;
+    write(APP, "narrowed on >pw ~* +@all");
+    run("SET code 4711", "DEL code");
+
+    isDropIn = false;
+    try (ServerNode node = start()) {
+      assertThat(send(node, "ACL SETUSER narrowed -flushall", "ACL SAVE", "ACL LOAD"))
+          .doesNotContain("-");
+      assertThat(Stream.of("app", "narrowed"))
+          .filteredOn(name -> readsHistory(node, name))
+          .containsExactly("narrowed");
+    }
+  }
+
   private void foundAtVersion12() throws Exception {
     try (ServerNode node = start("--cluster-version-max", "12")) {
       send(node, "SET code 4711", "DEL code");

@@ -144,8 +144,10 @@ final class AclCommands {
   }
 
   private void save(Arguments args, Connection connection, ReplySink reply) {
-    boolean isOfRedis = config.current().isDropIn() && logins.spread().guardsHistory();
-    file.save(connection, () -> lines(user -> isOfRedis ? RedisRules.written(user) : user));
+    boolean guardsHistory = logins.spread().guardsHistory();
+    UnaryOperator<User> forFile =
+        config.current().isDropIn() ? RedisRules::written : RedisRules::namingHistory;
+    file.save(connection, () -> lines(user -> guardsHistory ? forFile.apply(user) : user));
     reply.ok();
   }
 

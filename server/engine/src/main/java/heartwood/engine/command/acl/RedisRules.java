@@ -47,9 +47,12 @@ public final class RedisRules {
       return user.with(rules);
     }
     User changed = granted(user, rules);
-    return isOperator(changed) || traits.hasRedisUsers()
-        ? changed
-        : replace(changed, ALL, WITH_HISTORY);
+    return traits.hasRedisUsers() ? changed : namingHistory(changed);
+  }
+
+  /** The user with rules that give it the same rights when a node reads them from a file. */
+  public static User namingHistory(User user) {
+    return isOperator(user) ? user : replace(user, ALL, WITH_HISTORY);
   }
 
   private static boolean isOperator(User user) {
