@@ -59,7 +59,11 @@ final class RememberedIds {
       Reply info,
       @Nullable DumpPayload payload,
       Consumer<List<byte[]>> sink) {
-    if (Words.error(info) != null
+    String error = Words.error(info);
+    if (error != null && error.startsWith("NOPERM")) {
+      outcome.withoutIds.add(key); // Only that reply would show whether the stream has any.
+    }
+    if (error != null
         || !(Words.field(info, "idmp-duration") instanceof Reply.IntegerReply seconds)) {
       return;
     }

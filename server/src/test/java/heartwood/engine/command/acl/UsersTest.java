@@ -298,7 +298,7 @@ class UsersTest {
 
   @Test
   void keysOfACopyBelongToItsUser() {
-    ScriptedClient alice = alice("~heartwood:copy:* +@all");
+    ScriptedClient alice = alice("~heartwood:* +@all");
     String foreign = CopyKeys.prefixOf("bob") + "run";
     String own = CopyKeys.prefixOf("alice") + "run";
     ok("SET " + foreign + " secret");
@@ -311,6 +311,7 @@ class UsersTest {
             "RENAME KEY " + own,
             "AT now GET KEY",
             "EVAL return(redis.call('GET','KEY')) 0",
+            "FT.CREATE all PREFIX 1 heartwood: SCHEMA f TAG",
             "FT.CREATE all PREFIX 1 heartwood:copy: SCHEMA f TAG")) {
       assertThat(alice.ask(request.replace("KEY", foreign))).as(request).matches("-.*ermission.*");
     }

@@ -31,9 +31,14 @@ public final class CopyKeys {
     return Rules.text(OWNED) + HexFormat.of().formatHex(hash, 0, HASH_BYTES) + "-";
   }
 
-  /** Whether a key, or the prefix of an index, is among those of all copies. */
-  public static boolean has(byte[] name) {
-    return startsWith(name, OF_ANY);
+  /** Whether a key is among those of all copies. */
+  public static boolean has(byte[] key) {
+    return startsWith(key, OF_ANY);
+  }
+
+  /** Whether an index with this prefix could have a key of a copy. */
+  static boolean mayBeginWith(byte[] prefix) {
+    return has(prefix) || startsWith(OF_ANY, prefix);
   }
 
   static boolean belongsToOther(byte[] key, String user) {

@@ -165,7 +165,7 @@ public final class Selector {
   }
 
   boolean allowsPrefix(byte[] prefix, int access, int version) {
-    boolean isShared = Feature.OWNED_COPY_KEYS.isIn(version) && CopyKeys.has(prefix);
+    boolean isShared = Feature.OWNED_COPY_KEYS.isIn(version) && CopyKeys.mayBeginWith(prefix);
     return isShared ? keys.allowsAny(access) : keys.allowsPrefix(prefix, access);
   }
 
