@@ -69,7 +69,7 @@ record PauseCheck(
       writes.add(spec, request);
     }
     // A stream of scripts that are exempt could keep the log from ever draining.
-    boolean delaysDrain = drain.isDraining() && !writes.scripts().isEmpty();
+    boolean delaysDrain = drain.isDraining() && writes.usesScripts();
     return writes.isAny()
         || delaysDrain
         || exemptions.fromPause(client, writes.scripts()) != Verdict.EXEMPT;

@@ -22,9 +22,11 @@ final class PausedWrites {
 
   private final Set<ScriptLookup.Call> scripts = new LinkedHashSet<>();
   private boolean isAny;
+  private boolean hasExemptWrite;
 
   /** Adds a command, or the commands inside one that a follower has forwarded. */
   void add(CommandSpec spec, Request request) {
+    hasExemptWrite |= spec.has(CommandTrait.NOT_PAUSED);
     if (isAny || !mayWrite(spec)) {
       return;
     }
@@ -56,6 +58,11 @@ final class PausedWrites {
   /** Whether the request is held whatever the flags of its scripts are. */
   boolean isAny() {
     return isAny;
+  }
+
+  /** Whether the request loads, flushes or runs scripts. Even if it is exempt, it is logged. */
+  boolean usesScripts() {
+    return hasExemptWrite || !scripts.isEmpty();
   }
 
   /** The scripts, which are held unless their flags forbid writes. */

@@ -130,6 +130,25 @@ class ClientControlTest {
   }
 
   @Test
+  void pauseDoesNotWaitForScriptsThatAreLoadedAfterIt() {
+    ScriptedClient loader = rig.proxiedClient();
+    rig.isApplyStuck = true;
+    worker.run("INCR n");
+    operator.run(PAUSE);
+    rig.isPeerUp = false;
+    loader.run("SCRIPT LOAD return");
+
+    rig.isApplyStuck = false;
+    rig.tick();
+    assertThat(operator.heard).containsExactly("+OK");
+
+    rig.reconnectPeer();
+    rig.tick(); // The next heartbeat finds the peer.
+    rig.elapse(100);
+    assertThat(loader.heard).singleElement().asString().startsWith("$40 ");
+  }
+
+  @Test
   void pauseOfAllDoesNotHoldItsOwnReply() {
     worker.send("INCR n");
 
