@@ -1,5 +1,6 @@
 package heartwood.tools.backup;
 
+import static heartwood.tools.backup.ToolRun.failing;
 import static heartwood.tools.backup.ToolRun.succeeding;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,6 +39,29 @@ class LongStopTest {
       assertThat(node.call("AT", before, "GET", "price")).isEqualTo("10");
       assertThat(node.call("AT", "#kept", "GET", "price")).isEqualTo("11");
     }
+  }
+
+  @Test
+  void restoreRefusesATimeThatAWrongDateHasSkipped(@TempDir Path directory) throws Exception {
+    Path source = directory.resolve("source");
+    Path archive = directory.resolve("archive");
+    clock.set(Duration.ofDays(-1));
+    try (TestNode node = new TestNode(source, clock)) {
+      node.run("SET price 10");
+      succeeding("archive", "--once", "--to", archive, "-p", node.port(), "--rate", 0);
+    }
+    clock.set(Duration.ofDays(365));
+    try (TestNode node = new TestNode(source, clock)) {
+      node.run("SET price 11");
+    }
+    clock.set(Duration.ofHours(-1));
+    try (TestNode node = new TestNode(source, clock)) {
+      node.run("SET price 12");
+      succeeding("archive", "--once", "--to", archive, "-p", node.port(), "--rate", 0);
+    }
+
+    assertThat(failing("restore", archive, "--dir", directory.resolve("restored"), "--at", "-15m"))
+        .contains("log time has skipped that moment", "--at @");
   }
 
   @Test

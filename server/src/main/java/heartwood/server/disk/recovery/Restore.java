@@ -230,6 +230,7 @@ public final class Restore implements AutoCloseable {
 
   private Result found(long nowMillis, boolean mayMissKeys, boolean isOfDump) {
     RestoredState restored = Objects.requireNonNull(state);
+    restored.requireOutsideJump(nowMillis);
     RestoredState.Settled settled = restored.settle(mayMissKeys, () -> beginCluster(restored));
     Timeline.Point moment = settled.moment();
     RestorePins pins =

@@ -34,6 +34,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -56,6 +57,9 @@ public final class RestoredState {
 
   private static final long GROWTH_STEP_BYTES = 256 << 10;
 
+  /** A running cluster with history logs an entry at least twice in this time. */
+  private static final long LONG_SILENCE_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
   private final ServerConfig config;
   private final VersionedStore store;
   private final Replay replay;
@@ -66,6 +70,10 @@ public final class RestoredState {
   private final long lastRevision;
   private final long lastMillis;
   private boolean hasPassedTime;
+
+  /** The stamp of the entry before which the replay has reached its time; otherwise 0. */
+  private long nextStampMillis;
+
   private LongConsumer onGrowth = bytes -> {};
   private long reportedBytes;
 
@@ -160,7 +168,9 @@ public final class RestoredState {
   private void applyUnlessLater(LogEntry entry) {
     if (entry.kind() == EntryKind.COMMANDS) {
       EntryFormat.requireIntact(entry.payload());
-      hasPassedTime = EntryFormat.stampMillis(entry.payload()) > lastMillis;
+      long stampMillis = EntryFormat.stampMillis(entry.payload());
+      hasPassedTime = stampMillis > lastMillis;
+      nextStampMillis = hasPassedTime ? stampMillis : 0;
     }
     if (!hasPassedTime) {
       replay.apply(entry, lastRevision);
@@ -234,6 +244,22 @@ public final class RestoredState {
     long expiredKeys = rewind.run(this::maybeReportGrowth);
     replay.reload();
     return new Settled(rewind.point(), expiredKeys, rewind.omissions());
+  }
+
+  /**
+   * Refuses a past time that log time has skipped on its way to a future date. The cluster may have
+   * run at that time, but the replay has stopped before the jump.
+   */
+  void requireOutsideJump(long nowMillis) {
+    Applied last = applied();
+    if (nextStampMillis - nowMillis > LONG_SILENCE_MILLIS
+        && lastMillis <= nowMillis
+        && lastMillis - last.stamp() > LONG_SILENCE_MILLIS) {
+      throw new UnusableDirectoryException(
+          String.format(
+              "log time has skipped that moment: it jumped from %s to %s. For the data before the jump, use --at @%d. For later data, give a revision, or a time as history shows it.",
+              Timeline.iso(last.stamp()), Timeline.iso(nextStampMillis), last.revision()));
+    }
   }
 
   /** Refuses a revision that a recovery has skipped. The replay would stop at a later one. */
