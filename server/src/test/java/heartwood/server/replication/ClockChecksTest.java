@@ -83,6 +83,14 @@ class ClockChecksTest {
   }
 
   @Test
+  void importReadsTheDeadlineThatItHasWritten() {
+    goAYearAheadAndReturn();
+    call("SET k v PXAT " + (NOON + DAY));
+
+    assertThat(call("IMPORT READ k")).contains(":" + (NOON + DAY));
+  }
+
+  @Test
   void offsetSurvivesARestartAndEndsWhenTheClocksHaveCaughtUp() {
     goAYearAheadAndReturn();
     replica.store.checkpoint();

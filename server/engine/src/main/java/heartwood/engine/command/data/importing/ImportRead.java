@@ -34,7 +34,8 @@ final class ImportRead {
     for (int i = 2; i < args.count() && bytes < MAX_REPLY_BYTES; i++) {
       keyspace.budget().willVisit(1);
       KeyEntry entry = keyspace.find(args.bytes(i));
-      long expiry = entry.exists() ? entry.expiry() : ABSENT;
+      long expiry =
+          entry.exists() ? keyspace.clock().offset().toClockMillis(entry.expiry()) : ABSENT;
       byte[] payload = entry.exists() ? payloadIfSmall(keyspace, entry) : null;
       found.add(new Found(expiry, payload));
       bytes += 2L * Long.BYTES + (payload == null ? 0 : payload.length);
