@@ -115,7 +115,7 @@ class UserClientsTest extends ClusterPerClass {
 
   @Test
   void scriptOfAFollowersClientIsCheckedAlikeOnAllNodes() throws IOException {
-    int follower = create("scripter", "~s:* +@all");
+    int follower = create("scripter", "~s:* +@all +@history");
     String script = "redis.pcall('set', 'outside', 1) return redis.call('incr', 's:1')";
 
     try (RawConnection client = connect(follower, "scripter")) {

@@ -22,7 +22,7 @@ class KeyIsolationTest {
   private static final long SEED = Long.getLong("seed", 1);
 
   /** Changing users or the retention of history is for administrators, whatever their keys. */
-  private static final String COMMANDS = " &* +@all -acl -timeline|set";
+  private static final String COMMANDS = " &* +@all +@history -acl -timeline|set";
 
   private final TenantRequests requests = new TenantRequests(SEED);
 
@@ -65,6 +65,7 @@ class KeyIsolationTest {
 
     private List<String> run(ScriptedClient client, List<String> commands) {
       client.run(commands.toArray(String[]::new));
+      rig.engine.pause().end(); // A random request may have begun one.
       client.disconnect();
       rig.settle();
       return client.heard;
