@@ -2,12 +2,15 @@ package heartwood.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.command.once.OnceTokens;
+import heartwood.engine.command.settings.SharedSetting;
 import heartwood.engine.history.Pins;
 import heartwood.engine.version.ClusterVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the entries with the time of the clocks do to deadlines, pins and history. */
 class ClockChecksTest {
@@ -143,6 +146,55 @@ class ClockChecksTest {
     assertThat(replica.state.revision()).isEqualTo(old.state.revision());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onceTakesNewTokensAfterAWrongDateAndRunsNoneTwice(boolean changesRetention) {
+    String right = "ONCE " + NOON + "-a INCR n";
+    String wrong = "ONCE " + (NOON + YEAR) + "-b INCR n";
+    call(right);
+    check(NOON + YEAR, NOON + YEAR);
+    call(wrong);
+    if (changesRetention) {
+      CommandBatch batch = new CommandBatch();
+      SharedSetting setting = SharedSetting.ONCE_RETENTION;
+      batch.addWrite(replica.client("a"), setting.commandIn(replica.table), setting.request("20m"));
+      replica.lead(Replica.entry(stampMillis, batch));
+      assertThat(replica.takeAnswers()).containsExactly("a +OK");
+    }
+    replica.lead(Replica.sweep(NOON + YEAR + HOUR));
+    assertThat(OnceTokens.count(replica.store.read())).isZero();
+
+    check(NOON + YEAR + HOUR, NOON + 300_000);
+
+    assertThat(call("ONCE " + (NOON + 300_000) + "-c INCR n")).isEqualTo(":3");
+    assertThat(reply(right)).startsWith("-UNCERTAIN");
+    assertThat(reply(wrong)).startsWith("-UNCERTAIN");
+    check(stampMillis + YEAR, NOON + YEAR);
+    assertThat(reply(wrong)).startsWith("-UNCERTAIN");
+  }
+
+  @Test
+  void onceRunsNoTokenTwiceThatTheLastReleaseHasSwept() {
+    List<String> writes =
+        List.of("ONCE " + NOON + "-a INCR n", "ONCE " + (NOON + YEAR) + "-b INCR n");
+    leadAtFloor(NOON, 0, replica.batch("a " + writes.get(0)));
+    leadAtFloor(NOON + YEAR, 0, replica.batch("a " + writes.get(1)));
+    leadAtFloor(NOON + YEAR + HOUR, EntryFormat.SWEEP);
+    replica.takeAnswers();
+
+    check(NOON + YEAR + HOUR, NOON + 300_000);
+
+    writes.forEach(write -> assertThat(reply(write)).startsWith("-UNCERTAIN"));
+    check(stampMillis + 60_000, NOON + 360_000);
+    assertThat(call("ONCE " + (NOON + 360_001) + "-c INCR n")).isEqualTo(":3");
+  }
+
+  private void leadAtFloor(long logMillis, int flags, CommandBatch... batches) {
+    replica.lead(
+        new EntryProposal(
+            List.of(batches), flags, ClusterVersion.FLOOR, logMillis, 42, outcome -> {}));
+  }
+
   /** Afterwards, the clocks show an hour after noon. */
   private void goAYearAheadAndReturn() {
     call("SET first 1");
@@ -156,10 +208,14 @@ class ClockChecksTest {
     replica.apply(EntryFormat.clockCheck(ClusterVersion.LATEST, logMillis, clocksMillis), null);
   }
 
-  private String call(String command) {
+  private String reply(String command) {
     replica.clockMillis = stampMillis;
     replica.write(stampMillis, "a " + command);
-    String reply = replica.takeAnswers().get(0).substring(2);
+    return replica.takeAnswers().get(0).substring(2);
+  }
+
+  private String call(String command) {
+    String reply = reply(command);
     assertThat(reply).as(command).doesNotStartWith("-");
     return reply;
   }

@@ -7,11 +7,15 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.DataServer;
+import heartwood.engine.command.OnceRequest;
 import heartwood.engine.keyspace.KeyspaceLifecycle;
+import heartwood.engine.keyspace.OnceToken;
 import heartwood.engine.keyspace.statistics.KeyspaceCounters;
 import heartwood.engine.version.ClusterVersion;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
+import heartwood.resp.Request;
+import heartwood.resp.RespVersion;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.net.connection.SteppedLoop;
@@ -133,10 +137,13 @@ final class Replica {
     for (String operation : operations) {
       String[] words = operation.split(" ", 2);
       TestClient client = client(words[0]);
-      Arguments command = Arguments.of(words[1].split(" "));
+      Request sent = Arguments.of(words[1].split(" "));
+      OnceToken token =
+          words[1].startsWith("ONCE ") ? OnceRequest.parseToken(sent, 0, RespVersion.RESP2) : null;
+      Request command = token == null ? sent : OnceRequest.commandOf(sent);
       CommandSpec spec = requireNonNull(table.lookup(command), operation);
       if (spec.isWrite()) {
-        batch.addWrite(client, spec, command);
+        batch.addWrite(client, spec, OnceRequest.of(token, command));
       } else {
         batch.addRead(client, spec, command);
       }

@@ -49,12 +49,17 @@ public record ClockOffset(
     return isClose ? millis : aheadMillis;
   }
 
+  /** Whether the offset that follows this one shows that the clocks were set back. */
+  public boolean isSetBackAt(long nextMillis) {
+    return nextMillis - millis > BEGIN_MILLIS;
+  }
+
   /** Stores another offset in the open revision, which must not be discarded. */
   public static void set(Keyspace keyspace, long millis) {
     ClockOffset old = keyspace.clock().offset();
     long stamp = keyspace.context().stampMillis();
     ClockOffset next = new ClockOffset(millis, stamp, old.beforeJumpMillis, old.afterJumpMillis);
-    if (millis - old.millis > BEGIN_MILLIS) { // The clocks were set back.
+    if (old.isSetBackAt(millis)) {
       next = begin(millis, stamp, keyspace.history().past());
       keyspace.participants().scriptClock().clear();
     }
@@ -85,6 +90,11 @@ public record ClockOffset(
   /** Converts a stored time for a client. Values up to 0 are no dates, and stay. */
   public long toClockMillis(long logMillis) {
     return logMillis <= 0 ? logMillis : Math.max(1, logMillis - millis);
+  }
+
+  /** The date of an entry by the clocks. Before the jump, log time was not ahead. */
+  public long dateOfStamp(long entryMillis) {
+    return entryMillis < afterJumpMillis ? entryMillis : toClockMillis(entryMillis);
   }
 
   /** The time of a moment that was a duration ago. Before the jump, log time was not ahead. */

@@ -94,7 +94,8 @@ final class TimeReset {
    */
   private void lowerTokenFloor(Keyspace keyspace, long nowMillis) {
     long floorMillis =
-        Math.min(OnceTokens.floorMillis(keyspace), nowMillis + OnceExecutor.MAX_AHEAD_MILLIS);
+        Math.min(
+            OnceTokens.highestFloorMillis(keyspace), nowMillis + OnceExecutor.MAX_AHEAD_MILLIS);
     OnceTokens.resetFloor(keyspace, floorMillis);
     report.add(
         "ONCE refuses tokens from before "

@@ -1,5 +1,6 @@
 package heartwood.server.replication.apply;
 
+import heartwood.engine.command.once.OnceTokens;
 import heartwood.engine.history.Pins;
 import heartwood.engine.history.TimeGaps;
 import heartwood.engine.history.TimeGaps.Gap;
@@ -122,7 +123,13 @@ final class ClockChecks {
     ClockOffset offset = state.keyspace().clock().offset();
     long millis = offset.adjustedMillis(aheadMillis);
     if (millis != offset.millis()) {
-      write(keyspace -> ClockOffset.set(keyspace, millis));
+      write(
+          keyspace -> {
+            ClockOffset.set(keyspace, millis);
+            if (offset.isSetBackAt(millis)) {
+              OnceTokens.onClocksSetBack(keyspace);
+            }
+          });
     }
   }
 

@@ -79,6 +79,8 @@ public final class OnceExecutor {
           slots.get().stream()
               .anyMatch(slot -> PurgedSlots.isPurgedAfter(keyspace.reads(), slot, use.revision()));
       repeat(use, isPurged ? null : use.reply(), token, reply);
+    } else if (OnceTokens.mayBeDeleted(keyspace, token.timeMillis())) {
+      reply.error(EXPIRED);
     } else if (token.timeMillis() > keyspace.context().stampMillis() + MAX_AHEAD_MILLIS) {
       reply.error(AHEAD);
     } else if (OnceTokens.isFull(keyspace)) {

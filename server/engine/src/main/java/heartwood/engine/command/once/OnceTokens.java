@@ -1,5 +1,6 @@
 package heartwood.engine.command.once;
 
+import heartwood.engine.command.once.TokenRanges.Range;
 import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
@@ -12,6 +13,7 @@ import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The table of the tokens that ONCE has used, and their replies. Stateless.
  *
  * <pre>
- *   47 │ 00                                       → format 1 │ tokens 8 │ floor 8 │ swept 8, unless 0
+ *   47 │ 00                                       → format 1 │ tokens 8 │ floor 8 │ for each range: from 8 │ to 8
  *   47 │ 01 │ time 8 │ user 4 │ length 1 │ text   → format 1 │ fingerprint 8 │ revision 8
  *   48 │ 00                                       → format 1 │ bytes of all replies 8
  *   48 │ 01 │ time 8 │ user 4 │ length 1 │ text   → the reply
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: only tokens below the {@linkplain #floorMillis floor} are deleted, and the floor
  * stays above them. So a token that has run is never taken for a new one. A token has the date of
- * its client, so the floor falls when a {@link ClockOffset} begins, but never to a deleted token.
+ * its client, so the floor falls while there is a {@link ClockOffset}. The tokens above it that
+ * {@link #mayBeDeleted} are then refused too.
  */
 public final class OnceTokens {
   /** The most bytes of all stored replies. */
@@ -54,21 +57,30 @@ public final class OnceTokens {
 
   /**
    * @param floorMillis the floor when the retention was last changed
-   * @param sweptMillis later than all tokens that were deleted since; 0 if there are none, and
-   *     before {@link Feature#RUNNING_TIME}
+   * @param deleted none before {@link Feature#RUNNING_TIME}
    */
-  private record Head(long count, long floorMillis, long sweptMillis) {
+  private record Head(long count, long floorMillis, TokenRanges deleted) {
     static Head read(ReadTxn txn) {
       Row row = txn.get(HEAD);
       if (row == null) {
-        return new Head(0, 0, 0);
+        return new Head(0, 0, TokenRanges.NONE);
       }
-      boolean hasSwept = row.value().remaining() > 1 + 2 * Long.BYTES;
-      return new Head(number(row, 0), number(row, 1), hasSwept ? number(row, 2) : 0);
+      List<Range> ranges = new ArrayList<>();
+      for (int i = 2; i + 1 < row.value().remaining() / Long.BYTES; i += 2) {
+        ranges.add(new Range(number(row, i), number(row, i + 1)));
+      }
+      return new Head(number(row, 0), number(row, 1), new TokenRanges(ranges));
     }
 
     byte[] encode() {
-      return sweptMillis == 0 ? row(count, floorMillis) : row(count, floorMillis, sweptMillis);
+      long[] numbers =
+          Arrays.copyOf(new long[] {count, floorMillis}, 2 + 2 * deleted.ranges().size());
+      int next = 2;
+      for (Range range : deleted.ranges()) {
+        numbers[next++] = range.fromMillis();
+        numbers[next++] = range.toMillis();
+      }
+      return row(numbers);
     }
   }
 
@@ -81,21 +93,71 @@ public final class OnceTokens {
   }
 
   private static long floorMillis(ReadTxn txn, long stampMillis, ClockOffset offset) {
-    long retentionMillis = SharedLimit.ONCE_RETENTION.read(txn);
-    Head head = Head.read(txn);
-    long floorMillis =
-        Math.max(head.floorMillis(), stampMillis - offset.millis() - retentionMillis);
-    return offset.millis() == 0 ? floorMillis : Math.max(floorMillis, head.sweptMillis());
+    long floorMillis = stampMillis - offset.millis() - SharedLimit.ONCE_RETENTION.read(txn);
+    return offset.millis() == 0 ? Math.max(Head.read(txn).floorMillis(), floorMillis) : floorMillis;
+  }
+
+  /** A time that is later than all tokens that have ever expired, by whichever date. */
+  public static long highestFloorMillis(Keyspace keyspace) {
+    ReadTxn txn = keyspace.reads();
+    long floorMillis = floorMillis(txn, keyspace.context().stampMillis(), ClockOffset.NONE);
+    return keyspace.clock().offset().millis() == 0
+        ? floorMillis
+        : Math.max(floorMillis, Head.read(txn).deleted().endMillis());
+  }
+
+  /** Whether a token that is above the floor, and not stored, may have run all the same. */
+  static boolean mayBeDeleted(Keyspace keyspace, long timeMillis) {
+    if (keyspace.clock().offset().millis() == 0) {
+      return false;
+    }
+    // Older cluster versions recorded no ranges, so a token of the wrong date may be in none.
+    return (timeMillis >= endOfPresentMillis(keyspace) && timeMillis < highestFloorMillis(keyspace))
+        || Head.read(keyspace.reads()).deleted().contains(timeMillis);
+  }
+
+  /** Later than every token that a client with the time of the clocks has made. */
+  private static long endOfPresentMillis(Keyspace keyspace) {
+    long clocksMillis = keyspace.clock().offset().toClockMillis(keyspace.context().stampMillis());
+    return clocksMillis + OnceExecutor.MAX_AHEAD_MILLIS;
+  }
+
+  /**
+   * Called when the clocks were set back, and the new offset is stored. It keeps the tokens expired
+   * that may have run before the jump, because older cluster versions deleted them without a
+   * record. If history does not show the jump, that includes the new tokens of the next minute.
+   */
+  public static void onClocksSetBack(Keyspace keyspace) {
+    if (keyspace.reads().get(HEAD) == null) {
+      return;
+    }
+    ClockOffset offset = keyspace.clock().offset();
+    long endMillis =
+        offset.beforeJumpMillis() > 0 && offset.afterJumpMillis() > 0
+            ? offset.beforeJumpMillis() + OnceExecutor.MAX_AHEAD_MILLIS
+            : endOfPresentMillis(keyspace);
+    Head head = Head.read(keyspace.reads());
+    TokenRanges deleted = head.deleted().with(0, Math.min(endMillis, highestFloorMillis(keyspace)));
+    put(keyspace, new Head(head.count(), head.floorMillis(), deleted));
   }
 
   /** Stores the floor before the retention changes, so that a longer one cannot lower it. */
   public static void keepFloor(Keyspace keyspace) {
-    resetFloor(keyspace, floorMillis(keyspace));
+    Head head = Head.read(keyspace.reads());
+    TokenRanges deleted =
+        keyspace.clock().offset().millis() == 0
+            ? head.deleted()
+            : head.deleted().with(0, floorMillis(keyspace));
+    put(keyspace, new Head(head.count(), highestFloorMillis(keyspace), deleted));
+  }
+
+  private static void put(Keyspace keyspace, Head head) {
+    keyspace.writer().rows().putRow(HEAD, head.encode());
   }
 
   /** Stores a floor. Only a recovery that sets the time back may lower it. */
   public static void resetFloor(Keyspace keyspace, long floorMillis) {
-    keyspace.writer().rows().putRow(HEAD, row(count(keyspace.reads()), floorMillis));
+    put(keyspace, new Head(count(keyspace.reads()), floorMillis, TokenRanges.NONE));
   }
 
   /** The number of stored tokens, including expired ones that are not swept yet. */
@@ -132,7 +194,7 @@ public final class OnceTokens {
     WriteTxn txn = keyspace.command().writes();
     Head head = Head.read(txn);
     byte[] key = tokenKey(user, token);
-    txn.put(HEAD, new Head(head.count() + 1, head.floorMillis(), head.sweptMillis()).encode());
+    txn.put(HEAD, new Head(head.count() + 1, head.floorMillis(), head.deleted()).encode());
     txn.put(key, row(token.fingerprint(), txn.revision()));
     if (reply != null) {
       long bytesBefore = txn.bytes();
@@ -177,10 +239,14 @@ public final class OnceTokens {
       }
     }
     Head head = Head.read(txn);
-    long lastMillis = ByteBuffer.wrap(keys.get(keys.size() - 1)).getLong(TIME_OFFSET);
-    long sweptMillis =
-        keyspace.has(Feature.RUNNING_TIME) ? Math.max(head.sweptMillis(), lastMillis + 1) : 0;
-    txn.put(HEAD, new Head(head.count() - keys.size(), head.floorMillis(), sweptMillis).encode());
+    TokenRanges deleted = head.deleted();
+    if (keyspace.has(Feature.RUNNING_TIME)) {
+      for (byte[] key : keys) {
+        long timeMillis = ByteBuffer.wrap(key).getLong(TIME_OFFSET);
+        deleted = deleted.with(timeMillis, timeMillis + 1);
+      }
+    }
+    txn.put(HEAD, new Head(head.count() - keys.size(), head.floorMillis(), deleted).encode());
     txn.put(REPLIES_HEAD, row(bytes));
   }
 

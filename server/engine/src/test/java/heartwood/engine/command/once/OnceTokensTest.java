@@ -15,6 +15,7 @@ import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -64,13 +65,31 @@ class OnceTokensTest {
   }
 
   @Test
-  void floorFallsWithTheClocksButStaysAboveADeletedToken() {
+  void floorFallsWithTheClocksButADeletedTokenStaysRefused() {
     Node node = new Node().add(0, null).sweep();
 
     node.begin();
     ClockOffset.set(node.keyspace, 86_400_000);
 
-    assertThat(OnceTokens.floorMillis(node.keyspace)).isEqualTo(NOW_MILLIS + 1);
+    assertThat(OnceTokens.floorMillis(node.keyspace)).isLessThan(NOW_MILLIS - 86_400_000);
+    assertThat(OnceTokens.mayBeDeleted(node.keyspace, NOW_MILLIS)).isTrue();
+  }
+
+  @Test
+  void boundedRangesKeepEveryTokenAndTheGapOfAJump() {
+    long hour = 3_600_000;
+    long[] times =
+        LongStream.concat(LongStream.range(0, 50), LongStream.range(9000, 9050)).toArray();
+    TokenRanges deleted = TokenRanges.NONE;
+    for (long time : times) {
+      deleted = deleted.with(time * hour, time * hour + 1);
+    }
+
+    assertThat(deleted.ranges()).hasSize(TokenRanges.MAX_RANGES);
+    for (long time : times) {
+      assertThat(deleted.contains(time * hour)).isTrue();
+    }
+    assertThat(deleted.contains(50 * hour)).isFalse();
   }
 
   @Test
