@@ -50,8 +50,8 @@ record ArchiveUpkeep(
     }
     // Another archiver may have deleted old files, for a base of its own.
     missing.forEach(listed::add);
-    missing.removeAll(
-        new HashSet<>(listed.neededOnlyBefore(nowMillis - retention.toMillis(), base -> true)));
+    long keptMillis = listed.before(nowMillis, retention.toMillis());
+    missing.removeAll(new HashSet<>(listed.neededOnlyBefore(keptMillis, base -> true)));
     if (!missing.isEmpty()) {
       events.accept(
           "warning: "
@@ -85,12 +85,11 @@ record ArchiveUpkeep(
     try {
       Catalog listed = list(folder);
       check(listed.newestFirst().stream().filter(ArchiveFile::isBase).toList());
-      List<ArchiveFile> unneeded =
-          listed.neededOnlyBefore(nowMillis - retention.toMillis(), damaged::isIntact);
+      long keptMillis = listed.before(nowMillis, retention.toMillis());
+      List<ArchiveFile> unneeded = listed.neededOnlyBefore(keptMillis, damaged::isIntact);
       List<ArchiveFile> ifReadable =
           listed.neededOnlyBefore(
-              nowMillis - retention.toMillis(),
-              base -> !damaged.isChecked(base) || damaged.isIntact(base));
+              keptMillis, base -> !damaged.isChecked(base) || damaged.isIntact(base));
       if (ifReadable.size() > unneeded.size()) {
         failures.add("the base backup that replaces them cannot be read");
       }

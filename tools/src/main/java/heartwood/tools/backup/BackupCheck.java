@@ -1,6 +1,5 @@
 package heartwood.tools.backup;
 
-import heartwood.engine.command.Moment;
 import heartwood.engine.command.Timeline;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
@@ -95,7 +94,7 @@ public final class BackupCheck implements Callable<Integer> {
           new Restorer(
               storage,
               Restore.Target.empty(config),
-              new Moment.Now(),
+              RestoreSource.At.END,
               Set.of(),
               Stdio.errWriter(),
               restore -> restore.check(System.currentTimeMillis())));

@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The files that an archive has of one history. Thread-safe. */
@@ -35,6 +37,12 @@ final class Catalog {
       return "@" + file.revision() + " (" + Timeline.iso(file.completeMillis()) + ")";
     }
   }
+
+  /** A pause between two files counts in full up to this length, as it does for history. */
+  private static final long SHORT_PAUSE_MILLIS = TimeUnit.MINUTES.toMillis(5);
+
+  /** One run of {@code archive --once} saves at most two segments and a base. */
+  private static final int FILES_OF_A_RUN = 3;
 
   private final NavigableSet<ArchiveFile> bases = new TreeSet<>(ArchiveFile.ORDER);
   private final NavigableSet<ArchiveFile> segments = new TreeSet<>(ArchiveFile.ORDER);
@@ -228,6 +236,32 @@ final class Catalog {
     return moment instanceof Moment.Revision asked
         ? revision >= asked.revision()
         : moment instanceof Moment.Time time && completeMillis >= time.millis();
+  }
+
+  /**
+   * The time since which the archive has aged by a duration. A long pause between two files may be
+   * a stop or a jump of the clocks. So it counts only as far as the pauses just before it were as
+   * long, as they are if a schedule runs the archiver.
+   */
+  long before(long nowMillis, long ageMillis) {
+    long[] times =
+        LongStream.concat(
+                LongStream.of(nowMillis),
+                newestFirst().stream().mapToLong(ArchiveFile::completeMillis))
+            .toArray();
+    long leftMillis = ageMillis;
+    for (int i = 1; i < times.length; i++) {
+      long usualMillis = SHORT_PAUSE_MILLIS;
+      for (int j = i + 1; j <= i + FILES_OF_A_RUN && j < times.length; j++) {
+        usualMillis = Math.max(usualMillis, times[j - 1] - times[j]);
+      }
+      long countedMillis = Math.max(0, Math.min(times[i - 1] - times[i], usualMillis));
+      if (leftMillis <= countedMillis) {
+        return Math.min(nowMillis, times[i] + countedMillis - leftMillis);
+      }
+      leftMillis -= countedMillis;
+    }
+    return Long.MIN_VALUE;
   }
 
   /**

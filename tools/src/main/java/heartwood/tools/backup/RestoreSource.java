@@ -23,13 +23,21 @@ import org.jspecify.annotations.Nullable;
 record RestoreSource(
     String location,
     S3Options s3,
-    Moment moment,
+    At at,
     boolean mayMissKeys,
     Set<Long> skippedIndexes,
     boolean skipsUnsupported) {
 
+  /**
+   * @param moment a revision, a time, or now for the end
+   * @param isRelative whether the time was counted back from this machine's clock
+   */
+  record At(Moment moment, boolean isRelative) {
+    static final At END = new At(new Moment.Now(), false);
+  }
+
   /** Reads the option --at. */
-  static Moment momentOf(String at) {
+  static At momentOf(String at) {
     Moment moment;
     try {
       moment = Moment.parsePlausible(at);
@@ -40,8 +48,8 @@ record RestoreSource(
       throw Failure.usage("--at takes no pin. Give its revision, which TIMELINE PINS shows");
     }
     return moment instanceof Moment.Ago ago
-        ? new Moment.Time(System.currentTimeMillis() - ago.millis())
-        : moment;
+        ? new At(new Moment.Time(System.currentTimeMillis() - ago.millis()), true)
+        : new At(moment, false);
   }
 
   NewFiles build(Restore.Target target) throws IOException {
@@ -70,7 +78,7 @@ record RestoreSource(
 
   /** Only a backup and an archive have moments and entries. */
   void requireNoMoment() {
-    if (!(moment instanceof Moment.Now) || mayMissKeys || !skippedIndexes.isEmpty()) {
+    if (!(at.moment() instanceof Moment.Now) || mayMissKeys || !skippedIndexes.isEmpty()) {
       throw Failure.usage("--at, --allow-missing and --skip-entry need a backup or an archive");
     }
   }
@@ -101,7 +109,7 @@ record RestoreSource(
     return new Restorer(
         storage,
         target,
-        moment,
+        at,
         skippedIndexes,
         Stdio.errWriter(),
         restore -> restore.found(System.currentTimeMillis(), mayMissKeys));

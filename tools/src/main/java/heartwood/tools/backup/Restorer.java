@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.Timeline;
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.limit.HeapTooSmallException;
 import heartwood.engine.users.PasswordChange;
 import heartwood.raft.message.MalformedException;
@@ -60,25 +61,26 @@ final class Restorer {
   private final Storage storage;
   private final Restore.Target target;
   private final Moment moment;
+  private final boolean isRelative;
   private final Set<Long> skippedIndexes;
   private final PrintWriter err;
   private final Function<Restore, Restore.Result> lastStep;
 
   /**
-   * @param moment a revision, a time, or now for the end
    * @param err receives warnings
    * @param lastStep founds a cluster on the replayed state, or checks it
    */
   Restorer(
       Storage storage,
       Restore.Target target,
-      Moment moment,
+      RestoreSource.At at,
       Set<Long> skippedIndexes,
       PrintWriter err,
       Function<Restore, Restore.Result> lastStep) {
     this.storage = storage;
     this.target = target;
-    this.moment = moment;
+    moment = at.moment();
+    isRelative = at.isRelative();
     this.skippedIndexes = skippedIndexes;
     this.err = err;
     this.lastStep = lastStep;
@@ -121,6 +123,7 @@ final class Restorer {
   NewFiles fromBackup(String name, InputStream in) throws IOException {
     BackupReader backup = new BackupReader(name, new BufferedInputStream(in));
     Point end = backup.manifest().end();
+    requireTimeOfClocks(end.completeMillis() - System.currentTimeMillis());
     if (!(moment instanceof Moment.Now)
         && !Catalog.reaches(end.revision(), end.completeMillis(), moment)) {
       throw Failure.failed(
@@ -148,6 +151,7 @@ final class Restorer {
    */
   NewFiles fromCatalog(Catalog catalog) throws IOException {
     Catalog.Chain chain = catalog.plan(moment);
+    requireTimeOfClocks(catalog.last().completeMillis() - System.currentTimeMillis());
     PasswordChange password = passwordFor(chain, lastPassword(catalog));
     // Only the end of a segment has a digest, and the replay will stop before it.
     if (!(moment instanceof Moment.Now)
@@ -287,7 +291,23 @@ final class Restorer {
     return reader;
   }
 
+  /** Refuses a relative time if log time, by which the replay stops, is ahead of the clocks. */
+  private void requireTimeOfClocks(long aheadMillis) {
+    if (isRelative
+        && aheadMillis > ClockOffset.BEGIN_MILLIS
+        && moment instanceof Moment.Time time) {
+      throw Failure.failed(
+          "log time is ahead of the clocks, so a relative time could restore too early a moment."
+              + " Give --at a revision, or a time as history shows it. That is "
+              + Timeline.iso(time.millis())
+              + " if the moment is before the wrong date began, and otherwise about "
+              + Timeline.iso(time.millis() + aheadMillis)
+              + " or later.");
+    }
+  }
+
   private NewFiles finish(Restore restore, PasswordChange password) {
+    requireTimeOfClocks(restore.clockOffsetMillis());
     restore.keepPassword(password);
     return new NewFiles(
         restore, Waiting.during("completing the state", () -> lastStep.apply(restore)));

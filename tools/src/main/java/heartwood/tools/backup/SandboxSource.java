@@ -1,6 +1,5 @@
 package heartwood.tools.backup;
 
-import heartwood.engine.command.Moment;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.disk.directory.NodeData;
 import heartwood.server.disk.recovery.Restore;
@@ -62,7 +61,7 @@ public final class SandboxSource {
     if (source.matches("[\\w.-]+:\\d+") && !Files.exists(Path.of(source))) {
       throw Failure.usage("write a running cluster as redis://" + source);
     }
-    Moment moment = RestoreSource.momentOf(at);
+    RestoreSource.At moment = RestoreSource.momentOf(at);
     Restore.Target target = Restore.Target.sandbox(config);
     try (NewFiles built =
         source.contains("://") && !source.startsWith("s3://")
@@ -73,7 +72,7 @@ public final class SandboxSource {
     }
   }
 
-  private NewFiles fromCluster(Restore.Target target, Moment moment, Path scratch)
+  private NewFiles fromCluster(Restore.Target target, RestoreSource.At moment, Path scratch)
       throws IOException {
     ClientOptions node = SourceUrl.parse(source, tls);
     backUp(node, scratch);
@@ -84,7 +83,7 @@ public final class SandboxSource {
     }
   }
 
-  private RestoreSource sourceAt(String location, Moment moment) {
+  private RestoreSource sourceAt(String location, RestoreSource.At moment) {
     return new RestoreSource(location, s3, moment, mayMissKeys, Set.of(), false);
   }
 

@@ -59,6 +59,20 @@ class CatalogTest {
   }
 
   @Test
+  void pausesOfAScheduleAgeTheArchiveButAJumpCountsLikeOneOfThem() {
+    long week = 7 * 86_400_000L;
+    Catalog catalog = new Catalog();
+    int index = 0;
+    for (long weeks : new long[] {1, 2, 3, 4, 5, 57}) {
+      for (int file = 0; file < 3; file++, index++) {
+        catalog.add(new ArchiveFile("", file == 2, index, index + 1, index, weeks * week, 0));
+      }
+    }
+
+    assertThat(catalog.before(57 * week, 3 * week)).isEqualTo(3 * week);
+  }
+
+  @Test
   void onlyNamesOfArchiveFilesAreParsed() {
     assertThat(ArchiveFile.parse(log(3, 5).name(), 0)).isEqualTo(log(3, 5));
     assertThat(ArchiveFile.parse(base(4).name(), 0)).isEqualTo(base(4));

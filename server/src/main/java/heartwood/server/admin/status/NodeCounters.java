@@ -295,7 +295,7 @@ public final class NodeCounters implements NodeStatistics {
         (node.status().isStateLost() && node.status().leader() == null)
             || state.applied().isBelowFloor(),
         present.isCheckpointPending(),
-        present.durable().stamp(),
+        state.applied().clockOffset().dateOfStamp(present.durable().stamp()),
         state.applied().gaps().distance(present.durable().revision(), present.applied().revision()),
         present.checkpointCount(),
         stateBytes.getAsLong(),

@@ -200,6 +200,12 @@ public final class Restore implements AutoCloseable {
     }
   }
 
+  /** How far the log time of the replayed state is ahead of the clocks, as it was logged. */
+  public long clockOffsetMillis() {
+    VersionedStore store = Objects.requireNonNull(state).store();
+    return RestoredState.keyspaceAt(store, store.applied().stamp()).clock().offset().millis();
+  }
+
   /**
    * Writes the replayed state to disk, and reads all of it again.
    *
