@@ -202,6 +202,22 @@ tests:
           - { labels: '{alertname="HeartwoodApplyQueue", severity="warning"}', value: 1 }
           - { labels: '{alertname="HeartwoodClockOff", severity="warning"}', value: 1 }
 
+  - name: log time stays ahead of the clocks, and the clock of a2 is wrong besides
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_clock_offset_seconds{instance="a1"}', values: -200000x90 }
+      - { series: 'heartwood_clock_offset_seconds{instance="a2"}', values: -200005x90 }
+      - { series: 'heartwood_log_time_ahead_seconds{instance="a1"}', values: 200000x90 }
+      - { series: 'heartwood_log_time_ahead_seconds{instance="a2"}', values: 200000x90 }
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count(ALERTS{alertname="HeartwoodClockOff", alertstate="firing"})
+        exp_samples: [{ labels: "{}", value: 2 }]
+      - eval_time: 70m
+        expr: count by (instance) (ALERTS{alertname="HeartwoodClockOff"})
+        exp_samples: [{ labels: '{instance="a2"}', value: 1 }]
+
   - name: a link between two voters stays broken
     interval: 1m
     input_series:

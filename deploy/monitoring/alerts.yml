@@ -205,7 +205,11 @@ groups:
           summary: "Commands or connections have failed on {{ $labels.instance }} because of a bug."
           action: "The ERROR lines of the node's log name the command or the client. Report the bug, and avoid such a command."
       - alert: HeartwoodClockOff
-        expr: abs(heartwood_clock_offset_seconds) > 0.25
+        # Log time may stay ahead for ever after a wrong date. That alone fires only for an hour.
+        expr: >
+          abs(heartwood_clock_offset_seconds) > 0.25 unless (
+            abs(heartwood_clock_offset_seconds + (heartwood_log_time_ahead_seconds > 0)) < 1
+            and heartwood_log_time_ahead_seconds offset 1h > 0)
         for: 5m
         labels: { severity: warning }
         annotations:

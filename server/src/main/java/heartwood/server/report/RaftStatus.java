@@ -23,6 +23,8 @@ import java.util.List;
  * @param budgetBytes the memory that one command may hold, as the log has set it
  * @param clockOffsetMillis how far the node's wall clock is ahead of the log's time; negative if it
  *     is behind
+ * @param loggedOffsetMillis how far the log's time is ahead of the clocks, as the leader has logged
+ *     it
  * @param heldJumpMillis the jump of the voters' clocks that the log's time does not follow yet
  * @param recoveryPointMillis the node has every write that was acknowledged before this time; 0 if
  *     it has no data
@@ -49,6 +51,7 @@ public record RaftStatus(
     int clusterVersion,
     long budgetBytes,
     long clockOffsetMillis,
+    long loggedOffsetMillis,
     long heldJumpMillis,
     long recoveryPointMillis,
     long replicationLagMillis,

@@ -317,6 +317,7 @@ public final class FakeNode
         256 << 20,
         -3,
         0,
+        0,
         1_700_000_000_000L,
         250,
         new Vitals(Problem.NONE, true, 109, 0, 0),

@@ -195,6 +195,10 @@ final class Metrics {
         "How far the wall clock is ahead of the log's time",
         raft.clockOffsetMillis() / 1000.0);
     families.gauge(
+        "log_time_ahead_seconds",
+        "The logged offset by which commands convert the dates of clients",
+        raft.loggedOffsetMillis() / 1000.0);
+    families.gauge(
         "clock_jump_held_seconds",
         "The jump of the voters' clocks that the log's time does not follow yet",
         raft.heldJumpMillis() / 1000.0);

@@ -424,6 +424,7 @@ public final class ClusterState implements ClusterView {
         state.rules(),
         keyspace.applied().budgetBytes(),
         logClock.offsetMillis(),
+        keyspace.applied().clockOffset().millis(),
         logClock.heldJumpMillis(),
         recoveryMillis,
         Math.max(0, nowMillis - recoveryMillis),

@@ -52,6 +52,7 @@ final class Warnings {
   record Facts(
       long diskStalledMillis,
       long clockOffsetMillis,
+      long loggedOffsetMillis,
       long heldJumpMillis,
       long replicationLagMillis,
       int clusterVersion,
@@ -84,6 +85,7 @@ final class Warnings {
       return new Facts(
           raft.diskStalledMillis(),
           raft.clockOffsetMillis(),
+          raft.loggedOffsetMillis(),
           raft.heldJumpMillis(),
           raft.replicationLagMillis(),
           raft.clusterVersion(),
@@ -419,26 +421,8 @@ final class Warnings {
               + " New TTLs shorter than the jump, such as those of locks, pass then too.",
           "If the date is wrong, correct it or stop the nodes now. If it is right, run"
               + " RAFT CONFIRMTIME now.");
-    } else if (report.members().size() == 1 && LogClock.isFarBehind(facts.clockOffsetMillis())) {
-      warn(
-          "ClockOff",
-          WARNING,
-          node,
-          "The time of "
-              + node
-              + " is "
-              + span(-facts.clockOffsetMillis())
-              + " ahead of its machine's clock, so history shows wrong dates.",
-          "If the clock is right, stop the node and run heartwood recover --reset-time --dir '"
-              + directory
-              + "'. That keeps the keys, and drops the history.");
-    } else if (LogClock.isOff(facts.clockOffsetMillis()) && lasts("clock", LASTING_SECONDS)) {
-      warn(
-          "ClockOff",
-          WARNING,
-          node,
-          "The clock of " + node + " is " + span(Math.abs(facts.clockOffsetMillis())) + " off.",
-          "Let the machines take their time from one source (NTP).");
+    } else {
+      checkClock(report, facts);
     }
     if (facts.leaderChanges() >= 4) {
       warn(
@@ -447,6 +431,41 @@ final class Warnings {
           null,
           "The leader has changed " + facts.leaderChanges() + " times in 15 minutes.",
           "Look for slow disks and lost packets. Raise election-timeout-ms if the network is slow.");
+    }
+  }
+
+  private void checkClock(NodeReport report, Facts facts) {
+    String node = report.node();
+    boolean isAlone = report.members().size() == 1;
+    long offMillis = facts.clockOffsetMillis() + facts.loggedOffsetMillis();
+    // Commands convert dates by the logged offset, so the cluster works, and it may stay for ever.
+    boolean isConverted = facts.loggedOffsetMillis() > 0 && !LogClock.isOff(offMillis);
+    if (isConverted || (isAlone && LogClock.isFarBehind(offMillis))) {
+      warn(
+          "ClockOff",
+          isConverted && lasts("log time ahead", HOUR_SECONDS) ? NOTICE : WARNING,
+          node,
+          "The time of "
+              + node
+              + " is "
+              + span(-facts.clockOffsetMillis())
+              + " ahead of its machine's clock, so history shows wrong dates.",
+          "If the clock is wrong, correct it."
+              + (isConverted ? " If it is right, you need do nothing." : "")
+              + " A reset of the time corrects the dates and keeps the keys, but deletes all"
+              + " history and pins. For that, "
+              + (isAlone
+                  ? "stop the node and run heartwood recover --reset-time --dir '"
+                      + directory
+                      + "'."
+                  : "read about --reset-time in heartwood recover --help."));
+    } else if (LogClock.isOff(offMillis) && lasts("clock", LASTING_SECONDS)) {
+      warn(
+          "ClockOff",
+          WARNING,
+          node,
+          "The clock of " + node + " is " + span(Math.abs(offMillis)) + " off.",
+          "Let the machines take their time from one source (NTP).");
     }
   }
 

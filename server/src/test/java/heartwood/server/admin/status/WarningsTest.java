@@ -14,6 +14,7 @@ import heartwood.server.report.NodeReport.DiskForecast;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Percentiles;
 import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.report.NodeReport.Warning.Severity;
 import heartwood.server.report.Repairs;
 import heartwood.server.space.SpaceStatus;
 import heartwood.server.space.SpaceStatus.Shortage;
@@ -51,6 +52,7 @@ class WarningsTest {
     long applyQueue = 1000;
     long stalledMillis = 1000;
     long clockOffsetMillis;
+    long loggedOffsetMillis;
     long heldJumpMillis;
     long replicationLagMillis = 30_000;
     int clusterVersion = ClusterVersion.LATEST;
@@ -125,6 +127,7 @@ class WarningsTest {
           new Warnings.Facts(
               stalledMillis,
               clockOffsetMillis,
+              loggedOffsetMillis,
               heldJumpMillis,
               replicationLagMillis,
               clusterVersion,
@@ -162,6 +165,23 @@ class WarningsTest {
     node.problem = Problem.BEHIND;
     assertThat(node.after(59)).isEmpty();
     assertThat(node.after(0)).extracting(Warning::name).containsExactly("NodeUnfit");
+  }
+
+  @Test
+  void logTimeThatStaysAheadBecomesANoticeThatNamesThePriceOfAReset() {
+    Node node = new Node();
+    node.loggedOffsetMillis = 365 * DAY;
+    node.clockOffsetMillis = -365 * DAY;
+    assertThat(node.after(60)).extracting(Warning::severity).containsExactly(Severity.WARNING);
+
+    Warning lasting = node.after(3600).get(0);
+    assertThat(lasting.severity()).isEqualTo(Severity.NOTICE);
+    assertThat(lasting.remedy()).contains("deletes all history and pins");
+
+    node.clockOffsetMillis += 5 * MINUTE;
+    assertThat(node.after(60))
+        .extracting(warning -> warning.severity() + " " + warning.text())
+        .containsExactly("WARNING The clock of n1 is 5 min off.");
   }
 
   @Test
