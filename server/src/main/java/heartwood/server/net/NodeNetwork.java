@@ -25,6 +25,7 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.net.connection.ClientQuota;
 import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;
+import heartwood.server.net.connection.Dismissal;
 import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.connection.PushMemory;
 import heartwood.server.net.connection.StandstillDetector;
@@ -74,9 +75,6 @@ public final class NodeNetwork {
   private static final int TICKS_PER_CHECK = 10;
   private static final int TICKS_PER_SECOND = 100;
 
-  /** Clients of a removed node wait so long, so that all Sentinels name another master first. */
-  private static final int DISMISS_TICKS = 25;
-
   /** Ports that Linux does not give to outgoing connections by default. */
   private static final int FIRST_HIGH_PORT = 61_000;
 
@@ -95,15 +93,13 @@ public final class NodeNetwork {
   private final NettyTransport transport;
   private final Connections clients;
   private final Connections sentinelClients;
+  private final Dismissal dismissal;
   private final ClientServer clientServer;
   private final ClientServer sentinelServer;
   private final PeerServer peerServer;
   private final StandstillDetector standstills;
   private final Cadence loopTicks = new Cadence(TICKS_PER_CHECK);
   private final Cadence seconds = new Cadence(TICKS_PER_SECOND);
-
-  /** For how long this node has been removed; 0 while it is not. */
-  private long removedTicks;
 
   // Any thread may ask for the ports.
   private volatile int redirectPort;
@@ -179,6 +175,7 @@ public final class NodeNetwork {
     ClientService data = new ClientService(table, engine.exchange().registry());
     clients = new Connections(shared, data, config, clock, traffic, quota);
     sentinelClients = new Connections(shared, sentinel, config, clock, traffic, quota);
+    dismissal = new Dismissal(leadership, clients, sentinelClients);
     Refusals refusals = clients.refusals();
     peers.tls().onRefusedClient(host -> refusals.add(Refusal.TLS, host, null, ""));
     clientServer = newServer(clientLoops, clients);
@@ -465,26 +462,12 @@ public final class NodeNetwork {
         context.loop().execute(context::tick);
       }
     }
-    maybeDismissClients();
+    dismissal.tick();
     if (seconds.advance(count)) {
       transport.sendGossip();
 
       clients.check(System.nanoTime());
       sentinelClients.check(System.nanoTime());
-    }
-  }
-
-  /**
-   * Closes all connections when this node is removed, so that their clients look for another node.
-   * Later connections are closed if they need the cluster, so an operator can still inspect it.
-   */
-  private void maybeDismissClients() {
-    removedTicks = leadership.isRemoved() ? removedTicks + 1 : 0;
-    if (removedTicks == DISMISS_TICKS) {
-      clients.dismiss(true);
-      sentinelClients.dismiss(true);
-    } else if (removedTicks > 0 && removedTicks % DISMISS_TICKS == 0) {
-      clients.dismiss(false);
     }
   }
 
@@ -495,7 +478,7 @@ public final class NodeNetwork {
 
   /** How many ticks after the last one may be skipped. */
   public int idleTicks() {
-    if (leadership.isRemoved()) {
+    if (dismissal.needsTicks()) {
       return 0;
     }
     for (LoopContext context : contexts.values()) {

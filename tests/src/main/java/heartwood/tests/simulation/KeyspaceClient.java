@@ -313,6 +313,7 @@ final class KeyspaceClient extends SimClient implements SimPeer {
   public void disconnected(SimConnection from) {
     boolean hasReason =
         !from.process().isAlive()
+            || from.process().wasEverRemoved()
             || mayBeGivenUp()
             || from.mayHaveOldCommands()
             || (halfClosedMicros != NOT_HALF_CLOSED && (!from.awaitsReplies() || from.isBlocked()));

@@ -37,6 +37,7 @@ import heartwood.server.dispatch.consensus.EngineThreads;
 import heartwood.server.net.connection.ClientQuota;
 import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;
+import heartwood.server.net.connection.Dismissal;
 import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.connection.MemorySocket;
 import heartwood.server.net.connection.PushMemory;
@@ -110,7 +111,8 @@ final class KeyspaceProcess {
   private final List<SimConnection> connections = new ArrayList<>();
 
   /** The parts that need the Raft node, which the simulator creates after the process. */
-  private record Attached(RaftNode raft, CommandEngine engine, Connections clients) {}
+  private record Attached(
+      RaftNode raft, CommandEngine engine, Connections clients, Dismissal dismissal) {}
 
   private final Relay<Attached> attached = new Relay<>();
   private double readerChance;
@@ -124,6 +126,7 @@ final class KeyspaceProcess {
   private long quietUntilMicros;
   private boolean wasAlwaysVoter;
   private boolean wasEverAlone;
+  private boolean wasEverRemoved;
   private long lastLeaderTerm;
   private boolean isAlive = true;
 
@@ -296,7 +299,8 @@ final class KeyspaceProcess {
         new Connections(
             shared, service, config, clock, new TrafficCounters(), new ClientQuota(1L << 30, seed));
     loops.attach(shared, links::transportOf, seed);
-    attached.connect(new Attached(raft, engine, clients));
+    attached.connect(
+        new Attached(raft, engine, clients, new Dismissal(engine.leadership(), clients)));
   }
 
   private void registerCommands(CommandEngine engine) {
@@ -345,6 +349,11 @@ final class KeyspaceProcess {
 
   boolean wasAlwaysVoter() {
     return wasAlwaysVoter;
+  }
+
+  /** Whether it may close its clients' connections, because it has left the cluster. */
+  boolean wasEverRemoved() {
+    return wasEverRemoved;
   }
 
   /** The latest time from which it may have counted a TTL without an entry, or 0. */
@@ -505,6 +514,8 @@ final class KeyspaceProcess {
       throw new SimulationFailure("missed wake-up at " + id());
     }
     ticks += count;
+    wasEverRemoved |= engine().leadership().isRemoved();
+    attached.get().dismissal().tick();
     if (loopTicks.advance(count)) {
       loops.tick();
     }
@@ -518,6 +529,9 @@ final class KeyspaceProcess {
   }
 
   int idleTicks() {
+    if (attached.get().dismissal().needsTicks()) {
+      return 0;
+    }
     return Math.min(engine().idleTicks(), (loops.needsTicks() ? loopTicks : samples).idleTicks());
   }
 }

@@ -25,6 +25,8 @@ final class SocketSubscriber implements MemorySocket.Peer {
   /** The bytes that the node has delivered, and that have not arrived yet. */
   private final StringBuilder owed = new StringBuilder();
 
+  private boolean isClosed;
+
   SocketSubscriber(Simulation simulation, KeyspaceProcess process) {
     this.simulation = simulation;
     this.process = process;
@@ -63,7 +65,7 @@ final class SocketSubscriber implements MemorySocket.Peer {
   }
 
   boolean isWaiting() {
-    return process.isAlive() && !owed.isEmpty();
+    return process.isAlive() && !isClosed && !owed.isEmpty();
   }
 
   @Override
@@ -77,7 +79,8 @@ final class SocketSubscriber implements MemorySocket.Peer {
 
   @Override
   public void onClosed() {
-    if (process.isAlive()) {
+    isClosed = true;
+    if (process.isAlive() && !process.wasEverRemoved()) {
       throw new SimulationFailure(process.id() + " disconnects a subscriber that reads");
     }
   }

@@ -165,7 +165,7 @@ public final class Connections implements ClientRegistry {
    *
    * @param includesAll if false, only clients that need the cluster are disconnected
    */
-  public void dismiss(boolean includesAll) {
+  void dismiss(boolean includesAll) {
     for (SocketClient client : clients.values()) {
       client.loop().execute(() -> client.leaveRemovedNode(includesAll));
     }
