@@ -75,6 +75,8 @@ public final class Dialogue {
           }
         }
       }
+    } catch (IOException e) {
+      throw new IOException("the dialogue has stopped after:\n" + heard, e);
     } finally {
       speakers.values().forEach(speaker -> speaker.connection.close());
     }

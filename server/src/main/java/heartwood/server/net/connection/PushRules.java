@@ -100,7 +100,8 @@ final class PushRules implements Monitor {
       sendInvalidation(invalidation, false);
     } else if (redirect > 0) {
       SocketClient other = server.find(redirect);
-      if (other != null) {
+      // After its reply to QUIT, another loop may take a while to close that client.
+      if (other != null && !other.isClosing()) {
         other.pushes().pushRedirected(invalidation);
         return;
       }

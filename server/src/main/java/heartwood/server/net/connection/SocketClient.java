@@ -71,7 +71,7 @@ final class SocketClient extends LoopClient implements Connection {
   /** The bytes of all pushes that were written to the socket. Only the loop writes it. */
   private volatile long sentPushBytes;
 
-  private boolean isClosing;
+  private volatile boolean isClosing;
   private volatile boolean isTakenOver;
 
   /** Whether the client has sent a command that is not only about its connection or this node. */
