@@ -91,6 +91,9 @@ public sealed interface Input {
   /** The runner could not stage a snapshot. The core will ask again later. */
   record SnapshotNotStaged() implements Input {}
 
+  /** The runner has deleted its snapshot on purpose, so the core may ask for another at once. */
+  record SnapshotDeleted() implements Input {}
+
   /**
    * A pulled snapshot has durably replaced the state, and the log was reset if it did not match the
    * snapshot.

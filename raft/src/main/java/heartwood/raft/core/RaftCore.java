@@ -156,6 +156,8 @@ public final class RaftCore {
       snapshots.onStaged(snapshot.snapshot());
     } else if (input instanceof Input.SnapshotNotStaged) {
       snapshots.onNotStaged();
+    } else if (input instanceof Input.SnapshotDeleted) {
+      snapshots.onDeleted();
     } else if (input instanceof Input.SnapshotInstalled installed) {
       onSnapshotInstalled(installed);
     } else if (input instanceof Input.Compacted compacted) {

@@ -82,6 +82,10 @@ final class Snapshots {
     pauseStaging();
   }
 
+  void onDeleted() {
+    staged = null;
+  }
+
   private void pauseStaging() {
     stagingPauseTicks = STAGING_PAUSES * state.options().electionTimeoutTicks();
   }

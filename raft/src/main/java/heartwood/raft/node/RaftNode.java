@@ -523,6 +523,11 @@ public final class RaftNode {
     return compaction.drop(index, isForced);
   }
 
+  /** Stops offering the staged snapshot. A follower that needs one gets a new one. */
+  public void deleteSnapshot() {
+    snapshotSource.delete();
+  }
+
   /** Replaces {@link NodeOptions#maxLogBytes}, for a log that grows with the state. */
   public void setMaxLogBytes(long bytes) {
     compaction.setMaxLogBytes(bytes);

@@ -143,11 +143,22 @@ final class SnapshotSource {
         : index;
   }
 
+  /** See {@link RaftNode#deleteSnapshot}. */
+  void delete() {
+    if (offered != null) {
+      withdraw(offered, new Input.SnapshotDeleted());
+    }
+  }
+
   private void withdraw(SnapshotId snapshot) {
+    withdraw(snapshot, new Input.SnapshotNotStaged());
+  }
+
+  private void withdraw(SnapshotId snapshot, Input notice) {
     if (snapshot.equals(offered) && !isStaging) {
       offered = null;
       work.run(store::withdraw, () -> {});
-      node.step(new Input.SnapshotNotStaged());
+      node.step(notice);
     }
   }
 

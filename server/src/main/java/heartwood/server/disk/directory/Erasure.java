@@ -282,6 +282,8 @@ public final class Erasure {
     public void afterCopy(DefragProgress progress) {
       step = "copies";
       List<Path> copies = data.discardOldCopies();
+      // Otherwise a follower would find it missing, which delays the next one like a failure.
+      raftLoop.execute(node::deleteSnapshot);
       awaitOthers(
           () ->
               copies.stream().anyMatch(Files::exists)
