@@ -15,6 +15,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -60,10 +61,7 @@ class SentinelRolesTest {
         application.awaitMore(10);
         remove(master);
         stopWaitingForLeaders(master);
-        Await.until(
-            "the removed node has no leader",
-            BOUND,
-            () -> Replied.text(askAt(master.port(), "INFO", "raft")).contains("raft_has_leader:0"));
+        cluster.awaitInfo(nodes.indexOf(master) + 1, "raft", "raft_has_leader", 0);
 
         application.awaitMore(10);
       }
@@ -136,7 +134,16 @@ class SentinelRolesTest {
 
   /** Until now the wait was long, so that a slow machine could not disconnect any client. */
   private static void stopWaitingForLeaders(ServerNode node) {
-    askAt(node.port(), "CONFIG", "SET", "leader-wait-ms", "0");
+    Await.until(
+        "the setting",
+        () -> {
+          try {
+            return RawConnection.hasSucceeded(
+                askAt(node.port(), "CONFIG", "SET", "leader-wait-ms", "0"));
+          } catch (UncheckedIOException e) {
+            return false; // A removed node closes all its connections once.
+          }
+        });
   }
 
   private void remove(ServerNode node) {

@@ -12,6 +12,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.disk.directory.NodeData;
 import heartwood.server.disk.directory.NodeFile;
 import heartwood.server.disk.directory.StateFiles;
+import heartwood.server.replication.EntryAction;
 import heartwood.server.replication.EntryCommands;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Applied;
@@ -75,7 +76,9 @@ final class OldLog {
     for (int i = 0; i < count; i++) {
       commands.next();
     }
-    byte[] old = Arrays.copyOf(payload, commands.end());
+    // In place of a clock check, an old leader logged an entry that only moves the time.
+    boolean isCheck = EntryFormat.action(payload) instanceof EntryAction.CheckClocks;
+    byte[] old = Arrays.copyOf(payload, isCheck ? EntryFormat.HEADER_BYTES : commands.end());
     int flags = payload[1] & ~NAMES & ~(count > 0 ? EntryFormat.SWEEP : 0);
     EntryFormat.seal(
         old, flags, version, EntryFormat.stampMillis(payload), EntryFormat.seed(payload), count);
