@@ -124,8 +124,6 @@ SYSTEM_CHECKS = {
             rotating={"--kills 2 --only celery rq sidekiq socket.io redisvl glide-patient redis-py-cache merged-replies": 130,
                       "--kills 2 --only redis-om langchain langgraph bullmq socket.io-sharded socket.io-streams bullmq-flows": 100},
             packages="python3-celery ruby-sidekiq"),
-        "planned": Case("planned", "Sidekiq, BullMQ and Socket.IO through restarts, transfers, Sentinel failovers, erasures and new members",
-            ["--operations 6"], packages="ruby-sidekiq"),
         "applications": Case("applications", "SeaweedFS, Nchan and Redisson's expiry listener beside Redis, while leaders are killed",
             rotating={"": 90}, packages="libnginx-mod-nchan"),
         "pages": Case("pages", "an edit and an undo in Chromium and Firefox while the leader dies, with init's TLS and behind nginx",
@@ -190,6 +188,8 @@ RELEASE_CHECKS = {
             ["--only 'commits without a majority' 'founds in one phase' 'expires by the local clock' 'eviction: a cache database makes every key evictable' 'a no-op is judged again, and logged late' 'a retry runs as a new call'"]),
     },
     "soak": {
+        "planned": Case("planned", "Sidekiq, BullMQ and Socket.IO through restarts, transfers, Sentinel failovers, erasures and new members",
+            ["--operations 6"], packages="ruby-sidekiq"),
         "heavy-commands": Case("java_programs", "commands that need much memory or time, on three nodes with small heaps"),
         "once-kills": Case("java_programs", "clients that count with ONCE and WATCH must count exactly while nodes are killed",
             ["--seconds 15"]),
