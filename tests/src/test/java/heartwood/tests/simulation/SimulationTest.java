@@ -8,8 +8,10 @@ import heartwood.simulation.Coverage;
 import heartwood.simulation.Simulation;
 import heartwood.testsupport.QuietNodes;
 import heartwood.testsupport.Sizes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.PrimitiveIterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
@@ -31,6 +33,9 @@ public class SimulationTest {
   private static final int MAX_SEEDS_FOR_COVERAGE = 300;
   private static final long STEPS = 20_000;
   private static final long TRACE_STEPS = Sizes.of("trace.steps", 4_000, 20_000);
+
+  /** They shorten the search for rare situations. If they no longer do, it prints better ones. */
+  private static final long[] RARE_NODE_SEEDS = {128};
 
   private static final QuietNodes QUIET = new QuietNodes();
 
@@ -55,7 +60,7 @@ public class SimulationTest {
   void nodeInvariantsHoldUnderFaults() {
     // A few seeds cannot reach all rare situations.
     List<String> rare = NODE_SEEDS < 30 ? List.of() : Coverage.RARE_OF_NODES;
-    run(SimulationMode.NODE, NODE_SEEDS, rare);
+    run(SimulationMode.NODE, NODE_SEEDS, rare, RARE_NODE_SEEDS);
   }
 
   @Test
@@ -82,16 +87,29 @@ public class SimulationTest {
     assertThat(coverage.count("cache: key evicted")).isPositive();
   }
 
-  /** Runs the given number of seeds, and more until each rare situation has occurred. */
-  private static void run(SimulationMode mode, int seeds, List<String> rare) {
+  /**
+   * Runs the given number of seeds, and more until each rare situation has occurred.
+   *
+   * @param likely the further seeds that it tries first
+   */
+  private static void run(SimulationMode mode, int seeds, List<String> rare, long... likely) {
     Coverage coverage = new Coverage();
-    List<String> missing = rare;
-    long seed = 1;
-    for (; seed <= seeds || (!missing.isEmpty() && seed <= MAX_SEEDS_FOR_COVERAGE); seed++) {
+    for (long seed = 1; seed <= seeds; seed++) {
       coverage.addAll(outputOf(mode, seed, STEPS).coverage());
-      missing = rare.stream().filter(mark -> coverage.count(mark) == 0).toList();
     }
-    System.out.println(mode + ": " + (seed - 1) + " seeds");
+    List<String> missing = new ArrayList<>(rare);
+    missing.removeIf(mark -> coverage.count(mark) > 0);
+    PrimitiveIterator.OfLong further =
+        LongStream.concat(
+                LongStream.of(likely), LongStream.rangeClosed(seeds + 1, MAX_SEEDS_FOR_COVERAGE))
+            .iterator();
+    while (!missing.isEmpty() && further.hasNext()) {
+      long seed = further.nextLong();
+      Coverage found = outputOf(mode, seed, STEPS).coverage();
+      if (missing.removeIf(mark -> found.count(mark) > 0)) {
+        System.out.println(mode + ": seed " + seed + " has a further rare situation");
+      }
+    }
     assertThat(missing).as("rare situations that did not occur").isEmpty();
   }
 
