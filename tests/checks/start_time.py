@@ -11,8 +11,9 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from rig import HOST, Rig, require_linux, run
+from rig import Rig, require_linux, run
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.certificates import Certificates
 from rig.costs import FAILING_RATIO, MIN_ROUNDS
 from rig.servers import Node, send_all, start_server
 
@@ -45,8 +46,8 @@ def start_time(rig: Rig) -> None:
     options = rig.parse()
     require_linux()
     rig.verdict.expect_judged(options.rounds >= MIN_ROUNDS, f"a comparison needs {MIN_ROUNDS} rounds")
-    programs, tls = [[*launcher, "server"] for launcher in (rig.heartwood, launcher_of(options.against))], rig.directory / "tls"
-    run(*rig.heartwood, "certs", "--out", tls, HOST)
+    programs = [[*launcher, "server"] for launcher in (rig.heartwood, launcher_of(options.against))]
+    tls = Certificates(rig)
     for number, program in enumerate(programs):
         for _ in range(UNTIMED_STARTS):
             filled = start_server(rig, f"data{number}", program=program)
@@ -59,9 +60,8 @@ def start_time(rig: Rig) -> None:
         for node, program in zip(nodes, programs):
             node.program = program
             if has_tls:
-                node.flags += ["--tls-clients", "require", "--tls-auth-clients", "no", "--tls-cert-file", tls / "node.crt",
-                               "--tls-key-file", tls / "node.key", "--tls-ca-cert-file", tls / "ca.crt"]
-                node.login = {"ssl": True, "ssl_ca_certs": tls / "ca.crt"}
+                node.flags += ["--tls-clients", "require", *tls.files]
+                node.login = {"ssl": True, "ssl_ca_certs": tls.authority}
         millis: dict[Node, list[float]] = {node: [] for node in nodes}
         for _ in range(options.rounds):
             for node in random.sample(nodes, len(nodes)):

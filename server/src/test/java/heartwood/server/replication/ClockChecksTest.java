@@ -94,6 +94,32 @@ class ClockChecksTest {
   }
 
   @Test
+  void copiedIdempotentIdsHaveTheDatesOfTheClocks() {
+    goAYearAheadAndReturn();
+    call("XADD source IDMP producer message * a b");
+    call("XADD target 5-0 a b");
+    String hashes = " pppppppppppppppp iiiiiiiiiiiiiiii";
+
+    call("XCFGSET target IDMP-IDS 7" + hashes + " 5-0 " + (NOON + HOUR));
+
+    assertThat(call("XINFO STREAM source IDMP-IDS 0")).endsWith("" + (NOON + HOUR));
+    assertThat(call("XINFO STREAM target IDMP-IDS 0")).endsWith("" + (NOON + HOUR));
+  }
+
+  @Test
+  void historyFromTheEndOfAJumpHasItsFirstEntry() {
+    call("SET k before");
+    stampMillis = NOON + YEAR;
+    call("SET k ahead");
+    check(NOON + YEAR + 60_000, NOON + HOUR);
+    call("SET k after");
+
+    assertThat(call("HISTORY k FROM " + (NOON + YEAR)))
+        .contains("ahead", "after")
+        .isNotEqualTo(call("HISTORY k"));
+  }
+
+  @Test
   void offsetSurvivesARestartAndEndsWhenTheClocksHaveCaughtUp() {
     goAYearAheadAndReturn();
     replica.store.checkpoint();

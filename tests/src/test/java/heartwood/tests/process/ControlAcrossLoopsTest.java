@@ -30,6 +30,31 @@ class ControlAcrossLoopsTest {
     }
   }
 
+  @Test
+  void unblockEndsAForwardedWaitThatBeganInAPause() throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(2);
+        RawConnection atLeader = cluster.connect(cluster.leader());
+        RawConnection worker = cluster.connect(cluster.follower());
+        RawConnection operator = cluster.connect(cluster.follower())) {
+      String id = Long.toString(integer(worker.call("CLIENT", "ID")));
+      for (boolean isPauseOver : new boolean[] {true, false}) {
+        atLeader.call("CLIENT", "PAUSE", "600000", "WRITE");
+        worker.send("BRPOP", "jobs", "0");
+        worker.flush();
+        Await.until("the follower's wait", () -> !isIdle(operator));
+        operator.call("GET", "k"); // It follows the BRPOP to the leader and back.
+        if (isPauseOver) {
+          atLeader.call("CLIENT", "UNPAUSE");
+        }
+
+        assertThat(integer(operator.call("CLIENT", "UNBLOCK", id, "ERROR"))).isOne();
+
+        atLeader.call("CLIENT", "UNPAUSE");
+        assertThat(worker.receive().toString()).contains("UNBLOCKED");
+      }
+    }
+  }
+
   private static void laterJobStays(LocalCluster cluster, int node, String... subcommand)
       throws IOException {
     try (RawConnection worker = cluster.connect(node);
@@ -51,8 +76,8 @@ class ControlAcrossLoopsTest {
     }
   }
 
-  private static boolean isIdle(RawConnection atLeader) {
-    return ((Reply.BulkString) atLeader.ask("INFO", "clients"))
+  private static boolean isIdle(RawConnection node) {
+    return ((Reply.BulkString) node.ask("INFO", "clients"))
         .value()
         .utf8()
         .contains("\nblocked_clients:0");

@@ -27,10 +27,14 @@ final class ChromiumProcess {
    * Chromium reads file descriptor 3 and writes 4. The shell deletes the profile afterwards, also
    * if a signal has ended the whole process group. The headless shell is a Chromium without
    * windows, and loads a page in half the CPU time.
+   *
+   * <p>The GPU thread sets {@code VK_ICD_FILENAMES}. If that adds the variable, the environment
+   * moves in memory, and another thread can crash while it reads it.
    */
   private static final String SCRIPT =
       """
       trap : HUP INT TERM
+      export VK_ICD_FILENAMES=none
       program=$(command -v chromium-headless-shell || echo chromium)
       XDG_CONFIG_HOME="$0" XDG_CACHE_HOME="$0" "$program" --user-data-dir="$0/profile" "$@" 3<&0 4>&1 >/dev/null 2>&1
       rm -rf "$0"

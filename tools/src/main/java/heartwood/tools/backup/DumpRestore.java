@@ -21,6 +21,7 @@ import heartwood.tools.console.DiskGuard;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.importing.FileImport;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -69,7 +70,8 @@ record DumpRestore(Restore.Target target, boolean skipsUnsupported) {
     Path file = in == null ? Path.of(name) : scratch.resolve("input");
     DiskGuard guard = NewFiles.guardOf(target);
     if (in != null) {
-      try (OutputStream out = guard.watch(Files.newOutputStream(file))) {
+      try (OutputStream out =
+          new BufferedOutputStream(guard.watch(Files.newOutputStream(file)), 1 << 20)) {
         in.transferTo(out);
       }
     }

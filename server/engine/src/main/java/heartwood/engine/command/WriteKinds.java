@@ -50,6 +50,9 @@ public final class WriteKinds {
           "nx", "xx", "gt", "lt", "fnx", "fxx", "incr", "keepttl", "get", "ifeq", "ifne", "ifdeq",
           "ifdne");
 
+  private static final List<String> OF_FIELD_EXPIRY =
+      List.of("hexpire", "hexpireat", "hpexpire", "hpexpireat", "hpersist", "hgetex");
+
   private static final List<String> REPLACE = List.of("replace");
   private static final List<String> SORT_PATTERNS = List.of("by", "get");
   private static final List<String> XADD_OPTIONS = List.of("maxlen", "minid", "nomkstream");
@@ -87,9 +90,7 @@ public final class WriteKinds {
     rule("xdel", args -> args.count() == 3 ? REMOVES_UNITS : READS_KEY);
     rule("xack", args -> args.count() == 4 ? AMENDS_UNITS : READS_KEY);
     rule("hgetdel", args -> hasOneField(args) ? REMOVES_UNITS : READS_KEY);
-    rule(
-        "hexpire hexpireat hpexpire hpexpireat hpersist hgetex",
-        args -> hasOneField(args) ? AMENDS_UNITS : READS_KEY);
+    rule(String.join(" ", OF_FIELD_EXPIRY), args -> hasOneField(args) ? AMENDS_UNITS : READS_KEY);
     rule("geoadd", args -> args.count() == 5 ? SETS_UNITS : READS_KEY);
 
     rule("hsetex", args -> has(args, 2, OPTIONS_END, CONDITIONS) ? READS_KEY : SETS_UNITS);
@@ -175,6 +176,11 @@ public final class WriteKinds {
   /** Whether a command changes only the expiry of its key. */
   public static boolean isOfExpiry(String name) {
     return List.of("expire", "expireat", "pexpire", "pexpireat", "persist", "getex").contains(name);
+  }
+
+  /** Whether a command changes only the expiry of a hash's fields. */
+  public static boolean isOfFieldExpiry(String name) {
+    return OF_FIELD_EXPIRY.contains(name);
   }
 
   public static boolean isIncrement(String name) {

@@ -247,8 +247,8 @@ public final class RestoredState {
   }
 
   /**
-   * Refuses a past time that log time has skipped on its way to a future date. The cluster may have
-   * run at that time, but the replay has stopped before the jump.
+   * Refuses a moment that lies within a jump of the log's timestamps to a future date. The cluster
+   * may have taken writes at that moment, but they have later timestamps, so the replay omits them.
    */
   void requireOutsideJump(long nowMillis) {
     Applied last = applied();

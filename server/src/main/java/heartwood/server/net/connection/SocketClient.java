@@ -44,7 +44,7 @@ final class SocketClient extends LoopClient implements Connection {
   private static final long SLICE_PAUSE_NANOS = 1_000_000;
 
   /** How long CLIENT KILL waits for the leader to end a forwarded wait. */
-  private static final long MAX_KILL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final long id;
   private final ClientSocket socket;
@@ -564,12 +564,24 @@ final class SocketClient extends LoopClient implements Connection {
         .thenCompose(Function.identity());
   }
 
-  /** As in Redis, a command that a pause holds has not begun to wait. */
   private CompletableFuture<Boolean> unblock(long wait, boolean withError) {
-    boolean isWaiting = wait == blocked().number() && !isGone() && !reader.isPausedAtLeader();
-    return isWaiting && context().dispatcher().tryUnblock(this, withError)
-        ? blocked().unblocked()
-        : CompletableFuture.completedFuture(false);
+    boolean isWaiting = wait == blocked().number() && !isGone();
+    if (!isWaiting || !context().dispatcher().tryUnblock(this, withError)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<Boolean> unblocked = blocked().unblocked();
+    loop().schedule(() -> confirmIfPaused(unblocked), MAX_CONFIRMATION_NANOS);
+    return unblocked;
+  }
+
+  /**
+   * A paused leader ends the wait only after its pause. It reports only the start of a pause, so
+   * this node cannot tell at once whether a confirmation will come.
+   */
+  private void confirmIfPaused(CompletableFuture<Boolean> unblocked) {
+    if (reader.isPausedAtLeader()) {
+      unblocked.complete(true);
+    }
   }
 
   @Override
@@ -584,10 +596,10 @@ final class SocketClient extends LoopClient implements Connection {
    * later push. Its reply to the end of the wait does confirm that.
    */
   private void closeKilled() {
-    if (isWaitingForElements() && lane() == Lane.FORWARD && !reader.isPausedAtLeader()) {
+    if (isWaitingForElements() && lane() == Lane.FORWARD) {
       isClosing = true;
       stopWaiting();
-      loop().schedule(socket::close, MAX_KILL_NANOS);
+      loop().schedule(socket::close, MAX_CONFIRMATION_NANOS);
     } else {
       socket.close();
     }

@@ -27,6 +27,7 @@ class LeadershipTransferTest {
           .loop(loop::add)
           .onCommand((command, proposal) -> {})
           .build();
+  private int checks;
 
   @Test
   void stoppingLeaderWaitsAsLongAsItsTransferRuns() {
@@ -44,9 +45,9 @@ class LeadershipTransferTest {
     assertThat(transfer.beforeTheEnd(peer -> true)).isTrue();
   }
 
-  /** The successor wins only after the leader has checked on the running transfer. */
+  /** The successor wins only at the leader's second check of the running transfer. */
   private void runAndLoseLate(Runnable task) {
-    if (node.isTransferPlanned()) {
+    if (node.isTransferPlanned() && ++checks == 2) {
       view.set(new Leadership(false, 2, null, null, 0));
     }
     task.run();

@@ -127,14 +127,21 @@ class SharedDiskTest {
     }
   }
 
+  /** It has its own disk, because the neighbour would refuse the writes of the next test. */
   @Test
-  void restoreObeysTheConfiguredMinimum() throws IOException {
+  void restoreObeysTheConfiguredMinimum(@TempDir Path directory) throws IOException {
     Files.writeString(files.resolve("tight.conf"), "disk-min-free 0\n");
     Files.writeString(files.resolve("wide.conf"), "disk-min-free 1000000gb\n");
     String restore = "restore FILES/saved.backup --config FILES/";
 
-    run(ExitCode.OK, restore + "tight.conf --dir DISK/restored");
-    Directories.delete(disk.resolve("tool/restored"));
+    Path own = directory.resolve("own");
+    try (SmallDisks small = FullDiskTest.mounted(own, DISK_SIZE)) {
+      Files.createFile(Files.createDirectory(own.resolve("node")).resolve("RUNNING"));
+      small.fillBut(own, 43 << 20);
+
+      run(ExitCode.FAILED, "restore FILES/saved.backup --dir " + own.resolve("refused"));
+      run(ExitCode.OK, restore + "tight.conf --dir " + own.resolve("restored"));
+    }
     Files.createFile(Files.createDirectory(files.resolve("node")).resolve("RUNNING"));
     run(ExitCode.FAILED, restore + "wide.conf --dir FILES/restored");
   }

@@ -33,8 +33,6 @@ public record ChangeCommands(
               + " bzpopmin bzpopmax bzmpop zremrangebylex zremrangebyrank zremrangebyscore lpop rpop"
               + " lmpop blpop brpop blmpop lrem ltrim xdel xdelex xtrim xack xackdel xgroup|destroy"
               + " xgroup|delconsumer json.del json.forget json.arrpop json.arrtrim");
-  private static final Set<String> OF_FIELD_EXPIRY =
-      setOf("hexpire hexpireat hpexpire hpexpireat hpersist hgetex");
   private static final Set<String> OF_GROUPS =
       setOf(
           "xreadgroup xack xnack xclaim xautoclaim xgroup|create xgroup|createconsumer"
@@ -76,14 +74,14 @@ public record ChangeCommands(
           isRemoved
               ? !WriteKinds.isOfExpiry(name)
               : name.equals("hsetex")
-                  || (OF_FIELD_EXPIRY.contains(name) && !name.equals("hpersist"));
+                  || (WriteKinds.isOfFieldExpiry(name) && !name.equals("hpersist"));
       case "group", "consumer", "pending" -> !OF_ENTRIES.contains(name) && mayWrite(name, change);
       default -> !OF_GROUPS.contains(name) && mayWrite(name, change);
     };
   }
 
   private static boolean mayWrite(String name, Change change) {
-    if (WriteKinds.isOfExpiry(name) || OF_FIELD_EXPIRY.contains(name)) {
+    if (WriteKinds.isOfExpiry(name) || WriteKinds.isOfFieldExpiry(name)) {
       return false;
     } else if (change.after() == null) {
       return !ONLY_ADD.contains(name);

@@ -3,6 +3,7 @@ package heartwood.engine.types.stream;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.Numbers;
+import heartwood.engine.keyspace.ClockOffset;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.types.stream.IdempotentIds.Known;
 import heartwood.engine.version.Feature;
@@ -36,7 +37,7 @@ final class IdempotentIdsCopy {
         && keyspace.has(Feature.COPIED_IDEMPOTENT_IDS);
   }
 
-  static void read(Arguments args, StreamValue stream, ReplySink reply) {
+  static void read(Arguments args, StreamValue stream, ClockOffset offset, ReplySink reply) {
     Errors.require(args.count() == 5, Errors.SYNTAX);
     IdempotentIds ids = stream.idempotentIds();
     List<Known> page = ids.page(Numbers.requireAtLeast(args, 4, 0, "ERR invalid cursor"), PAGE_IDS);
@@ -47,11 +48,11 @@ final class IdempotentIdsCopy {
       reply.bulk(each.producer());
       reply.bulk(each.id());
       reply.bulk(each.entry().toString());
-      reply.bulk(Long.toString(each.stampMillis()));
+      reply.bulk(Long.toString(offset.toClockMillis(each.stampMillis())));
     }
   }
 
-  static void write(Arguments args, StreamValue stream, ReplySink reply) {
+  static void write(Arguments args, StreamValue stream, ClockOffset offset, ReplySink reply) {
     Errors.require(args.count() % WORDS_PER_ID == 0, Errors.SYNTAX);
     long generation = Numbers.requireBetween(args, 3, 0, MAX_GENERATION, Errors.SYNTAX);
     for (int i = FIRST_ID; i < args.count(); i += WORDS_PER_ID) {
@@ -66,7 +67,8 @@ final class IdempotentIdsCopy {
       StreamId entry = StreamIds.require(args, i + 2);
       // The source may have got this entry after it was copied. A retry must then add it.
       if (!entry.isAfter(stream.lastId())) {
-        ids.restore(args.bytes(i), args.bytes(i + 1), entry, Numbers.requireLong(args, i + 3));
+        long stampMillis = offset.toLogMillis(Numbers.requireLong(args, i + 3));
+        ids.restore(args.bytes(i), args.bytes(i + 1), entry, stampMillis);
       }
     }
     reply.ok();

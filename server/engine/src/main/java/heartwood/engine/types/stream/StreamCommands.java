@@ -239,7 +239,7 @@ final class StreamCommands {
     Errors.require(stream.exists(), Errors.NO_SUCH_KEY);
     Errors.require(args.count() != 2, "ERR At least one parameter must be specified");
     if (IdempotentIdsCopy.isAskedAt(2, args, keyspace)) {
-      IdempotentIdsCopy.write(args, stream, reply);
+      IdempotentIdsCopy.write(args, stream, keyspace.clock().offset(), reply);
       return;
     }
     long seconds = 0;

@@ -34,7 +34,7 @@ final class StreamInfoCommands {
   private static void stream(Arguments args, Keyspace keyspace, ReplySink reply) {
     StreamValue stream = requireStream(args, keyspace);
     if (IdempotentIdsCopy.isAskedAt(3, args, keyspace)) {
-      IdempotentIdsCopy.read(args, stream, reply);
+      IdempotentIdsCopy.read(args, stream, keyspace.clock().offset(), reply);
       return;
     }
     boolean isFull = args.count() > 3;

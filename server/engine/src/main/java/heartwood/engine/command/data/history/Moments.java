@@ -64,9 +64,12 @@ final class Moments {
       return find(moment).revision();
     }
     long horizon = keyspace.history().past().horizon();
-    if (keyspace.history().past().revisionAt(time.millis() - 1) < horizon) {
+    long before = keyspace.history().past().revisionAt(time.millis() - 1);
+    if (before < horizon) {
       find(moment); // Throws COMPACTED if the moment is before the horizon.
       return horizon;
+    } else if (keyspace.clock().offset().isSkipped(time.millis() - 1)) {
+      return before + 1; // It is log time already, and find would add the offset to it.
     }
     return find(new Moment.Time(time.millis() - 1)).revision() + 1;
   }
