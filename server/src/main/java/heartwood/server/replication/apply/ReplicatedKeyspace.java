@@ -133,7 +133,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     digests.put(stored.index(), stored.digest());
     applied.setClusterVersion(newStore.rules());
     applied.setBudgetBytes(state.keyspace().meter().budgetBytes());
-    applied.setSharedLimits(SharedLimit.Values.read(newStore.read()));
+    followSharedLimits();
     applied.setTraits(DataTraits.read(newStore.read()));
     applied.setSubscriberNodes(SubscriberTable.nodes(newStore.read()));
     if (state.isInitialized()) {
@@ -380,13 +380,18 @@ public final class ReplicatedKeyspace implements StateMachine {
     long storedItems = keyspace.writer().rows().storedItemCount() - storedBefore;
     sweeper.endEntry(header.isSweep() && !isStopped, storedItems, header.seed(), lastRevision);
 
-    applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
+    followSharedLimits();
     cache.endEntry(state.revision());
     applied.largeEntries().add(entry.index(), keyspace.meter().takePeakBytes());
     statistics.countWrites(executedCount, storedItems);
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,
         keyspace.writer().expiredFieldCount() - expiredFieldsBefore);
+  }
+
+  private void followSharedLimits() {
+    applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
+    sweeper.expectQuota(applied.sharedLimits().get(SharedLimit.MAX_DATA_BYTES));
   }
 
   /** Marks the entry as applied, notifies whatever waits for it, and sends its replies. */

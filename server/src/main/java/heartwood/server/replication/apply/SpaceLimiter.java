@@ -95,7 +95,7 @@ public final class SpaceLimiter {
     decision = decided;
     measured = now;
     cacheLimits = decided.cacheLimits();
-    sweeper.expectSpace(now.quotaBytes(), now.disk().targetBytes());
+    sweeper.expectDisk(now.disk().targetBytes());
     if (now.cache() != null) {
       cache.limitTo(voters.cacheLimit(decided.cacheLimits(), self, nowNanos));
     }

@@ -91,10 +91,7 @@ public final class Sweeper {
    */
   private long diskSpanBytes;
 
-  /**
-   * The quota and the disk's target at the last measurement. They too affect only the size of the
-   * runs.
-   */
+  /** The quota, and the disk's last measured target. They too affect only the size of the runs. */
   private long quotaBytes = Long.MAX_VALUE;
 
   private long diskTargetBytes = Long.MAX_VALUE;
@@ -135,9 +132,14 @@ public final class Sweeper {
         .expectHistory(settings.isOff() ? 0 : Math.min(settings.maxBytes(), Math.max(1, bytes)));
   }
 
-  /** Sizes the runs for the space that was measured. */
-  void expectSpace(long quota, long diskTarget) {
-    quotaBytes = quota;
+  /** Sizes the runs for max-data-bytes, or for no quota if that is 0. */
+  void expectQuota(long quota) {
+    quotaBytes = quota > 0 ? quota : Long.MAX_VALUE;
+    follow(historySettings);
+  }
+
+  /** Sizes the runs for the disk that was measured. */
+  void expectDisk(long diskTarget) {
     diskTargetBytes = diskTarget;
     follow(historySettings);
   }
