@@ -43,7 +43,7 @@ final class SocketClient extends LoopClient implements Connection {
 
   private static final long SLICE_PAUSE_NANOS = 1_000_000;
 
-  /** How long CLIENT KILL waits for the leader to end a forwarded wait. */
+  /** How long CLIENT KILL, or UNBLOCK during a pause, waits for the leader to end a wait. */
   private static final long MAX_CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final long id;

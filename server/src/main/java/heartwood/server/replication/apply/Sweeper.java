@@ -132,10 +132,9 @@ public final class Sweeper {
         .expectHistory(settings.isOff() ? 0 : Math.min(settings.maxBytes(), Math.max(1, bytes)));
   }
 
-  /** Sizes the runs for max-data-bytes, or for no quota if that is 0. */
+  /** Takes max-data-bytes, or 0 for no quota. It sizes the runs from the next entry on. */
   void expectQuota(long quota) {
     quotaBytes = quota > 0 ? quota : Long.MAX_VALUE;
-    follow(historySettings);
   }
 
   /** Sizes the runs for the disk that was measured. */
