@@ -55,6 +55,14 @@ public record NodeControl(ServerNode node) {
     return isConnected.get();
   }
 
+  /** Whether the node has won an election, but may hand over to a peer that has applied more. */
+  public boolean mayHandOverBacklog() {
+    NodeCore core = node.core();
+    AtomicBoolean may = new AtomicBoolean();
+    NodeCore.await(core.threads.raft(), () -> may.set(core.watchdog.mayHandOverBacklog()));
+    return may.get();
+  }
+
   /**
    * The number of Raft ticks since the node's start. Raft's timeouts are measured in ticks, not by
    * a clock.

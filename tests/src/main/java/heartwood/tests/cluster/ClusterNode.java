@@ -79,6 +79,9 @@ sealed interface ClusterNode permits JvmNode, NodeProcess {
         case "reaches" -> {
           return "" + node.isConnectedTo(new NodeId(Integer.parseInt(words[1])));
         }
+        case "may-hand-over" -> {
+          return "" + node.mayHandOverBacklog();
+        }
         case "campaign" -> node.campaign();
         case "error" ->
             node.raftLoop()

@@ -271,6 +271,9 @@ public final class LocalCluster implements AutoCloseable {
     }
     nodes.forEach(node -> node.ask("gossip")); // It carries their versions.
     long term = term(leader);
+    if (node(leader).ask("may-hand-over").equals("true")) {
+      return false; // That transfer would be a part of this election.
+    }
     boolean isElected =
         running().stream()
             .map(node -> node(node).state())

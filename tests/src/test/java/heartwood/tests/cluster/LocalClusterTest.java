@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.threads.Stall;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
@@ -88,6 +89,26 @@ public class LocalClusterTest {
       // The reply comes before the election.
       assertThatThrownBy(() -> cluster.awaitLeaderAfter(term))
           .hasMessageContaining("did not cause");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void electionIncludesTheTransferOfAWinnerWithABacklog() {
+    try (LocalCluster cluster =
+        ClusterLayout.of(3, "--disk-stall-max-ms", "10000").asProcesses().start()) {
+      cluster.transferTo(3);
+      cluster.stall(2, Stall.APPLY, 300);
+      for (int i = 0; i < 20; i++) {
+        cluster.call(3, "INCR", "n");
+      }
+
+      cluster.pause(3); // Node 2 campaigns first.
+
+      int elected = cluster.awaitLeader();
+      assertThat(cluster.integer(1, "INCR", "n")).isEqualTo(21);
+      assertThat(cluster.awaitLeader()).isEqualTo(elected);
+      cluster.stall(2, Stall.APPLY, 0);
     }
   }
 

@@ -129,6 +129,11 @@ public final class Watchdog {
     }
   }
 
+  /** Whether this node leads, and may still hand over because of the entries that it inherited. */
+  public boolean mayHandOverBacklog() {
+    return hasInheritedBacklog(work.appliedIndex()) || node.core().isTransferring();
+  }
+
   /** Tells the peers that they should not choose this node as a successor. */
   public void onStopping() {
     readiness = Readiness.STOPPING;
