@@ -137,6 +137,14 @@ def collections(rig: Rig) -> None:
             rig.verdict.expect(False, failure)
 
 
+def plans(rig: Rig) -> None:
+    rig.option("--writes", 1_000_000, "keys, or versions of one counter", least=100)
+    options = rig.parse(runs_heartwood=False)
+    rig.verdict.is_report = True
+    run(*java_with_tests_of("server/engine"), "heartwood.engine.command.data.history.merge.PlanBenchmark",
+        rig.directory, options.writes, is_shown=True)
+
+
 def tracing_cost(rig: Rig) -> None:
     rig.option("--writes", 2000, "with tracing off, and again with it on")
     options = rig.parse(runs_heartwood=False)

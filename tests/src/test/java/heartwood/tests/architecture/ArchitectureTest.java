@@ -7,6 +7,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -19,8 +20,13 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import heartwood.engine.command.Arguments;
+import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.spec.CommandFlag;
 import heartwood.engine.pubsub.PubSubRequest;
 import heartwood.engine.pubsub.SubscriberCounts;
+import heartwood.engine.types.DataCommands;
 import heartwood.resp.ByteText;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
@@ -52,6 +58,8 @@ import picocli.CommandLine;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class ArchitectureTest {
+  private static final String PLANNER = "heartwood.engine.history.plan..";
+
   /** What the rules check. {@link PlantedViolationsTest} gives them other classes. */
   JavaClasses classes;
 
@@ -313,6 +321,38 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("heartwood.engine.types..")
+        .check(classes);
+  }
+
+  /** A rule that ran in a log entry could never change again. */
+  @Test
+  void onlyAReadRunsThePlanner() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(PLANNER)
+        .and()
+        .haveNameNotMatching(".*\\.data\\.history\\.(PlanCommand|TableVerbs)")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(PLANNER)
+        .check(classes);
+    CommandTable table = new CommandTable();
+    DataCommands.register(table);
+    CommandSpec plan = requireNonNull(table.lookup(Arguments.of("TIMELINE", "PLAN")));
+    assertThat(plan.isRead()).isTrue();
+    assertThat(List.of(CommandFlag.NO_MULTI, CommandFlag.NOSCRIPT)).allMatch(plan::has);
+  }
+
+  @Test
+  void plannerAsksForNoVersionAndSharesOnlyTheSelectionWithRewind() {
+    noClasses()
+        .that()
+        .resideInAPackage(PLANNER)
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "heartwood\\.engine\\.(version\\..*|history\\.rewind\\."
+                + "(?!(WriteSelector.*|Parts|Removal|OnExpired|UndoScope\\$Policy)$).*)")
         .check(classes);
   }
 

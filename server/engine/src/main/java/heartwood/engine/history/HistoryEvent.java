@@ -48,7 +48,11 @@ public record HistoryEvent(
   /** The event of a revision that wrote this metadata row. */
   static HistoryEvent ofRow(
       Keyspace keyspace, long revision, byte[] key, byte[] rawKey, ByteBuffer row) {
-    KeyEntry entry = keyspace.types().decode(key, rawKey, new Row(revision, row), 0);
+    return of(revision, keyspace.types().decode(key, rawKey, new Row(revision, row), 0));
+  }
+
+  /** The event of a revision after which a key had this entry. */
+  public static HistoryEvent of(long revision, KeyEntry entry) {
     byte[] value = entry.type() instanceof ScalarType scalar ? scalar.inlineBytesOf(entry) : null;
     return new HistoryEvent(
         revision,

@@ -76,6 +76,8 @@ class LargeHistoryReadsTest {
           "TIMELINE NOW",
           "TIMELINE PINS",
           "TIMELINE RESOLVE @{from}",
+          "TIMELINE PLAN k @{from} @{until} ONCONFLICT SUBTRACT COUNT 1000",
+          "TIMELINE PLAN k @{start} @{until} PATH $.* FIELD *",
           "TIMELINE REVISION k",
           "TIMELINE SHOW @{until}",
           "TIMELINE SUMMARY @{from} @{until}",

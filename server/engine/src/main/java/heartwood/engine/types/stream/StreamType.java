@@ -153,6 +153,11 @@ public enum StreamType implements DataType, GroupedType {
   }
 
   @Override
+  public List<ByteBuffer> headOf(KeyEntry entry) {
+    return StreamUnits.headText(entry);
+  }
+
+  @Override
   public String textOf(byte[] entryId) {
     return StreamLayout.idOf(ByteBuffer.wrap(entryId)).toString();
   }

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,13 @@ final class StreamUnits {
     // After a lowered id, the next entry may have an id that would have been refused.
     return was.last.isAfter(is.last)
         && (next == null ? after.exists() : !headOf(next).last.isAfter(was.last));
+  }
+
+  static List<ByteBuffer> headText(KeyEntry entry) {
+    StreamHead head = headOf(entry);
+    return Stream.concat(Stream.of(head.last), idempotencyOf(head).stream())
+        .map(StreamUnits::textOf)
+        .toList();
   }
 
   private static StreamHead headOf(KeyEntry entry) {

@@ -85,6 +85,7 @@ public final class RewindCommand {
     UndoScope.Operations operations = new TableOperations(table);
     RewindSlices.register(table, operations);
     UndoCommands.register(table, operations);
+    PlanCommand.register(table);
     WritersCommand.register(table);
     SummaryCommand.register(table, operations);
   }

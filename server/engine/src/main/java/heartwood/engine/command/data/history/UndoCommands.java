@@ -68,7 +68,7 @@ final class UndoCommands {
         (args, keyspace, reply) -> conflicts(args, keyspace, table, operations, reply));
   }
 
-  private record Interval(Timeline.Point to, Timeline.Point until) {
+  record Interval(Timeline.Point to, Timeline.Point until) {
     /**
      * Reads two consecutive arguments as moments. If the cursor is not 0, they must not be
      * relative.
@@ -405,7 +405,7 @@ final class UndoCommands {
     }
   }
 
-  private static byte[] parseCursor(String text) {
+  static byte[] parseCursor(String text) {
     try {
       return HexFormat.of().parseHex(text.equals("0") ? "" : text);
     } catch (IllegalArgumentException e) {

@@ -52,6 +52,8 @@ final class ReplayOracle {
 
   private final List<Command> badMoves = new ArrayList<>();
   private final Map<String, String> named = new HashMap<>();
+  private boolean hasPrelude = true;
+  private boolean judgesPlans;
 
   ReplayOracle() {
     this(BadWriter.NAME, 0);
@@ -64,6 +66,13 @@ final class ReplayOracle {
     this.writer = writer;
     this.upgradeMillis = upgradeMillis;
     damaged = upgradeMillis == 0 ? new IncidentServer() : new IncidentServer(10);
+  }
+
+  /** Judges only one undo: that of REWIND, or the plan of TIMELINE PLAN in its place. */
+  ReplayOracle withoutPrelude(boolean isPlan) {
+    hasPrelude = false;
+    judgesPlans = isPlan;
+    return this;
   }
 
   /** Returns what became of each key: intact, restored, exempt, or how it was named. */
@@ -171,7 +180,11 @@ final class ReplayOracle {
             + (random.nextBoolean() ? "MERGE" : "SUBTRACT")
             + (isInSmallSteps ? " COUNT 1" : "");
     String whole = "TO @" + to + " UNTIL @" + until + options;
-    switch (Prelude.of(seed)) {
+    if (judgesPlans) {
+      named.putAll(new PlanRunner(damaged).undo(keys, whole));
+      return;
+    }
+    switch (hasPrelude ? Prelude.of(seed) : Prelude.NONE) {
       case NONE -> {}
       case REPEATED -> {
         // The data before the incident was written with the same commands.

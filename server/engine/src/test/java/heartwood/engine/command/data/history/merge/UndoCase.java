@@ -73,12 +73,17 @@ final class UndoCase {
     return "TO @" + to + " UNTIL @" + until;
   }
 
+  /** The options of an undo after its interval. BAD selects the bad address. */
+  String withInterval(String options) {
+    return (interval() + " " + withAddress(options)).strip();
+  }
+
   /**
    * Returns the cause of each key that has conflicts. In the options, BAD selects the bad address.
    */
   Map<String, String> undo(String options) {
     beforeUndo = server.data.revision;
-    return server.undo(interval() + " " + withAddress(options), SLICE_BYTES);
+    return server.undo(withInterval(options), SLICE_BYTES);
   }
 
   Map<String, String> takeBack(String policy) {

@@ -1,0 +1,234 @@
+package heartwood.engine.history.plan;
+
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyType;
+import heartwood.engine.keyspace.collection.MemberType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value that a key would have without the selected writes, beside its real one. Confined to the
+ * thread of its keyspace, valid within one command.
+ *
+ * <p>It is a <i>base</i> version, and the parts that differ from that. The base is normally the
+ * real version, and moves on with it. After a selected deletion, or a selected write of very many
+ * parts, it stays at the version before. So memory depends on the written parts, not on the size of
+ * the key.
+ */
+final class FoldedValue {
+  private static final int BATCH_PARTS = 256;
+
+  private Version real;
+
+  /** Null while the base is the real version. */
+  private @Nullable Version oldBase;
+
+  /** A null content is a part that the base has, and this value lacks. */
+  private final NavigableMap<PartId, @Nullable Content> overrides = new TreeMap<>();
+
+  private long overrideBytes;
+
+  /** Invariant: null exactly if no part exists. */
+  private @Nullable KeyType type;
+
+  FoldedValue(Version real) {
+    this.real = real;
+    type = real.type();
+  }
+
+  Version real() {
+    return real;
+  }
+
+  @Nullable KeyType type() {
+    return type;
+  }
+
+  /** False if this is certainly the real value. It costs nothing. */
+  boolean mayDiffer() {
+    return oldBase != null || !overrides.isEmpty();
+  }
+
+  boolean hasOldBase() {
+    return oldBase != null;
+  }
+
+  @Nullable Content get(PartId part) {
+    return overrides.containsKey(part) ? overrides.get(part) : base().get(part);
+  }
+
+  /** Whether it is a document without members. */
+  boolean hasOnlyRoot() {
+    Stream<PartId> parts =
+        Stream.concat(
+            overrides.keySet().stream(), base().parts(PartId.ROOT, overrides.size() + 2).stream());
+    return mayDiffer() && parts.noneMatch(part -> !part.names.isEmpty() && get(part) != null);
+  }
+
+  private Version base() {
+    return oldBase == null ? real : oldBase;
+  }
+
+  // ---- Changes ----
+
+  /** Becomes a real version. */
+  void reset(Version version) {
+    real = version;
+    type = version.type();
+    oldBase = null;
+    overrides.clear();
+    overrideBytes = 0;
+  }
+
+  /** Stays as it is, while the real key gets another version. */
+  void stayBehind(Version version) {
+    oldBase = base();
+    real = version;
+    maybeRejoin();
+  }
+
+  /**
+   * Follows the real key to its next version.
+   *
+   * @param contents what this value has in each part that differs between the two versions
+   */
+  void follow(Version version, Map<PartId, @Nullable Content> contents) {
+    real = version;
+    contents.forEach(this::put);
+  }
+
+  void put(PartId part, @Nullable Content content) {
+    boolean wasKept = overrides.containsKey(part);
+    Content old = overrides.remove(part);
+    overrideBytes -= wasKept ? bytesOf(part, old) : 0;
+    if (!Content.isSame(content, base().get(part))) {
+      overrides.put(part, content);
+      overrideBytes += bytesOf(part, content);
+      real.present.meter().requireFree(overrideBytes);
+    }
+  }
+
+  private static long bytesOf(PartId part, @Nullable Content content) {
+    long nameBytes = part.names.stream().mapToLong(name -> name.length).sum();
+    return PartId.OVERHEAD_BYTES
+        + part.id.length
+        + nameBytes
+        + (content == null ? 0 : content.heapBytes());
+  }
+
+  /**
+   * After a write of parts: the key exists while it has one, and loses its expiry with the last.
+   */
+  void settle(@Nullable KeyType written, LongPredicate hasPassed) {
+    if (hasPart(hasPassed)) {
+      type = type == null ? written : type;
+    } else {
+      delete();
+    }
+  }
+
+  void delete() {
+    Version version = real;
+    reset(version.absent());
+    stayBehind(version);
+  }
+
+  private void maybeRejoin() {
+    if (type == null && !real.exists()) {
+      reset(real);
+    }
+  }
+
+  // ---- Time ----
+
+  /** Whether it exists, but its expiry has passed, or that of each field. */
+  boolean hasExpired(LongPredicate hasPassed) {
+    return type != null
+        && (hasPassed.test(expiry()) || (type instanceof MemberType && !hasPart(hasPassed)));
+  }
+
+  long expiry() {
+    if (!overrides.containsKey(PartId.EXPIRY)) {
+      return base().event.expiry();
+    }
+    Content expiry = overrides.get(PartId.EXPIRY);
+    return expiry == null ? KeyEntry.NO_EXPIRY : Long.parseLong(expiry.text());
+  }
+
+  private boolean hasPart(LongPredicate hasPassed) {
+    Version base = base();
+    if (base.type() instanceof MemberType
+        && base.event.size() > overrides.size()
+        && (base.event.packed() != null || base.entry().expiringElements() == 0)) {
+      return true;
+    }
+    for (Content content : overrides.headMap(PartId.EXPIRY).values()) {
+      real.present.budget().onSteps(1);
+      if (Content.alive(content, hasPassed) != null) {
+        return true;
+      }
+    }
+    if (!(base.type() instanceof MemberType)) {
+      return base.exists() && !overrides.containsKey(PartId.ROOT);
+    }
+    for (PartId from = PartId.ROOT; ; ) {
+      List<PartId> batch = base.parts(from, BATCH_PARTS + 1);
+      if (batch.stream().anyMatch(part -> Content.alive(get(part), hasPassed) != null)) {
+        return true;
+      } else if (batch.size() <= BATCH_PARTS) {
+        return false;
+      }
+      from = batch.get(BATCH_PARTS);
+    }
+  }
+
+  // ---- Comparison with the real value ----
+
+  /** The first parts that differ from the real ones, from an id on. The expiry comes last. */
+  List<PartId> differences(PartId from, int maxCount, LongPredicate hasPassed) {
+    List<PartId> found = new ArrayList<>();
+    for (PartId next = from; next != null && found.size() < maxCount; ) {
+      List<PartId> batch = candidates(next);
+      next = batch.size() > BATCH_PARTS ? batch.get(BATCH_PARTS) : null;
+      for (int i = 0; i < Math.min(batch.size(), BATCH_PARTS) && found.size() < maxCount; i++) {
+        PartId part = batch.get(i);
+        real.present.budget().onRow();
+        Content folded = Content.alive(get(part), hasPassed);
+        if (!isSame(part, folded, Content.alive(real.get(part), hasPassed))) {
+          found.add(part);
+        }
+      }
+    }
+    return found;
+  }
+
+  /** The next parts that may differ. All up to the one after a full batch are there. */
+  private List<PartId> candidates(PartId from) {
+    NavigableSet<PartId> parts = new TreeSet<>();
+    overrides.tailMap(from).keySet().stream().limit(BATCH_PARTS + 1).forEach(parts::add);
+    if (oldBase != null) {
+      parts.addAll(oldBase.parts(from, BATCH_PARTS + 1));
+      parts.addAll(real.parts(from, BATCH_PARTS + 1));
+      parts.add(PartId.EXPIRY);
+    }
+    return List.copyOf(parts.tailSet(from));
+  }
+
+  /** Like {@link Content#isSame}, but it reads the lists and long strings that both sum up. */
+  boolean isSame(PartId part, @Nullable Content left, @Nullable Content right) {
+    return Content.isSame(left, right)
+        || (left != null
+            && right != null
+            && left.isSummary()
+            && part.equals(PartId.ROOT)
+            && WholeVersion.haveSameValue(real.present, real.key, left, right));
+  }
+}
