@@ -49,8 +49,8 @@ def undo_oracle(rig: Rig) -> None:
     rig.option("--seed", 1, "the first one", least=0)
     rig.option("--cluster-version", None, "of the sequences of undos; with 8, the incidents in a row are only counted; default: the newest", type=int)
     options = rig.parse(runs_heartwood=False)
-    junit(rig, "tests", "UndoOracleTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest,UndoAdviceTest,ExpiredAdviceTest", "-DexcludedGroups=nothing",
-          "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}",
+    junit(rig, "tests", "UndoOracleTest,PlanOracleTest,PlanModelTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest,UndoAdviceTest,ExpiredAdviceTest",
+          "-DexcludedGroups=nothing", "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}",
           f"-Doracle.firstSeed={options.seed}", *[f"-Doracle.clusterVersion={options.cluster_version}"] * bool(options.cluster_version))
 
 

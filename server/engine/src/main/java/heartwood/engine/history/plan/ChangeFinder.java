@@ -31,7 +31,7 @@ final class ChangeFinder implements AutoCloseable {
    * @param first the operation of the revision's first change. A flush or a swap is listed first
    * @param operation the key's own operation with its mark, or {@link #NOT_LISTED}
    */
-  record Change(@Nullable Author author, Sender sender, int first, int operation) {}
+  record Found(@Nullable Author author, Sender sender, int first, int operation) {}
 
   private final Keyspace present;
   private final Past past;
@@ -50,10 +50,10 @@ final class ChangeFinder implements AutoCloseable {
    * @param rawKey the key of the metadata row. It is only needed if the revision has several
    *     changes
    */
-  Change find(long revision, Supplier<byte[]> rawKey) {
+  Found find(long revision, Supplier<byte[]> rawKey) {
     Past.Changes changes = moveTo(revision);
     if (changes == null) {
-      return new Change(null, Sender.UNKNOWN, NOT_LISTED, NOT_LISTED);
+      return new Found(null, Sender.UNKNOWN, NOT_LISTED, NOT_LISTED);
     }
     Author author = authors.of(changes);
     Sender sender = changes.sender();
@@ -62,7 +62,7 @@ final class ChangeFinder implements AutoCloseable {
     boolean isReset = listed.get(listed.position()) == KeyLayout.META;
     boolean isAlone = !step(changes) || changes.revision() != revision;
     int operation = isAlone && !isReset ? first : search(revision, rawKey.get());
-    return new Change(author, sender, first, operation);
+    return new Found(author, sender, first, operation);
   }
 
   /** The list at the first change of a revision; null if it has none. */

@@ -3,6 +3,7 @@ package heartwood.engine.history.plan;
 import heartwood.engine.history.plan.Write.Effect;
 import heartwood.engine.history.rewind.OnExpired;
 import heartwood.engine.history.rewind.UndoScope.Policy;
+import java.math.BigDecimal;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -36,17 +37,21 @@ final class Fold {
   /** A part stays named until a write sets it. */
   private final NavigableMap<PartId, Reason> named = new TreeMap<>();
 
+  private long namedBytes;
+
   /** Why any part may be wrong; null if there is no doubt. Only a replacement ends it. */
   private @Nullable Reason doubt;
 
   /** Whether another write has followed the selected ones, since the last replacement. */
   private boolean isWrittenSince;
 
+  private boolean hasSelected;
+
   /** Whether another write has met a wrong content. */
   private boolean isOverwritten;
 
   /**
-   * @param first the first selected write. It must be the first one that the fold takes
+   * @param first the first write that the fold will take
    */
   Fold(Selection selection, Write first) {
     this.selection = selection;
@@ -55,17 +60,31 @@ final class Fold {
     lifetime = new Lifetime(value, renewals);
   }
 
-  void take(Write write, boolean isSelected) {
+  /**
+   * Takes the next write, and returns for how many of its parts it was selected.
+   *
+   * @param isMatch whether the selection {@linkplain Selection#matches matches} it
+   */
+  Selection.Share take(Write write, boolean isMatch) {
     lifetime.pass(write::hasPassed);
     if (write.isSweep()) {
       value.follow(write.newer, Map.of());
-    } else if (selection.policy() == Policy.RESTORE
-        || (isSelected && selection.takesAllOf(write))) {
+      return Selection.Share.NONE;
+    } else if (selection.policy() == Policy.RESTORE || (isMatch && selection.takesAllOf(write))) {
       skip(write);
-    } else {
-      isWrittenSince |= selection.onExpired() != OnExpired.RENEW || !write.isOfExpiry();
-      keep(write, isSelected);
+      hasSelected = true;
+      return Selection.Share.ALL;
     }
+    Picks picks = isMatch ? new Picks(selection, write, value) : Picks.NONE;
+    boolean isPicked = !picks.contents.isEmpty() || !picks.named.isEmpty();
+    hasSelected |= isPicked;
+    if (!isPicked && isSettled() && !(hasSelected && write.isRewind())) {
+      value.reset(write.newer);
+      isWrittenSince = false;
+    } else {
+      keep(write, picks);
+    }
+    return isPicked ? Selection.Share.SOME : Selection.Share.NONE;
   }
 
   private void skip(Write write) {
@@ -85,24 +104,18 @@ final class Fold {
   }
 
   /** Applies a write, except to the parts for which it is selected. */
-  private void keep(Write write, boolean isSelected) {
-    if (!isSelected && isSettled() && !write.isRewind()) {
-      value.reset(write.newer);
-      isWrittenSince = false;
-      return;
-    }
+  private void keep(Write write, Picks picks) {
+    isWrittenSince |= selection.onExpired() != OnExpired.RENEW || !write.isOfExpiry();
     isOverwritten |= value.mayDiffer();
     lifetime.onKept(write);
-    Picks picks = isSelected ? new Picks(selection, write, value) : Picks.NONE;
-    Map<PartId, @Nullable Content> skipped = foldedContents(picks.skipped);
     if (replacesKey(write)) {
-      replace(write, skipped.keySet());
+      replace(write, picks.contents.keySet());
     } else {
-      edit(write, skipped.keySet());
+      edit(write, picks.contents.keySet());
     }
-    skipped.forEach(value::put);
-    named.putAll(picks.named);
-    value.settle(write.newer.type(), write::hasPassed);
+    picks.contents.forEach(value::put);
+    picks.named.forEach(this::name);
+    value.settle(write.newer.exists() ? write.newer.type() : write.stored.type(), write::hasPassed);
   }
 
   // ---- Writes of the whole key ----
@@ -111,6 +124,7 @@ final class Fold {
   private boolean replacesKey(Write write) {
     Version older = write.older();
     return !write.isRewind()
+        && !write.editsText()
         && (write.mark().replacesKey()
             || (write.mark().writesAll()
                 && !write.hasRecord()
@@ -122,7 +136,7 @@ final class Fold {
     Version older = write.older();
     Version newer = write.newer;
     Set<PartId> wrong = new TreeSet<>(named.keySet());
-    if (newer.exists() && newer.type() == older.type()) {
+    if (newer.exists() && newer.hasFormOf(older) && hasTypeOf(newer)) {
       wrong.addAll(value.differences(PartId.ROOT, Write.MAX_PARTS, write::hasPassed));
       wrong.removeIf(part -> skipped.contains(part) || !isSavedAgain(part, write));
     } else {
@@ -132,16 +146,27 @@ final class Fold {
         !write.mark().replacesKey() && older.event.expiry() == newer.event.expiry();
     Content expiry = value.get(PartId.EXPIRY);
     named.keySet().removeIf(part -> !wrong.contains(part) && !(part.isExpiry() && mayKeepExpiry));
-    wrong.forEach(part -> named.putIfAbsent(part, Reason.RESAVED));
+    Map<PartId, @Nullable Content> resaved = new TreeMap<>();
+    wrong.forEach(part -> resaved.put(part, afterResave(write, part)));
     value.reset(newer);
+    resaved.forEach(value::put);
     lifetime.onReplaced();
     isWrittenSince = !skipped.isEmpty() || mayKeepExpiry;
     doubt = write.mark().replacesKey() ? null : doubt;
-    if (mayKeepExpiry && (newer instanceof TreeVersion || newer.get(PartId.EXPIRY) != null)) {
+    if (mayKeepExpiry && (newer instanceof DocumentVersion || newer.get(PartId.EXPIRY) != null)) {
       value.put(PartId.EXPIRY, expiry);
     } else if (mayKeepExpiry && expiry != null) {
       named.put(PartId.EXPIRY, Reason.AMENDED); // History does not say if the SET had KEEPTTL.
     }
+  }
+
+  /** An object mapper saves what it has loaded. CHANGE says that this content is the mistake. */
+  private @Nullable Content afterResave(Write write, PartId part) {
+    if (selection.changes().isEmpty()) {
+      name(part, Reason.RESAVED);
+      return write.newer.get(part);
+    }
+    return value.get(part);
   }
 
   private boolean isSavedAgain(PartId part, Write write) {
@@ -161,8 +186,10 @@ final class Fold {
       parts.addAll(named.keySet());
       parts.removeIf(part -> part.isExpiry() || !write.newer.hasWritten(part, write.older()));
     }
-    boolean isRebuilt = write.mark().writesAll() && !write.isRewind();
-    if (parts == null || isRebuilt || !hasTypeOf(written)) {
+    boolean isRebuilt = write.mark().writesAll() && !write.isRewind() && !write.editsText();
+    boolean keepsForm =
+        !write.older().exists() || write.older().hasFormOf(written) || write.isRewind();
+    if (parts == null || isRebuilt || !keepsForm || !hasTypeOf(written)) {
       takeReal(write);
       return;
     }
@@ -182,7 +209,9 @@ final class Fold {
     }
     value.follow(write.newer, next);
     parts.forEach(part -> renewals.afterKeep(part, part.isExpiry() || write.isOfFieldExpiry()));
-    if (write.newer instanceof TreeVersion && removesMember(write, parts) && value.hasOnlyRoot()) {
+    if (write.newer instanceof DocumentVersion
+        && removesMember(write, parts)
+        && value.hasOnlyRoot()) {
       value.delete(); // JSON.DEL removes a document with its last member.
     }
   }
@@ -211,8 +240,10 @@ final class Fold {
       return false;
     }
     // A document's history does not show a member that was set to the value that it had.
-    boolean isHidden = written instanceof TreeVersion && parts.isEmpty() && !write.isOfExpiry();
-    boolean reads = write.mark().readsKey() && (written.hasSeveralParts() || write.hasRecord());
+    boolean isHidden = written instanceof DocumentVersion && parts.isEmpty() && !write.isOfExpiry();
+    boolean reads =
+        write.mark().readsKey()
+            && ((written.hasSeveralParts() && !write.editsText()) || write.hasRecord());
     return (reads || isHidden) && !isRight(write, false);
   }
 
@@ -238,25 +269,22 @@ final class Fold {
       return is;
     }
     return effect == Effect.ADDS
-        ? afterAddition(write, part, folded, was)
+        ? afterAddition(write, part, folded)
         : afterAmendment(write, part, folded, was);
   }
 
   private @Nullable Content afterSet(Write write, PartId part, boolean isInputRight) {
     Content is = write.newer.get(part);
     if (!isInputRight && write.older().exists() && isSavedAgain(part, write)) {
-      return name(part, Reason.RESAVED, is);
+      return afterResave(write, part);
     }
     named.remove(part);
     return is;
   }
 
-  private @Nullable Content afterAddition(
-      Write write, PartId part, @Nullable Content folded, @Nullable Content was) {
+  private @Nullable Content afterAddition(Write write, PartId part, @Nullable Content folded) {
     Content is = write.newer.get(part);
-    // JSON.NUMINCRBY does not create a member.
-    boolean mayAdd = folded != null || !(write.newer instanceof TreeVersion);
-    Content sum = mayAdd ? Additions.repeat(folded, was, is, write.addsInteger(part)) : null;
+    Content sum = Decimals.add(write, part, folded, BigDecimal.ONE);
     if (sum == null) {
       return name(part, Reason.AMENDED, is);
     }
@@ -304,9 +332,15 @@ final class Fold {
 
   /** Returns the real content, which a named part keeps. */
   private @Nullable Content name(PartId part, Reason reason, @Nullable Content real) {
-    named.putIfAbsent(part, reason);
-    value.real().present.meter().requireFree((long) named.size() * 2 * PartId.OVERHEAD_BYTES);
+    name(part, reason);
     return real;
+  }
+
+  private void name(PartId part, Reason reason) {
+    if (named.putIfAbsent(part, reason) == null) {
+      namedBytes += part.heapBytes();
+      value.real().present.meter().requireFree(namedBytes);
+    }
   }
 
   private boolean hasTypeOf(Version version) {

@@ -1,6 +1,5 @@
 package heartwood.engine.history.plan;
 
-import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.collection.MemberType;
 import java.util.ArrayList;
@@ -117,11 +116,7 @@ final class FoldedValue {
   }
 
   private static long bytesOf(PartId part, @Nullable Content content) {
-    long nameBytes = part.names.stream().mapToLong(name -> name.length).sum();
-    return PartId.OVERHEAD_BYTES
-        + part.id.length
-        + nameBytes
-        + (content == null ? 0 : content.heapBytes());
+    return part.heapBytes() + (content == null ? 0 : content.heapBytes());
   }
 
   /**
@@ -156,11 +151,9 @@ final class FoldedValue {
   }
 
   long expiry() {
-    if (!overrides.containsKey(PartId.EXPIRY)) {
-      return base().event.expiry();
-    }
-    Content expiry = overrides.get(PartId.EXPIRY);
-    return expiry == null ? KeyEntry.NO_EXPIRY : Long.parseLong(expiry.text());
+    return overrides.containsKey(PartId.EXPIRY)
+        ? PartId.EXPIRY.expiryIn(overrides.get(PartId.EXPIRY))
+        : base().event.expiry();
   }
 
   private boolean hasPart(LongPredicate hasPassed) {

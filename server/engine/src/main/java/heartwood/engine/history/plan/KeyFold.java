@@ -44,7 +44,7 @@ final class KeyFold {
     this.present = present;
     this.selection = selection;
     this.key = key;
-    try (WriteReader writes = new WriteReader(present, key, verbs, selection.toRevision())) {
+    try (WriteReader writes = new WriteReader(present, key, verbs, selection)) {
       if (selection.keys().test(key)) {
         writes.readTo(selection.untilRevision(), this::take);
       }
@@ -55,26 +55,24 @@ final class KeyFold {
   }
 
   private void take(Write write) {
-    boolean isSelected = selection.matches(write) && !write.isSweep();
-    if (fold == null && !isSelected) {
+    boolean isMatch = selection.matches(write) && !write.isSweep();
+    if (fold == null && !isMatch) {
       return;
     }
     Fold started = fold == null ? new Fold(selection, write) : fold;
     boolean isOfList =
         write.stored.type() instanceof QueueType || write.newer.type() instanceof QueueType;
-    if (list == null
-        && isSelected
-        && isOfList
-        && selection.parts().isAll()
-        && started.isSettled()) {
+    if (list == null && isMatch && isOfList && selection.takesAllOf(write) && started.isSettled()) {
       list = new ListFold(selection, write.older());
     }
     fold = started;
-    fold.take(write, isSelected);
-    if (list != null) {
-      list.take(write, isSelected);
+    Selection.Share share = fold.take(write, isMatch);
+    if (list != null && share == Selection.Share.SOME) {
+      list.giveUp();
+    } else if (list != null) {
+      list.take(write, share == Selection.Share.ALL);
     }
-    noteTies(write, isSelected);
+    noteTies(write, share != Selection.Share.NONE);
   }
 
   private void noteTies(Write write, boolean isSelected) {

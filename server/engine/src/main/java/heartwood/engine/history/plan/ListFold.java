@@ -84,9 +84,12 @@ final class ListFold {
             || !isListOrAbsent(write.newer)
             || write.older().event.size() != length // It has expired.
             || runs.size() + losses.size() > MAX_RUNS
-            || (isSelected && !selection.takesAllOf(write))
             || write.mark().isTarget()
             || !tryTake(write, isSelected);
+  }
+
+  void giveUp() {
+    hasGivenUp = true;
   }
 
   private boolean tryTake(Write write, boolean isSelected) {
@@ -118,7 +121,8 @@ final class ListFold {
       return false;
     } else if (write.hasVerb(Verb.TRIM)) {
       remove(end, length - newLength, write.older(), newLength == 0 ? null : end);
-      return isSelected && !selection.selector().commands().isEmpty();
+      return isSelected
+          && !(selection.selector().commands().isEmpty() && selection.changes().isEmpty());
     }
     hasWrongPop |= remove(end, length - newLength, null, null) || isWrong;
     return true;

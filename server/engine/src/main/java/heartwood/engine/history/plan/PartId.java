@@ -1,5 +1,6 @@
 package heartwood.engine.history.plan;
 
+import heartwood.engine.keyspace.KeyEntry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -45,8 +46,24 @@ final class PartId implements Comparable<PartId> {
     return names.isEmpty() ? Content.NO_NAME : ByteBuffer.wrap(names.get(names.size() - 1));
   }
 
+  long heapBytes() {
+    return OVERHEAD_BYTES + id.length + names.stream().mapToLong(name -> name.length).sum();
+  }
+
   boolean isExpiry() {
     return equals(EXPIRY);
+  }
+
+  /** The expiry in a content of this part: that of the key, or a field's own. */
+  long expiryIn(@Nullable Content content) {
+    if (content == null) {
+      return KeyEntry.NO_EXPIRY;
+    }
+    return isExpiry() ? Long.parseLong(content.text()) : content.expiry();
+  }
+
+  Content withExpiry(Content content, long expiry) {
+    return isExpiry() ? content.withText(expiry) : content.withExpiry(expiry);
   }
 
   /** Whether this is the other part, or one within it. */

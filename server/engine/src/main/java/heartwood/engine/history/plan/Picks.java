@@ -2,23 +2,29 @@ package heartwood.engine.history.plan;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.plan.Write.Effect;
 import heartwood.engine.history.rewind.Removal;
+import heartwood.engine.keyspace.KeyEntry;
+import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The parts for which a write is selected, if FIELD, PATH or COMMAND selects only some. Confined to
- * one thread.
+ * What a selection does with a write part by part, because of FIELD, PATH, COMMAND, CHANGE or
+ * SCALE. Confined to one thread.
  */
 final class Picks {
   static final Picks NONE = new Picks();
 
-  /** The fold skips the write for these parts. */
-  final Set<PartId> skipped = new TreeSet<>();
+  /** About 2,000 years. The expiry of a field has only 46 bits. */
+  private static final long MAX_TTL_MILLIS = (1L << 46) - (1L << 42);
 
-  /** The write cannot be taken back in these parts alone. */
+  /** The parts for which the write is selected, each with its folded content after the write. */
+  final Map<PartId, @Nullable Content> contents = new TreeMap<>();
+
+  /** The write is selected for these parts too, but must stand. */
   final Map<PartId, Reason> named = new TreeMap<>();
 
   private Picks() {}
@@ -27,36 +33,95 @@ final class Picks {
     Version older = write.older();
     Version newer = write.newer;
     boolean hasParts = !selection.parts().isAll();
-    boolean isEdit = older.type() == newer.type() && value.type() == newer.type();
+    boolean isEdit = older.hasFormOf(newer) && value.type() == newer.type();
     if (hasParts && !isEdit && !selection.hasSelector() && write.removal() != Removal.EMPTIED) {
       return; // Nothing says that it was wrong to create or delete the whole key.
     }
     Set<PartId> parts = requireNonNull(write.parts(Write.ALL_PARTS));
-    if (write.mark().writesAll() && isEdit) {
+    if (write.mark().writesAll() && isEdit && !write.editsText()) {
       parts.addAll(value.differences(PartId.ROOT, Write.ALL_PARTS, write::hasPassed));
     }
     if (write.writesExpiry() || write.mark().writesAll()) {
       parts.add(PartId.EXPIRY);
     }
     Version written = newer.exists() ? newer : older;
+    boolean mayCreate =
+        selection.changes().isEmpty() && selection.scale() == null
+            ? !hasParts && !write.mark().writesAll()
+            : write.removal() != Removal.DELETED
+                && (!older.exists() || !newer.exists() || older.hasFormOf(newer));
     boolean isSeparable =
-        isEdit
-            || (!hasParts
-                && !write.mark().writesAll()
-                && (value.type() == null || value.type() == written.type()));
+        isEdit || (mayCreate && (value.type() == null || value.type() == written.type()));
     for (PartId part : parts) { // A container comes before its parts.
       Selection.Share share = selection.shareOf(write, part);
-      PartId outer = part.isExpiry() ? null : written.containerOf(part);
-      boolean needsOuter =
-          outer != null
-              && written instanceof TreeVersion
-              && (parts.contains(outer) ? !skipped.contains(outer) : value.get(outer) == null);
-      if (share == Selection.Share.ALL && isSeparable && !needsOuter) {
-        skipped.add(part);
-      } else if (share != Selection.Share.NONE) {
+      if (share == Selection.Share.SOME) {
+        named.put(part, Reason.COMMANDS);
+      } else if (share == Selection.Share.NONE) {
+        continue;
+      } else if (!isSeparable || lacksContainer(part, written, parts, value)) {
         named.put(
-            part, hasParts && share == Selection.Share.ALL ? Reason.EXISTENCE : Reason.COMMANDS);
+            part, hasParts || !selection.changes().isEmpty() ? Reason.EXISTENCE : Reason.COMMANDS);
+      } else if (selection.scale() == null) {
+        contents.put(part, value.get(part));
+      } else {
+        scale(selection, write, part, Content.alive(value.get(part), write::hasPassed));
       }
     }
+  }
+
+  /** Whether a member would come back into an object that is gone, or leave a new document. */
+  private boolean lacksContainer(
+      PartId part, Version written, Set<PartId> parts, FoldedValue value) {
+    PartId outer =
+        written instanceof TreeVersion && !part.isExpiry() ? written.containerOf(part) : null;
+    return outer != null
+        && value.get(part) != null
+        && (parts.contains(outer) ? !contents.containsKey(outer) : value.get(outer) == null);
+  }
+
+  /** Multiplies the amount of an addition, a number that was set, or a TTL. */
+  private void scale(Selection selection, Write write, PartId part, @Nullable Content folded) {
+    BigDecimal factor = requireNonNull(selection.scale());
+    Content is = write.newer.get(part);
+    BigDecimal number = Decimals.in(is);
+    Content scaled;
+    if (part.isExpiry() || write.isOfFieldExpiry() || selection.has(Change.Kind.TTL)) {
+      // Beside a number, a TTL is meant only if the selection says so.
+      boolean isMeant =
+          write.isOfExpiry()
+              || write.isOfFieldExpiry()
+              || selection.has(Change.Kind.TTL)
+              || (!selection.selector().commands().isEmpty() && write.hasVerb(Verb.EXPIRE));
+      if (!isMeant || is == null || part.expiryIn(is) == KeyEntry.NO_EXPIRY) {
+        return;
+      }
+      scaled = withScaledTtl(write, part, is, write.isOfFieldExpiry() ? folded : is, factor);
+    } else if (is != null
+        && (write.newer.isContainer(is) || part.equals(PartId.ROOT))
+        && write.newer.hasSeveralParts()) {
+      return;
+    } else if (write.effectOn(part) == Effect.ADDS) {
+      scaled = Decimals.add(write, part, folded, factor);
+    } else {
+      boolean isSet = write.effectOn(part) == Effect.SETS || write.hasOnly(Verb.SET_VALUE::equals);
+      scaled =
+          is != null && number != null && isSet ? Decimals.with(is, number.multiply(factor)) : null;
+    }
+    if (scaled == null) {
+      named.put(part, Reason.UNSCALED);
+    } else {
+      contents.put(part, scaled);
+    }
+  }
+
+  private static @Nullable Content withScaledTtl(
+      Write write, PartId part, Content is, @Nullable Content kept, BigDecimal factor) {
+    BigDecimal ttl = BigDecimal.valueOf(part.expiryIn(is) - write.stampMillis()).multiply(factor);
+    if (kept == null
+        || ttl.signum() <= 0
+        || ttl.compareTo(BigDecimal.valueOf(MAX_TTL_MILLIS)) > 0) {
+      return null;
+    }
+    return part.withExpiry(kept, write.stampMillis() + Math.max(1, ttl.longValue()));
   }
 }

@@ -9,6 +9,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +93,29 @@ public final class Plan {
     NavigableSet<PartId> parts = new TreeSet<>(value.differences(from, maxCount, hasPassed));
     named.tailMap(from).keySet().stream().limit(maxCount).forEach(parts::add);
     edits.tailMap(from).keySet().stream().limit(maxCount).forEach(parts::add);
-    return parts.stream().limit(maxCount).map(this::rowOf).toList();
+    Stream<Row> rows = parts.stream().map(this::rowOf);
+    if (position.length == 0 && value.real() instanceof TextVersion text && changesKey()) {
+      rows =
+          Stream.concat(
+              Stream.of(rowOfText(text)), rows.filter(row -> row.position.hasRemaining()));
+    }
+    return rows.limit(maxCount).toList();
+  }
+
+  /** The whole string, in which only the bytes of the planned members differ. */
+  private Row rowOfText(TextVersion text) {
+    NavigableMap<PartId, @Nullable Content> changes = new TreeMap<>();
+    value
+        .differences(PartId.ROOT, Write.ALL_PARTS, hasPassed)
+        .forEach(part -> changes.put(part, value.get(part)));
+    Content now = text.whole();
+    return new Row(
+        ByteBuffer.wrap(PartId.ROOT.id),
+        now.kind(),
+        now.name(),
+        now,
+        text.wholeWith(changes),
+        named.get(PartId.ROOT));
   }
 
   private Row rowOf(PartId part) {

@@ -30,6 +30,8 @@ public enum Reason {
   COMMANDS,
   /** A selection of some parts would have to create or delete what contains them. */
   EXISTENCE,
+  /** SCALE found no number, or would give an integer a fraction. */
+  UNSCALED,
   /** An earlier REWIND has written another value since a selected write. */
   REWOUND;
 

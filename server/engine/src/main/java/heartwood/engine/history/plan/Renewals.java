@@ -54,7 +54,7 @@ final class Renewals {
     CommandClock clock = write.newer.present.clock();
     for (PartId part : isOn && !hasEnded ? parts : Set.<PartId>of()) {
       Content folded = value.get(part);
-      long expiry = expiryOf(part, folded);
+      long expiry = part.expiryIn(folded);
       if (folded == null || expiry == KeyEntry.NO_EXPIRY) {
         continue;
       }
@@ -66,7 +66,7 @@ final class Renewals {
         if (clock.isDue(expiry)) {
           long later = clock.expiredUntilMillis() + Math.max(1, expiry - write.stampMillis());
           renewal.expired = folded;
-          renewal.renewed = part.isExpiry() ? folded.withText(later) : folded.withExpiry(later);
+          renewal.renewed = part.withExpiry(folded, later);
           value.put(part, renewal.renewed);
         }
       }
@@ -77,7 +77,7 @@ final class Renewals {
   void afterKeep(PartId part, boolean isOfExpiry) {
     Renewal renewal = renewals.get(part);
     if (renewal != null && isOfExpiry) {
-      long expiry = expiryOf(part, value.get(part));
+      long expiry = part.expiryIn(value.get(part));
       renewal.renewed = null;
       renewal.latestExpiry =
           Math.max(renewal.latestExpiry, expiry == KeyEntry.NO_EXPIRY ? Long.MAX_VALUE : expiry);
@@ -96,7 +96,7 @@ final class Renewals {
   void finish(LongPredicate hasPassed) {
     renewals.forEach(
         (part, renewal) -> {
-          boolean isShortened = expiryOf(part, renewal.expired) < renewal.latestExpiry;
+          boolean isShortened = part.expiryIn(renewal.expired) < renewal.latestExpiry;
           if (isShortened || !isAlive(part, value.real(), hasPassed)) {
             end(part, renewal);
           }
@@ -128,12 +128,5 @@ final class Renewals {
 
   private static boolean isAlive(PartId part, Version real, LongPredicate hasPassed) {
     return part.isExpiry() ? real.exists() : Content.alive(real.get(part), hasPassed) != null;
-  }
-
-  private static long expiryOf(PartId part, @Nullable Content content) {
-    if (content == null) {
-      return KeyEntry.NO_EXPIRY;
-    }
-    return part.isExpiry() ? Long.parseLong(content.text()) : content.expiry();
   }
 }

@@ -5,8 +5,10 @@ import heartwood.engine.history.rewind.Parts;
 import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.history.rewind.WriteSelector;
 import heartwood.engine.keyspace.limit.ReadBudget;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which writes a plan leaves out, and how it treats the others. Immutable.
@@ -15,6 +17,8 @@ import java.util.function.Predicate;
  * @param untilRevision the last revision of the interval
  * @param isOnlyRewound whether only the writes of REWIND are selected
  * @param keys the keys that the undo covers. A move is taken back only if it covers both sides
+ * @param changes a write must match one of them; empty: any write
+ * @param scale what the selected writes are multiplied by; null if they are left out
  * @param requeues whether a deleted list gets its elements back beside newer ones
  */
 public record Selection(
@@ -24,6 +28,8 @@ public record Selection(
     boolean isOnlyRewound,
     Predicate<byte[]> keys,
     Parts parts,
+    List<Change> changes,
+    @Nullable BigDecimal scale,
     Policy policy,
     OnExpired onExpired,
     boolean requeues) {
@@ -45,12 +51,17 @@ public record Selection(
   /** Whether a write that {@link #matches} is selected for all parts. */
   boolean takesAllOf(Write write) {
     return parts.isAll()
+        && scale == null
+        && (changes.isEmpty() || changes.stream().anyMatch(change -> change.matchesKey(write)))
         && (selector.commands().isEmpty() || shareOf(write, write.commands()) == Share.ALL);
   }
 
   /** Whether a write that {@link #matches} is selected for one part. */
   Share shareOf(Write write, PartId part) {
-    if (!hasPart(write.newer.exists() ? write.newer : write.stored, part)) {
+    if (!hasPart(write.newer.exists() ? write.newer : write.stored, part)
+        || !(changes.isEmpty()
+            || changes.stream()
+                .anyMatch(each -> each.matchesKey(write) || each.matchesPart(write, part)))) {
       return Share.NONE;
     }
     return selector.commands().isEmpty() ? Share.ALL : shareOf(write, write.commandsOn(part));
@@ -82,13 +93,19 @@ public record Selection(
         isOnlyRewound,
         key -> true,
         parts,
+        changes,
+        scale,
         policy,
         onExpired,
         requeues);
   }
 
-  /** Whether only some writers or commands of the interval are selected. */
+  /** Whether only some writers, commands or changes of the interval are selected. */
   boolean hasSelector() {
-    return !selector.isAll() || isOnlyRewound;
+    return !selector.isAll() || isOnlyRewound || !changes.isEmpty();
+  }
+
+  boolean has(Change.Kind kind) {
+    return changes.stream().anyMatch(change -> change.kind() == kind);
   }
 }

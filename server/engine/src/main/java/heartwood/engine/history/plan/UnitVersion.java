@@ -104,8 +104,7 @@ sealed class UnitVersion extends Version permits StreamVersion {
                 ? List.of(members.nameIn(rows.key(), rows.value()))
                 : List.of();
         parts.add(new PartId(Arrays.copyOfRange(rawKey, OBJECT_BYTES, rawKey.length), names));
-        nameBytes +=
-            PartId.OVERHEAD_BYTES + rawKey.length + (names.isEmpty() ? 0 : names.get(0).length);
+        nameBytes += parts.get(parts.size() - 1).heapBytes();
         present.meter().requireFree(nameBytes);
       }
     }

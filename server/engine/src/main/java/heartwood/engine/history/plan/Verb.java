@@ -25,6 +25,7 @@ public enum Verb {
   POP_RIGHT,
   /** It pops at an end that its arguments choose, as LMPOP does. */
   POP,
+  /** It removes a range of elements, as LTRIM, XTRIM and ZREMRANGEBYRANK do. */
   TRIM,
   REWIND,
   /** It removes what has expired. No client has asked for that. */

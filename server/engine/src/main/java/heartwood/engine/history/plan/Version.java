@@ -38,7 +38,7 @@ abstract sealed class Version permits WholeVersion, UnitVersion, TreeVersion {
     } else if (event.type() instanceof UnitType type) {
       return new UnitVersion(present, key, revision, event, type);
     } else if (event.type() instanceof TreeType type) {
-      return new TreeVersion(present, key, revision, event, type);
+      return new DocumentVersion(present, key, revision, event, type);
     }
     return new WholeVersion(present, key, revision, event);
   }
@@ -54,6 +54,12 @@ abstract sealed class Version permits WholeVersion, UnitVersion, TreeVersion {
 
   final boolean exists() {
     return event.type() != null;
+  }
+
+  /** Whether both have the same type, and split it into parts in the same way. */
+  final boolean hasFormOf(Version other) {
+    return type() == other.type()
+        && (this instanceof TextVersion) == (other instanceof TextVersion);
   }
 
   /** A part's content, even if it has expired. */

@@ -35,6 +35,10 @@ final class WholeVersion extends Version {
       return Content.ofNumber(kind, event.size(), revision, true);
     }
     byte[] bytes = event.value() != null ? event.value() : string.bytesOf(view(), entry());
+    return contentOf(bytes, revision);
+  }
+
+  static Content contentOf(byte[] bytes, long revision) {
     return new Content(
         "value",
         Content.NO_NAME,

@@ -56,7 +56,7 @@ final class Write implements WriteSelector.Write {
   private final Verb.Table table;
 
   private long stampMillis = UNKNOWN;
-  private ChangeFinder.@Nullable Change change;
+  private ChangeFinder.@Nullable Found change;
   private @Nullable WriteMark mark;
   private @Nullable List<Integer> commands;
   private @Nullable CommandRecord record;
@@ -121,6 +121,15 @@ final class Write implements WriteSelector.Write {
     return isOfExpiry() ? new TreeSet<>() : newer.writtenSince(older, maxCount);
   }
 
+  /** Whether it has replaced the text of a JSON object by another one. */
+  boolean editsText() {
+    return newer instanceof TextVersion
+        && older() instanceof TextVersion
+        && mark().writesAll()
+        && !mark().isTarget()
+        && !isReset;
+  }
+
   /** Whether it wrote the key's expiry. Creating or emptying a key does not. */
   boolean writesExpiry() {
     Version older = older();
@@ -130,7 +139,7 @@ final class Write implements WriteSelector.Write {
     // Several commands may have emptied the key and filled it again, which drops any expiry.
     boolean mayBeNew =
         newer.event.objectId() == KeyEntry.NO_OBJECT
-            ? !(newer instanceof TreeVersion)
+            ? !(newer instanceof DocumentVersion)
             : older.exists() && newer.event.objectId() != older.event.objectId();
     return newer.exists()
         && (older.event.expiry() != newer.event.expiry()
@@ -140,6 +149,8 @@ final class Write implements WriteSelector.Write {
   Effect effectOn(PartId part) {
     if (part.isExpiry()) {
       return mark().setsExpiry() || mark().replacesKey() ? Effect.SETS : Effect.AMENDS;
+    } else if (editsText()) {
+      return Effect.SETS;
     } else if (mark().isIncrement()
         || commandsOn(part).stream().allMatch(each -> verbOf(each).adds())) {
       return Effect.ADDS;
@@ -266,7 +277,7 @@ final class Write implements WriteSelector.Write {
     return change().sender();
   }
 
-  private ChangeFinder.Change change() {
+  private ChangeFinder.Found change() {
     change = change == null ? changes.find(revision, this::rawKey) : change;
     return change;
   }

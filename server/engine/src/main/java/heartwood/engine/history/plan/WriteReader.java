@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the writes of one key, oldest first. Confined to the thread of its keyspace; close it
  * before the next write.
  *
+ * <p>A version costs one or two microseconds to read, its place in the list of changes seven, and
+ * its time over ten. So a {@link Write} looks those up only if the fold needs them.
+ *
  * <p>History lists a key's versions only newest first. So the reader goes back in windows,
  * remembers where each ends, and then reads each window again to reverse it. Most keys need one
  * window.
@@ -33,6 +36,9 @@ final class WriteReader implements AutoCloseable {
   private final Verb.Table verbs;
   private final ChangeFinder changes;
 
+  /** Whether a string that holds a JSON object has its members as parts. */
+  private final boolean readsText;
+
   /** The writes up to this revision have been read. */
   private long position;
 
@@ -40,15 +46,16 @@ final class WriteReader implements AutoCloseable {
   private @Nullable Version current;
 
   /**
-   * @throws BelowFloorException if the key's history begins after {@code fromRevision}
+   * @throws BelowFloorException if the key's history does not reach back to the interval
    */
-  WriteReader(Keyspace present, byte[] key, Verb.Table verbs, long fromRevision) {
-    new KeyHistory(present, key).requireAskable(fromRevision);
+  WriteReader(Keyspace present, byte[] key, Verb.Table verbs, Selection selection) {
+    new KeyHistory(present, key).requireAskable(selection.toRevision());
     this.present = present;
     this.key = key;
     this.verbs = verbs;
     changes = new ChangeFinder(present);
-    position = fromRevision;
+    position = selection.toRevision();
+    readsText = !selection.parts().paths().isEmpty();
   }
 
   /** Visits the further writes up to a revision. */
@@ -79,8 +86,7 @@ final class WriteReader implements AutoCloseable {
       List<HistoryEvent> window, @Nullable HistoryEvent base, long end, Consumer<Write> visitor) {
     Version older = current;
     if (older == null) {
-      older =
-          Version.of(present, key, position, base == null ? HistoryEvent.absence(position) : base);
+      older = versionOf(position, base == null ? HistoryEvent.absence(position) : base);
     }
     // A flush is a write of the key even if it found none, because the fold may have one.
     NavigableMap<Long, Integer> namespaces = new TreeMap<>();
@@ -98,7 +104,7 @@ final class WriteReader implements AutoCloseable {
     for (HistoryEvent event : events.values()) {
       long mark = present.meter().collectedBytes();
       long revision = event.revision();
-      Version newer = Version.of(present, key, revision, event);
+      Version newer = versionOf(revision, event);
       int namespace = requireNonNull(namespaces.floorEntry(revision)).getValue();
       visitor.accept(
           new Write(older, newer, namespace, namespaces.containsKey(revision), changes, verbs));
@@ -107,6 +113,11 @@ final class WriteReader implements AutoCloseable {
     }
     current = older;
     position = end;
+  }
+
+  private Version versionOf(long revision, HistoryEvent event) {
+    Version version = Version.of(present, key, revision, event);
+    return readsText ? TextVersion.maybeOf(version) : version;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package heartwood.engine.history.summary;
 
+import heartwood.engine.history.JsonSlice;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.storage.Hash64;
 import java.util.stream.IntStream;
@@ -17,7 +18,7 @@ final class JsonMembers {
   private static final int STEPS_A_MEMBER = 100;
   private static final int BYTES_A_MEMBER = 24;
 
-  private final JsonText object;
+  private final JsonSlice object;
   private final int[] starts;
 
   /** The hash of each member's name, which stands for that name. */
@@ -28,7 +29,7 @@ final class JsonMembers {
    */
   private final int[] slots;
 
-  private JsonMembers(JsonText object, int[] starts) {
+  private JsonMembers(JsonSlice object, int[] starts) {
     this.object = object;
     this.starts = starts;
     hashes = new long[starts.length - 1];
@@ -39,7 +40,7 @@ final class JsonMembers {
    * For each member that differs, its position in the older text and in the newer one, or {@link
    * #ABSENT}. The removed members come last. Null unless both texts are objects.
    */
-  static int @Nullable [] differences(Keyspace keyspace, JsonText older, JsonText newer) {
+  static int @Nullable [] differences(Keyspace keyspace, JsonSlice older, JsonSlice newer) {
     JsonMembers was = newer.hasBraces() ? of(keyspace, older) : null;
     JsonMembers is = was == null ? null : of(keyspace, newer);
     if (was == null || is == null) {
@@ -61,11 +62,11 @@ final class JsonMembers {
   }
 
   /** The text if it is an object, and otherwise an empty object. */
-  static JsonText objectOrEmpty(Keyspace keyspace, @Nullable JsonText text) {
-    return text == null || of(keyspace, text) == null ? JsonText.EMPTY_OBJECT : text;
+  static JsonSlice objectOrEmpty(Keyspace keyspace, @Nullable JsonSlice text) {
+    return text == null || of(keyspace, text) == null ? JsonSlice.EMPTY_OBJECT : text;
   }
 
-  private static @Nullable JsonMembers of(Keyspace keyspace, JsonText text) {
+  private static @Nullable JsonMembers of(Keyspace keyspace, JsonSlice text) {
     keyspace.budget().onSteps(text.hasBraces() ? (long) STEPS_A_BYTE * text.length() : 0);
     int[] starts = text.memberStarts();
     if (starts == null) {
@@ -105,7 +106,7 @@ final class JsonMembers {
         || object.valueAt(starts[member]).isSame(other.object.valueAt(other.starts[namesake]));
   }
 
-  private JsonText textOf(int member) {
+  private JsonSlice textOf(int member) {
     return object.slice(starts[member], starts[member + 1] - 1);
   }
 }

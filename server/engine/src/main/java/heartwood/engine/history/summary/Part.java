@@ -2,6 +2,7 @@ package heartwood.engine.history.summary;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartwood.engine.history.JsonSlice;
 import heartwood.storage.Hash64;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -58,6 +59,10 @@ public record Part(Kind kind, List<String> names) {
 
   static byte[] shortened(byte[] bytes) {
     return bytes.length <= Listing.MAX_VALUE_BYTES ? bytes : shortened(bytes, 0, bytes.length);
+  }
+
+  static byte[] shortened(JsonSlice text) {
+    return shortened(text.array(), text.from(), text.from() + text.length());
   }
 
   /**

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.Excerpt;
+import heartwood.engine.history.JsonSlice;
 import heartwood.engine.history.ScalarType;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.history.TreeType.Shape;
@@ -210,8 +211,8 @@ final class ValueDiff {
         long bytes = collect(before, after);
         compareMember(
             type,
-            before == null ? null : new JsonText(before),
-            after == null ? null : new JsonText(after));
+            before == null ? null : new JsonSlice(before),
+            after == null ? null : new JsonSlice(after));
         present.meter().collect(-bytes);
       }
     }
@@ -252,8 +253,8 @@ final class ValueDiff {
    */
   private boolean compareObjects(KeyType type, byte @Nullable [] before, byte @Nullable [] after) {
     long bytes = collect(before, after);
-    JsonText older = before == null ? JsonText.EMPTY_OBJECT : new JsonText(before);
-    JsonText newer = after == null ? JsonText.EMPTY_OBJECT : new JsonText(after);
+    JsonSlice older = before == null ? JsonSlice.EMPTY_OBJECT : new JsonSlice(before);
+    JsonSlice newer = after == null ? JsonSlice.EMPTY_OBJECT : new JsonSlice(after);
     int[] pairs = JsonMembers.differences(present, older, newer);
     boolean differs = pairs != null && compareMembers(type, older, newer, pairs);
     present.meter().collect(-bytes);
@@ -272,7 +273,7 @@ final class ValueDiff {
    *
    * @param pairs as from {@link JsonMembers#differences}
    */
-  private boolean compareMembers(KeyType type, JsonText older, JsonText newer, int[] pairs) {
+  private boolean compareMembers(KeyType type, JsonSlice older, JsonSlice newer, int[] pairs) {
     long bytes = (long) Integer.BYTES * pairs.length;
     present.meter().collect(bytes);
     boolean differs = false;
@@ -292,7 +293,8 @@ final class ValueDiff {
   }
 
   /** Compares the values at {@link #path}. Returns whether they differ. */
-  private boolean compareMember(KeyType type, @Nullable JsonText before, @Nullable JsonText after) {
+  private boolean compareMember(
+      KeyType type, @Nullable JsonSlice before, @Nullable JsonSlice after) {
     present.budget().onRow();
     boolean isDeepest = path.size() == MAX_DEPTH;
     if (before != null && after != null) {
@@ -307,12 +309,12 @@ final class ValueDiff {
     boolean isWanted =
         visitPath(
             type,
-            before == null ? null : before.shortened(),
-            after == null ? null : after.shortened());
+            before == null ? null : Part.shortened(before),
+            after == null ? null : Part.shortened(after));
     if (!isWanted && !isDeepest) {
       // An object that was added or removed may hold a member that is wanted.
-      JsonText older = JsonMembers.objectOrEmpty(present, before);
-      JsonText newer = JsonMembers.objectOrEmpty(present, after);
+      JsonSlice older = JsonMembers.objectOrEmpty(present, before);
+      JsonSlice newer = JsonMembers.objectOrEmpty(present, after);
       compareMembers(
           type, older, newer, requireNonNull(JsonMembers.differences(present, older, newer)));
     }

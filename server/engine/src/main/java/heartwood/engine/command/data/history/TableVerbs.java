@@ -48,7 +48,7 @@ final class TableVerbs implements Verb.Table {
       case "lpop", "blpop" -> Verb.POP_LEFT;
       case "rpop", "brpop", "rpoplpush", "brpoplpush" -> Verb.POP_RIGHT;
       case "lmpop", "blmpop", "lmove", "blmove" -> Verb.POP;
-      case "ltrim" -> Verb.TRIM;
+      case "ltrim", "xtrim", "zremrangebyrank", "zremrangebyscore", "zremrangebylex" -> Verb.TRIM;
       default -> Verb.OTHER;
     };
   }

@@ -121,6 +121,10 @@ final class UndoOptions {
             + (rules.findsCauses() ? ", MERGE or SUBTRACT" : " or MERGE"));
   }
 
+  boolean hasPolicy() {
+    return policy != null;
+  }
+
   boolean isEmpty() {
     return policy == null && onExpired == null && selector().isAll() && !hasOptionsOfVersion12();
   }

@@ -3,6 +3,7 @@ package heartwood.engine.command.data.history.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.commands.Incident;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -18,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Where clients only set and add, a plan is exact and names nothing. The oracle replays the
- * commands that are not selected on a second server, and has no other rule.
+ * commands that are not selected, or the corrected ones, on a second server, and has no other rule.
  */
 @NullMarked
 class PlanModelTest {
@@ -35,16 +38,33 @@ class PlanModelTest {
   /** One revision. */
   private record Write(Origin origin, List<Step> steps) {}
 
-  /** Empty values select everything. */
-  private record Choice(@Nullable Origin origin, Set<String> commands, String field) {
+  /** Empty values select everything. The scale 0 leaves the selected commands out. */
+  private record Choice(@Nullable Origin origin, Set<String> commands, String field, int scale) {
     boolean takes(Write write, Step step) {
       return (origin == null || origin.address.equals(write.origin.address))
           && (commands.isEmpty() || commands.contains(step.name()))
           && (field.isEmpty() || field.equals(step.field));
     }
 
+    /** The command as it was meant, with its last number multiplied. */
+    Stream<Step> corrected(Step step) {
+      Matcher number = Pattern.compile(" ([0-9.]+)( [a-z]+)?$").matcher(step.line);
+      if (scale == 0 || !number.find()) {
+        return Stream.of();
+      }
+      String scaled =
+          new BigDecimal(number.group(1))
+              .multiply(BigDecimal.valueOf(scale))
+              .stripTrailingZeros()
+              .toPlainString();
+      String line =
+          step.line.substring(0, number.start(1)) + scaled + step.line.substring(number.end(1));
+      return Stream.of(new Step(step.key, step.field, line));
+    }
+
     String options() {
-      return (origin == null ? "" : origin.addressOption())
+      return (scale == 0 ? "" : " SCALE " + scale)
+          + (origin == null ? "" : origin.addressOption())
           + commands.stream().map(each -> " COMMAND " + each).collect(Collectors.joining())
           + (field.isEmpty() ? "" : " FIELD " + field + " PATH $." + field);
     }
@@ -115,10 +135,13 @@ class PlanModelTest {
             Set.of("ZINCRBY", "JSON.NUMINCRBY"),
             Set.of("ZADD", "JSON.SET", "DEL"),
             Set.of("PEXPIREAT"));
+    Set<String> scalable = Set.of("ZADD", "ZINCRBY", "JSON.SET", "JSON.NUMINCRBY", "INCRBY");
+    boolean scales = random.nextInt(4) == 0;
     return new Choice(
         random.nextInt(4) == 0 ? null : Origin.A1,
-        pick(random, commands),
-        random.nextInt(3) == 0 ? pick(random, FIELDS) : "");
+        scales ? scalable : pick(random, commands),
+        random.nextInt(3) == 0 ? pick(random, FIELDS) : "",
+        scales ? 3 : 0);
   }
 
   private static List<String> check(List<Write> writes, long seed) {
@@ -145,7 +168,14 @@ class PlanModelTest {
       long revision = send(damaged, steps.stream());
       until = isInside ? revision : until;
       replay.data.stampMillis = damaged.data.stampMillis - 1;
-      send(replay, steps.stream().filter(step -> !isInside || !choice.takes(write, step)));
+      send(
+          replay,
+          steps.stream()
+              .flatMap(
+                  step ->
+                      isInside && choice.takes(write, step)
+                          ? choice.corrected(step)
+                          : Stream.of(step)));
     }
     String options =
         "TO @%d UNTIL @%d ONCONFLICT SUBTRACT COUNT 2".formatted(to, until) + choice.options();

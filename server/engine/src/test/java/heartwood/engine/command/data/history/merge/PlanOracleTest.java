@@ -25,7 +25,7 @@ class PlanOracleTest {
     Map<String, Integer> rewinds = outcomes(type, false);
 
     System.out.println(type + " keys in plans: " + plans + "\n  after REWIND: " + rewinds);
-    assertThat(plans).containsKeys("restored", "named");
+    assertThat(plans.keySet()).contains("restored").anyMatch(each -> each.startsWith("named"));
     assertThat(wrongCount(plans)).isLessThanOrEqualTo(wrongCount(rewinds));
   }
 

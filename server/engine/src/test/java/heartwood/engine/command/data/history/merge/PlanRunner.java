@@ -102,7 +102,7 @@ final class PlanRunner {
   }
 
   private static String text(Object reply) {
-    return reply.toString().replaceAll("^\"|\"$", "").replace("\\\"", "\"");
+    return reply.toString().replaceAll("^\"|\"$", "").replaceAll("\\\\([\"\\\\])", "$1");
   }
 
   private void apply(String key, Reply plan) {
@@ -122,6 +122,7 @@ final class PlanRunner {
       case "none" -> {}
       case "stream" -> applyToStream(key, rows);
       case "list" -> applyToList(key, rows);
+      case "string" -> rows.stream().limit(1).forEach(row -> applyToPart(key, plan.type, row));
       default -> rows.forEach(row -> applyToPart(key, plan.type, row));
     }
     if (expiry > 0) {

@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Incidents that are spelled out. Each plan is carried out, and its key is read. */
 @NullMarked
@@ -131,6 +134,111 @@ class PlanTest {
 
     assertThat(plan("n", "BAD ONCONFLICT SUBTRACT").rows()).isEmpty();
     assertThat(plan("m", "BAD ONCONFLICT SUBTRACT").reason()).isEqualTo("rewound");
+  }
+
+  // ---- CHANGE and SCALE ----
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "factor:1.19 | [1049, 5, 0, 10, 4, nil, 1]",
+        "difference:3 | [1248, 2, 0, 10, 4, nil, 1]",
+        "value:0 | [1248, 5, 7, 10, 4, nil, 1]",
+        "increased | [1248, 5, 0, 6, 4, nil, 1]",
+        "decreased | [1248, 5, 0, 10, 6, nil, 1]",
+        "removed | [1248, 5, 0, 10, 4, 1, 1]",
+        "added | [1248, 5, 0, 10, 4, nil, nil]"
+      })
+  void changeSelectsOnlyThePartsThatChangedInThatWay(String change, String values) {
+    incident.given("HSET h a 1049 b 2 c 7 d 6 e 6 f 1");
+    incident.bad("HSET h a 1248 b 5 c 0 g 1", "HINCRBY h d 4", "HINCRBY h e -2", "HDEL h f");
+
+    assertThat(undo("h", "CHANGE " + change)).isEmpty();
+    assertThat(incident.read("HMGET h a b c d e f g")).isEqualTo(values);
+  }
+
+  @Test
+  void changeSelectsDeletionsAndTrimsButNotTheWritesBetweenThem() {
+    incident.given("SET s 1", "SADD e x", "RPUSH q a b c");
+    incident.bad("SET s 2", "DEL s", "SREM e x", "LTRIM q 1 0", "RPUSH q d");
+
+    assertThat(undo("s e q", "CHANGE deleted CHANGE trimmed REQUEUE")).isEmpty();
+    assertThat(incident.read("GET s")).isEqualTo("2");
+    assertThat(incident.read("LRANGE q 0 -1")).isEqualTo("[a, b, c, d]");
+    assertThat(plan("e", "CHANGE emptied").rows()).hasSize(1);
+  }
+
+  @Test
+  void scaleNamesWhatIsNoNumberOrWouldGetAFraction() {
+    incident.given("HSET h n 0", "RPUSH q 2").bad("HSET h name a cents 250", "HINCRBY h n 3");
+    incident.bad("SETEX s 100 8", "DEL q");
+
+    assertThat(plan("h", "BAD SCALE 0.5").rows())
+        .extracting(row -> row.name() + " " + row.reason())
+        .containsExactlyInAnyOrder("name unscaled", "n unscaled", "cents nil");
+    assertThat(undo("h s q", "BAD SCALE 0.5")).containsOnlyKeys("h", "q");
+    assertThat(incident.read("HMGET h name n cents")).isEqualTo("[a, 3, 125]");
+    assertThat(incident.read("GET s") + " " + incident.read("TTL s")).isEqualTo("4 100");
+  }
+
+  @Test
+  void scaleCorrectsTheTtlOfAFieldThatHasExpiredEarly() {
+    incident.given("HSET h f v other 1").bad("HPEXPIRE h 60 FIELDS 1 f");
+    incident.server.data.stampMillis += 1000;
+    incident.server.data.sweepExpired(10);
+
+    assertThat(undo("h", "CHANGE ttl:60 SCALE 1000")).isEmpty();
+    assertThat(incident.read("HPTTL h FIELDS 1 f")).isEqualTo("[59000]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CHANGE factor",
+        "CHANGE factor:x",
+        "CHANGE added:1",
+        "CHANGE other",
+        "SCALE x",
+        "SCALE 1e999",
+        "SCALE 2 ONCONFLICT KEEP"
+      })
+  void invalidChangeOrScaleIsAnErrorThatNamesTheOption(String options) {
+    assertThat(incident.given("SET k 1").read("TIMELINE PLAN k now now " + options))
+        .startsWith("-ERR")
+        .contains(options.split(" ", -1)[0]);
+  }
+
+  // ---- JSON text in strings ----
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"a":1,"b":2}          | {"a":0,"b":2}    | { "a" : 0 ,  "b":3 }   | { "a" : 1 ,  "b":3 }
+          {"b":2}                | {"a":0,"b":2}    | {"a":0, "b":3}         | { "b":3}
+          {"b":2}                | {"b":2,"a":0}    | {"b":3 , "a":0, "c":1} | {"b":3, "c":1}
+          {}                     | {"a":0}          | { "a":0 }              | { }
+          {"a":{"x":[1],"y":{}}} | {}               | {"b":"\\""}           | {"b":"\\"","a":{"x":[1],"y":{}}}
+          {"a":{"x":1,"y":1}}    | {"a":{"x":0}}    | {"a":{"x":5}}          | {"a":{"x":5,"y":1}}
+          {"a":1}                | {"a":0}          | not JSON               | not JSON
+          """)
+  void pathRepairsAMemberOfJsonTextAndKeepsTheOtherBytes(
+      String old, String bad, String good, String planned) {
+    incident
+        .given("SET k " + quoted(old))
+        .bad("SET k " + quoted(bad))
+        .good("SET k " + quoted(good));
+
+    assertThat(undo("k", "BAD PATH $.a")).isEmpty();
+    assertThat(incident.server.call("GET k"))
+        .isEqualTo(incident.server.call("SET k " + quoted(planned) + " GET"))
+        .isEqualTo(incident.server.call("GET k"));
+  }
+
+  private static String quoted(String text) {
+    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
   // ---- Lists ----

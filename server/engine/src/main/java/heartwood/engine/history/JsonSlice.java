@@ -1,4 +1,4 @@
-package heartwood.engine.history.summary;
+package heartwood.engine.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The text of a JSON value within an array of bytes. It only splits objects into their members, and
  * does not check what is between the commas. Immutable.
  */
-final class JsonText {
-  static final JsonText EMPTY_OBJECT = new JsonText(new byte[] {'{', '}'});
+public final class JsonSlice {
+  public static final JsonSlice EMPTY_OBJECT = new JsonSlice(new byte[] {'{', '}'});
 
   /** An object with more members counts as one value. */
   private static final int MAX_MEMBERS = 200_000;
@@ -25,11 +25,11 @@ final class JsonText {
   private final int from;
   private final int to;
 
-  JsonText(byte[] text) {
+  public JsonSlice(byte[] text) {
     this(text, 0, text.length);
   }
 
-  private JsonText(byte[] text, int start, int end) {
+  private JsonSlice(byte[] text, int start, int end) {
     while (start < end && isBlank(text[start])) {
       start++;
     }
@@ -41,20 +41,25 @@ final class JsonText {
     to = end;
   }
 
-  int length() {
+  public int length() {
     return to - from;
   }
 
-  byte[] shortened() {
-    return Part.shortened(text, from, to);
+  /** The whole array, of which this is a slice. */
+  public byte[] array() {
+    return text;
   }
 
-  boolean isSame(JsonText other) {
+  public int from() {
+    return from;
+  }
+
+  public boolean isSame(JsonSlice other) {
     return Arrays.equals(text, from, to, other.text, other.from, other.to);
   }
 
   /** Whether it has the braces of an object. {@link #memberStarts} checks more. */
-  boolean hasBraces() {
+  public boolean hasBraces() {
     return to - from >= 2 && text[from] == '{' && text[to - 1] == '}';
   }
 
@@ -62,12 +67,12 @@ final class JsonText {
    * The position of each member, and then the position after the last one's comma or end. Null
    * unless this is an object.
    */
-  int @Nullable [] memberStarts() {
+  public int @Nullable [] memberStarts() {
     if (!hasBraces()) {
       return null;
     }
     IntStream.Builder starts = IntStream.builder();
-    JsonText inside = inside();
+    JsonSlice inside = inside();
     int at = inside.from;
     for (int count = 0; at < inside.to; count++) {
       int colon = inside.find(':', at);
@@ -82,24 +87,24 @@ final class JsonText {
   }
 
   /** The name of the member at a position, without its escapes. Null if it is no valid string. */
-  byte @Nullable [] nameAt(int start) {
-    JsonText name = new JsonText(text, start, find(':', start));
+  public byte @Nullable [] nameAt(int start) {
+    JsonSlice name = new JsonSlice(text, start, find(':', start));
     boolean isQuoted = name.length() >= 2 && text[name.from] == '"' && text[name.to - 1] == '"';
     return isQuoted ? unescaped(name.from + 1, name.to - 1) : null;
   }
 
-  JsonText valueAt(int start) {
+  public JsonSlice valueAt(int start) {
     int colon = find(':', start);
-    return new JsonText(text, colon + 1, inside().find(',', colon + 1));
+    return new JsonSlice(text, colon + 1, inside().find(',', colon + 1));
   }
 
   /** The text between two positions. */
-  JsonText slice(int start, int end) {
-    return new JsonText(text, start, end);
+  public JsonSlice slice(int start, int end) {
+    return new JsonSlice(text, start, end);
   }
 
-  private JsonText inside() {
-    return new JsonText(text, from + 1, to - 1);
+  private JsonSlice inside() {
+    return new JsonSlice(text, from + 1, to - 1);
   }
 
   /**
