@@ -57,11 +57,11 @@ public final class KeyHistory {
   }
 
   /**
-   * The history of a key, for a caller that follows one field or path. Any number of the key's
-   * versions may lie between that part's events, so a read has no limit on them. A logged write
-   * keeps {@link #MAX_VERSIONS}, because no timeout can end it.
+   * The history of a key, for a caller that follows its parts. Any number of the key's versions may
+   * lie between one part's events, so a read has no limit on them. A logged write keeps {@link
+   * #MAX_VERSIONS}, because no timeout can end it.
    */
-  static KeyHistory forPart(Keyspace keyspace, byte[] key) {
+  public static KeyHistory forPart(Keyspace keyspace, byte[] key) {
     KeyHistory history = new KeyHistory(keyspace, key);
     history.maxVersions = keyspace.budget().isWrite() ? MAX_VERSIONS : Long.MAX_VALUE;
     return history;

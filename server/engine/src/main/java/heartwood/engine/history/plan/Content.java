@@ -43,11 +43,12 @@ public record Content(
 
   /** Whether both are certainly equal. Equal summaries prove that only within one revision. */
   static boolean isSame(@Nullable Content left, @Nullable Content right) {
-    return left == null || right == null
-        ? left == null && right == null
-        : left.expiry == right.expiry
-            && left.hasDataOf(right)
-            && (left.revision == right.revision || !(left.isSummary || right.isSummary));
+    if (left == null || right == null) {
+      return left == null && right == null;
+    }
+    return left.expiry == right.expiry
+        && left.hasDataOf(right)
+        && (left.revision == right.revision || !(left.isSummary || right.isSummary));
   }
 
   /** The content, or null if its own expiry has passed. */

@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 public final class Decimals {
   private static final int MAX_NUMBER_BYTES = 64;
 
+  /**
+   * History has only the rounded results of an addition. A double has 16 digits, so six are left
+   * for the sum if the real number is this many digits longer.
+   */
+  private static final int SPARE_DIGITS = 10;
+
   private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]*");
   private static final Pattern DECIMAL =
       Pattern.compile("[-+]?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]{1,2})?");
@@ -38,7 +44,7 @@ public final class Decimals {
 
   /**
    * The folded content plus a multiple of what a write has added to the real one. An absent number
-   * counts as 0. Null if the command would have failed.
+   * counts as 0. Null if the command would have failed, or rounding has hidden its amount.
    */
   static @Nullable Content add(
       Write write, PartId part, @Nullable Content folded, BigDecimal factor) {
@@ -57,10 +63,18 @@ public final class Decimals {
     }
     // The command keeps a field's own expiry.
     Content kept = folded != null ? folded : is.withExpiry(KeyEntry.NO_EXPIRY);
-    Content sum = with(kept, start.add(after.subtract(before).multiply(factor)));
-    boolean fails =
-        write.addsInteger(part) && !(isInteger(sum) && (folded == null || isInteger(folded)));
-    return fails ? null : sum;
+    BigDecimal number = start.add(after.subtract(before).multiply(factor));
+    Content sum = with(kept, number);
+    if (write.addsInteger(part)) {
+      return isInteger(sum) && (folded == null || isInteger(folded)) ? sum : null;
+    }
+    BigDecimal exactUpTo = number.abs().max(BigDecimal.ONE).movePointRight(SPARE_DIGITS);
+    if (before.abs().max(after.abs()).compareTo(exactUpTo) > 0) {
+      return null;
+    }
+    // A document tells 2.0 from 2.
+    boolean isDecimal = write.newer instanceof TreeVersion && start.scale() > 0;
+    return isDecimal && isInteger(sum) ? sum.withText(sum.text() + ".0") : sum;
   }
 
   static Content with(Content content, BigDecimal number) {

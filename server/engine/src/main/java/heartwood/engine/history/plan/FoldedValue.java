@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
@@ -70,6 +71,17 @@ final class FoldedValue {
         Stream.concat(
             overrides.keySet().stream(), base().parts(PartId.ROOT, overrides.size() + 2).stream());
     return mayDiffer() && parts.noneMatch(part -> !part.names.isEmpty() && get(part) != null);
+  }
+
+  Map<PartId, @Nullable Content> contentsOf(Set<PartId> parts) {
+    Map<PartId, @Nullable Content> contents = new TreeMap<>();
+    parts.forEach(part -> contents.put(part, get(part)));
+    return contents;
+  }
+
+  /** Whether a write of parts can make it a value of that version's type. */
+  boolean mayBecome(Version version) {
+    return type == null || type == version.type();
   }
 
   private Version base() {
@@ -188,6 +200,7 @@ final class FoldedValue {
   /** The first parts that differ from the real ones, from an id on. The expiry comes last. */
   List<PartId> differences(PartId from, int maxCount, LongPredicate hasPassed) {
     List<PartId> found = new ArrayList<>();
+    long foundBytes = 0;
     for (PartId next = from; next != null && found.size() < maxCount; ) {
       List<PartId> batch = candidates(next);
       next = batch.size() > BATCH_PARTS ? batch.get(BATCH_PARTS) : null;
@@ -195,8 +208,10 @@ final class FoldedValue {
         PartId part = batch.get(i);
         real.present.budget().onRow();
         Content folded = Content.alive(get(part), hasPassed);
-        if (!isSame(part, folded, Content.alive(real.get(part), hasPassed))) {
+        if (!real.isSame(part, folded, Content.alive(real.get(part), hasPassed))) {
           found.add(part);
+          foundBytes += part.heapBytes();
+          real.present.meter().requireFree(overrideBytes + foundBytes);
         }
       }
     }
@@ -213,15 +228,5 @@ final class FoldedValue {
       parts.add(PartId.EXPIRY);
     }
     return List.copyOf(parts.tailSet(from));
-  }
-
-  /** Like {@link Content#isSame}, but it reads the lists and long strings that both sum up. */
-  boolean isSame(PartId part, @Nullable Content left, @Nullable Content right) {
-    return Content.isSame(left, right)
-        || (left != null
-            && right != null
-            && left.isSummary()
-            && part.equals(PartId.ROOT)
-            && WholeVersion.haveSameValue(real.present, real.key, left, right));
   }
 }

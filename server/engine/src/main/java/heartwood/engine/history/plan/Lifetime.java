@@ -41,7 +41,7 @@ final class Lifetime {
     }
   }
 
-  void onKept(Write write) {
+  void onApplied(Write write) {
     hasNewFieldExpiry |= write.hasVerb(Verb.EXPIRE_FIELDS);
   }
 

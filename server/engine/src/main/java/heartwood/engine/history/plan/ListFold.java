@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the elements of a list that serves as a queue, so that a plan can remove selected pushes
- * and return deleted elements beside newer ones. It only counts elements, and never compares them.
+ * and return deleted elements beside newer ones. It follows them by their places, not their values.
  * Confined to the thread of its keyspace, valid within one command.
  *
  * <p>It gives up on anything but pushes at one end, pops, and selected deletions and trims. A list
@@ -64,6 +64,7 @@ final class ListFold {
   private boolean hasWrongPop;
 
   private boolean hasOtherWrite;
+  private boolean hasExpiry;
   private boolean hasGivenUp;
   private @Nullable KeyType type;
 
@@ -74,6 +75,7 @@ final class ListFold {
   }
 
   private boolean isListOrAbsent(Version version) {
+    hasExpiry |= version.event.expiry() != KeyEntry.NO_EXPIRY;
     type = version.type() instanceof QueueType ? version.type() : type;
     return !version.exists() || version.type() instanceof QueueType;
   }
@@ -125,7 +127,7 @@ final class ListFold {
           && !(selection.selector().commands().isEmpty() && selection.changes().isEmpty());
     }
     hasWrongPop |= remove(end, length - newLength, null, null) || isWrong;
-    return true;
+    return !hasExpiry || newLength == 0 || remains(); // An empty list would have lost its expiry.
   }
 
   /** The end from which a write has only taken elements; null if that is unknown. */
@@ -141,16 +143,25 @@ final class ListFold {
     if (kept == 0) {
       return End.RIGHT;
     }
-    boolean keepsLeft = hasAt(write, 0, 0) && hasAt(write, kept - 1, kept - 1);
-    boolean keepsRight = hasAt(write, length - kept, 0) && hasAt(write, length - 1, kept - 1);
+    // A pop takes only one end, so the ends tell which. A trim may take both.
+    long step = write.hasVerb(Verb.TRIM) ? 1 : Math.max(1, kept - 1);
+    boolean keepsLeft = keeps(write, 0, step);
+    boolean keepsRight = keeps(write, length - kept, step);
     if (keepsLeft == keepsRight) {
       return null;
     }
     return keepsLeft ? End.RIGHT : End.LEFT;
   }
 
-  private static boolean hasAt(Write write, long oldIndex, long newIndex) {
-    return elementAt(write.stored, oldIndex).equals(elementAt(write.newer, newIndex));
+  /** Whether the new list is the old one from an index on, judged by every so many elements. */
+  private static boolean keeps(Write write, long from, long step) {
+    for (long index = 0; index < write.newer.event.size(); index += step) {
+      write.newer.present.budget().onRow();
+      if (!elementAt(write.stored, from + index).equals(elementAt(write.newer, index))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static List<ByteBuffer> elementAt(Version list, long index) {
@@ -220,6 +231,7 @@ final class ListFold {
     Reason reason = plan.reason();
     if (hasGivenUp
         || real.event.size() != length
+        || (hasExpiry && !real.exists() && !losses.isEmpty())
         || reason == Reason.EXPIRED
         || reason == Reason.NOT_RENEWED
         || selection.policy() == Policy.RESTORE

@@ -25,7 +25,7 @@ final class Picks {
   final Map<PartId, @Nullable Content> contents = new TreeMap<>();
 
   /** The write is selected for these parts too, but must stand. */
-  final Map<PartId, Reason> named = new TreeMap<>();
+  final Map<PartId, Reason> refused = new TreeMap<>();
 
   private Picks() {}
 
@@ -44,29 +44,39 @@ final class Picks {
     if (write.writesExpiry() || write.mark().writesAll()) {
       parts.add(PartId.EXPIRY);
     }
-    Version written = newer.exists() ? newer : older;
-    boolean mayCreate =
-        selection.changes().isEmpty() && selection.scale() == null
-            ? !hasParts && !write.mark().writesAll()
-            : write.removal() != Removal.DELETED
-                && (!older.exists() || !newer.exists() || older.hasFormOf(newer));
+    Version written = write.written();
     boolean isSeparable =
-        isEdit || (mayCreate && (value.type() == null || value.type() == written.type()));
+        isEdit || (mayCreateOrEmpty(selection, write) && value.mayBecome(written));
     for (PartId part : parts) { // A container comes before its parts.
       Selection.Share share = selection.shareOf(write, part);
       if (share == Selection.Share.SOME) {
-        named.put(part, Reason.COMMANDS);
-      } else if (share == Selection.Share.NONE) {
-        continue;
-      } else if (!isSeparable || lacksContainer(part, written, parts, value)) {
-        named.put(
-            part, hasParts || !selection.changes().isEmpty() ? Reason.EXISTENCE : Reason.COMMANDS);
-      } else if (selection.scale() == null) {
-        contents.put(part, value.get(part));
-      } else {
-        scale(selection, write, part, Content.alive(value.get(part), write::hasPassed));
+        refused.put(part, Reason.COMMANDS);
+      } else if (share == Selection.Share.ALL) {
+        if (!isSeparable || lacksContainer(part, written, parts, value)) {
+          refused.put(part, reasonToRefuse(selection));
+        } else if (selection.scale() == null) {
+          contents.put(part, value.get(part));
+        } else {
+          scale(selection, write, part, Content.alive(value.get(part), write::hasPassed));
+        }
       }
     }
+  }
+
+  /** Whether a write can be selected for some parts although it has created or emptied the key. */
+  private static boolean mayCreateOrEmpty(Selection selection, Write write) {
+    if (selection.changes().isEmpty() && selection.scale() == null) {
+      return selection.parts().isAll() && !write.mark().writesAll();
+    }
+    return write.removal() != Removal.DELETED
+        && (!write.older().exists() || write.older().hasFormOf(write.written()));
+  }
+
+  private static Reason reasonToRefuse(Selection selection) {
+    if (!selection.parts().isAll() || !selection.changes().isEmpty()) {
+      return Reason.EXISTENCE;
+    }
+    return selection.scale() == null ? Reason.COMMANDS : Reason.UNSCALED;
   }
 
   /** Whether a member would come back into an object that is gone, or leave a new document. */
@@ -108,7 +118,7 @@ final class Picks {
           is != null && number != null && isSet ? Decimals.with(is, number.multiply(factor)) : null;
     }
     if (scaled == null) {
-      named.put(part, Reason.UNSCALED);
+      refused.put(part, Reason.UNSCALED);
     } else {
       contents.put(part, scaled);
     }

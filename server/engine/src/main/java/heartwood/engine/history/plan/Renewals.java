@@ -74,7 +74,7 @@ final class Renewals {
   }
 
   /** Called after a write that stands has changed a part, or only its expiry. */
-  void afterKeep(PartId part, boolean isOfExpiry) {
+  void afterApply(PartId part, boolean isOfExpiry) {
     Renewal renewal = renewals.get(part);
     if (renewal != null && isOfExpiry) {
       long expiry = part.expiryIn(value.get(part));

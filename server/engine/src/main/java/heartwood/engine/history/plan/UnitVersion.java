@@ -186,11 +186,12 @@ sealed class UnitVersion extends Version permits StreamVersion {
   private boolean isUnchanged(PartId part, Version older) {
     Content was = older.get(part);
     Content is = get(part);
-    return was == null || is == null
-        ? was == null && is == null
-        : was.hasDataOf(is)
-            && was.expiry() == is.expiry()
-            && (!is.isSummary() || event.objectId() == older.event.objectId());
+    if (was == null || is == null) {
+      return was == null && is == null;
+    }
+    return was.hasDataOf(is)
+        && was.expiry() == is.expiry()
+        && (!is.isSummary() || event.objectId() == older.event.objectId());
   }
 
   private PartId idOf(byte[] member) {

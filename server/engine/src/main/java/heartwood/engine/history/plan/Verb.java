@@ -27,6 +27,8 @@ public enum Verb {
   POP,
   /** It removes a range of elements, as LTRIM, XTRIM and ZREMRANGEBYRANK do. */
   TRIM,
+  /** It exchanges two databases. */
+  SWAP,
   REWIND,
   /** It removes what has expired. No client has asked for that. */
   SWEEP,

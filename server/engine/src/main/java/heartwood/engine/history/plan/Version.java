@@ -73,6 +73,16 @@ abstract sealed class Version permits WholeVersion, UnitVersion, TreeVersion {
         : Content.ofNumber("expiry", expiry, revision, false);
   }
 
+  /** Like {@link Content#isSame}, but it reads the lists and long strings that both sum up. */
+  final boolean isSame(PartId part, @Nullable Content left, @Nullable Content right) {
+    return Content.isSame(left, right)
+        || (left != null
+            && right != null
+            && left.isSummary()
+            && part.equals(PartId.ROOT)
+            && WholeVersion.haveSameValue(present, key, left, right));
+  }
+
   /** The part may be one of another type, which this value never has. */
   abstract @Nullable Content contentOf(PartId part);
 

@@ -87,6 +87,11 @@ final class Write implements WriteSelector.Write {
     return hasPassed(stored.event.goneAt()) ? stored.absent() : stored;
   }
 
+  /** The version that has the type of the written parts. */
+  Version written() {
+    return newer.exists() ? newer : older();
+  }
+
   /** Whether an expiry had passed at the write. The first test saves most lookups of its time. */
   boolean hasPassed(long expiry) {
     return present.clock().isDue(expiry) && expiry <= stampMillis();
@@ -119,6 +124,20 @@ final class Write implements WriteSelector.Write {
   @Nullable Set<PartId> parts(int maxCount) {
     Version older = older();
     return isOfExpiry() ? new TreeSet<>() : newer.writtenSince(older, maxCount);
+  }
+
+  /** Whether it has left a part with the content that it had. An object has no content to save. */
+  boolean savesAgain(PartId part) {
+    Content is = newer.get(part);
+    return !part.isExpiry()
+        && older().exists()
+        && (is == null || !newer.isContainer(is))
+        && newer.isSame(part, stored.get(part), is);
+  }
+
+  boolean removesMemberOfRoot(Set<PartId> parts) {
+    return newer instanceof DocumentVersion
+        && parts.stream().anyMatch(part -> part.names.size() == 1 && newer.get(part) == null);
   }
 
   /** Whether it has replaced the text of a JSON object by another one. */

@@ -64,7 +64,7 @@ final class WriteReader implements AutoCloseable {
     while (position < lastRevision) {
       List<HistoryEvent> window = new ArrayList<>();
       long[] bytes = {0};
-      KeyHistory history = new KeyHistory(present, key);
+      KeyHistory history = KeyHistory.forPart(present, key);
       history.walk(
           position + 1,
           windowEnds.element(),

@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** TIMELINE PLAN: what a key would be without the selected writes. */
 final class PlanCommand {
-  private static final int MAX_COUNT = 1000;
-
   private static final String INVALID_CHANGE =
       "ERR CHANGE must be factor:N, difference:N, value:V, ttl:MILLISECONDS, added, removed,"
           + " increased, decreased, deleted, emptied or trimmed";
@@ -75,7 +73,7 @@ final class PlanCommand {
       } else if (words.tryTake("cursor", 1)) {
         cursor = UndoCommands.parseCursor(words.takeText());
       } else if (words.tryTake("count", 1)) {
-        count = (int) HistoryCommand.takeCount(words, MAX_COUNT);
+        count = (int) HistoryCommand.takeCount(words, TimelineCommands.MAX_COUNT);
       } else if (!options.tryTake(words) && !keys.tryTakePattern(words)) {
         throw Errors.syntax();
       }

@@ -49,6 +49,7 @@ final class TableVerbs implements Verb.Table {
       case "rpop", "brpop", "rpoplpush", "brpoplpush" -> Verb.POP_RIGHT;
       case "lmpop", "blmpop", "lmove", "blmove" -> Verb.POP;
       case "ltrim", "xtrim", "zremrangebyrank", "zremrangebyscore", "zremrangebylex" -> Verb.TRIM;
+      case "swapdb" -> Verb.SWAP;
       default -> Verb.OTHER;
     };
   }

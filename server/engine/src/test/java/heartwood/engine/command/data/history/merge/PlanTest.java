@@ -136,6 +136,49 @@ class PlanTest {
     assertThat(plan("m", "BAD ONCONFLICT SUBTRACT").reason()).isEqualTo("rewound");
   }
 
+  /** In each history, the commands with a mark are bad. The replay without them differs. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SET k a, !SET k b, SET k c IFEQ b",
+        "SET k a, !SET k b, DELIFEQ k b, SET k c NX",
+        "SET k a, !SET k b, RENAME k other, RENAME other k",
+        "SET k a, !SET k b, SWAPDB 0 1, SWAPDB 0 1",
+        "SET k 1, !INCRBYFLOAT k 1e20, INCRBYFLOAT k 3",
+        "ZADD k 1 a, !ZINCRBY k 1e17 a, ZINCRBY k 20 a",
+        "RPUSH k x a b x c b d, !LTRIM k 3 5, RPUSH k e",
+        "RPUSH k a b, EXPIRE k 1000, !DEL k, RPUSH k c, !DEL k",
+        "RPUSH k a, EXPIRE k 1000, !RPUSH k x, LPOP k, RPUSH k c"
+      })
+  void valueThatHistoryCannotProveIsNamed(String history) {
+    incident.given("SET first 1");
+    for (String line : history.split(", ", -1)) {
+      incident.write(line.startsWith("!") ? Origin.A1 : Origin.B1, line.replace("!", ""));
+    }
+    String commands = history.contains("LTRIM") ? " COMMAND ltrim" : "";
+    incident.untilNow();
+
+    assertThat(plan("k", "BAD ONCONFLICT SUBTRACT REQUEUE" + commands).outcome())
+        .isEqualTo("check");
+  }
+
+  @Test
+  void memberIsNotRestoredIntoAnObjectThatAResaveHasReplaced() {
+    incident.given("JSON.SET k $ {\"o\":{\"a\":1,\"b\":1}}").bad("JSON.DEL k $.o.a");
+    incident.good("JSON.SET k $ {\"o\":5}");
+
+    assertThat(plan("k", "CHANGE removed").rows()).isEmpty();
+  }
+
+  @Test
+  void sumInADocumentStaysADecimal() {
+    incident.given("JSON.SET k $ {\"a\":1.0}").bad("JSON.NUMINCRBY k $.a 5");
+    incident.good("JSON.NUMINCRBY k $.a 1");
+
+    assertThat(undo("k", "BAD ONCONFLICT SUBTRACT")).isEmpty();
+    assertThat(incident.read("JSON.GET k $.a")).isEqualTo("[2.0]");
+  }
+
   // ---- CHANGE and SCALE ----
 
   @ParameterizedTest
