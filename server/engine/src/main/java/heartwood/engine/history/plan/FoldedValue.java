@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,8 +32,8 @@ final class FoldedValue {
   /** Null while the base is the real version. */
   private @Nullable Version oldBase;
 
-  /** A null content is a part that the base has, and this value lacks. */
-  private final NavigableMap<PartId, @Nullable Content> overrides = new TreeMap<>();
+  /** An empty content is a part that the base has, and this value lacks. */
+  private final NavigableMap<PartId, Optional<Content>> overrides = new TreeMap<>();
 
   private long overrideBytes;
 
@@ -62,7 +63,8 @@ final class FoldedValue {
   }
 
   @Nullable Content get(PartId part) {
-    return overrides.containsKey(part) ? overrides.get(part) : base().get(part);
+    Optional<Content> override = overrides.get(part);
+    return override != null ? override.orElse(null) : base().get(part);
   }
 
   /** Whether it is a document without members. */
@@ -117,14 +119,12 @@ final class FoldedValue {
   }
 
   void put(PartId part, @Nullable Content content) {
-    boolean wasKept = overrides.containsKey(part);
-    Content old = overrides.remove(part);
-    overrideBytes -= wasKept ? bytesOf(part, old) : 0;
-    if (!Content.isSame(content, base().get(part))) {
-      overrides.put(part, content);
-      overrideBytes += bytesOf(part, content);
-      real.present.meter().requireFree(overrideBytes);
-    }
+    boolean differs = !Content.isSame(content, base().get(part));
+    Optional<Content> old =
+        differs ? overrides.put(part, Optional.ofNullable(content)) : overrides.remove(part);
+    overrideBytes -= old == null ? 0 : bytesOf(part, old.orElse(null));
+    overrideBytes += differs ? bytesOf(part, content) : 0;
+    real.present.meter().requireFree(overrideBytes);
   }
 
   private static long bytesOf(PartId part, @Nullable Content content) {
@@ -164,7 +164,7 @@ final class FoldedValue {
 
   long expiry() {
     return overrides.containsKey(PartId.EXPIRY)
-        ? PartId.EXPIRY.expiryIn(overrides.get(PartId.EXPIRY))
+        ? PartId.EXPIRY.expiryIn(get(PartId.EXPIRY))
         : base().event.expiry();
   }
 
@@ -175,9 +175,9 @@ final class FoldedValue {
         && (base.event.packed() != null || base.entry().expiringElements() == 0)) {
       return true;
     }
-    for (Content content : overrides.headMap(PartId.EXPIRY).values()) {
+    for (Optional<Content> content : overrides.headMap(PartId.EXPIRY).values()) {
       real.present.budget().onSteps(1);
-      if (Content.alive(content, hasPassed) != null) {
+      if (Content.alive(content.orElse(null), hasPassed) != null) {
         return true;
       }
     }

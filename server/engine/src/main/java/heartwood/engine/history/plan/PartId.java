@@ -24,7 +24,11 @@ final class PartId implements Comparable<PartId> {
   /** The name of a field or member, or the path in a document. Otherwise it is empty. */
   final List<byte[]> names;
 
+  /** The first bytes of the id. They decide most comparisons, without a load of the array. */
+  private final long head;
+
   PartId(byte[] id, List<byte[]> names) {
+    head = ByteBuffer.wrap(Arrays.copyOf(id, Long.BYTES)).getLong();
     this.id = id;
     this.names = names;
   }
@@ -75,7 +79,9 @@ final class PartId implements Comparable<PartId> {
 
   @Override
   public int compareTo(PartId other) {
-    return Arrays.compareUnsigned(id, other.id);
+    return head != other.head
+        ? Long.compareUnsigned(head, other.head)
+        : Arrays.compareUnsigned(id, other.id);
   }
 
   @Override

@@ -15,8 +15,11 @@ import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +34,13 @@ sealed class UnitVersion extends Version permits StreamVersion {
   /** No id is longer, and the store can seek a key with this much. */
   private static final int MAX_ID_BYTES = 480;
 
+  /** Longer rows are looked up again, so that {@link #rowsRead} stays small. */
+  private static final int MAX_KEPT_ROW_BYTES = 256;
+
   private final UnitType type;
+
+  /** The rules ask for each written part several times, and a lookup in old history is slow. */
+  private final Map<PartId, Optional<Row>> rowsRead = new HashMap<>();
 
   UnitVersion(Keyspace present, byte[] key, long revision, HistoryEvent event, UnitType type) {
     super(present, key, revision, event);
@@ -65,12 +74,34 @@ sealed class UnitVersion extends Version permits StreamVersion {
       return position == PackedElements.NONE ? null : ((MemberType) type).unitIn(packed, position);
     }
     byte[] rawKey = rawKeyOf(part.id);
-    Row row = rows().get(rawKey);
+    Row row = rowOf(part);
     if (row == null) {
       return null;
     }
     present.meter().requireFree(2L * row.value().remaining());
-    return type.unitIn(view(), entry(), ByteBuffer.wrap(rawKey), row.value());
+    return type.unitIn(view(), entry(), ByteBuffer.wrap(rawKey), row.value().duplicate());
+  }
+
+  private @Nullable Row rowOf(PartId part) {
+    Optional<Row> known = rowsRead.get(part);
+    if (known != null) {
+      return known.orElse(null);
+    }
+    Row row = rows().get(rawKeyOf(part.id));
+    remember(part, row);
+    return row;
+  }
+
+  private void remember(PartId part, @Nullable Row row) {
+    if (rowsRead.size() == Write.MAX_PARTS) {
+      rowsRead.clear();
+    }
+    if (row == null) {
+      rowsRead.put(part, Optional.empty());
+    } else if (row.value().remaining() <= MAX_KEPT_ROW_BYTES) {
+      rowsRead.put(
+          part, Optional.of(new Row(row.born(), ByteBuffer.wrap(KeyLayout.bytes(row.value())))));
+    }
   }
 
   @Override
@@ -103,8 +134,10 @@ sealed class UnitVersion extends Version permits StreamVersion {
             type instanceof MemberType members
                 ? List.of(members.nameIn(rows.key(), rows.value()))
                 : List.of();
-        parts.add(new PartId(Arrays.copyOfRange(rawKey, OBJECT_BYTES, rawKey.length), names));
-        nameBytes += parts.get(parts.size() - 1).heapBytes();
+        PartId part = new PartId(Arrays.copyOfRange(rawKey, OBJECT_BYTES, rawKey.length), names);
+        parts.add(part);
+        remember(part, new Row(rows.born(), rows.value()));
+        nameBytes += part.heapBytes();
         present.meter().requireFree(nameBytes);
       }
     }
@@ -165,19 +198,24 @@ sealed class UnitVersion extends Version permits StreamVersion {
     PartId oldFirst = PartId.at(type.firstLinkedId(older.entry()));
     PartId first = PartId.at(type.firstLinkedId(entry()));
     Set<PartId> parts = new TreeSet<>(older.scan(oldFirst, first, maxCount + 1));
+    boolean areDistinct = marks.stream().map(ByteBuffer::wrap).distinct().count() == marks.size();
     for (int i = 0; i < marks.size() && parts.size() <= maxCount; i++) {
       byte[] mark = marks.get(i);
       if (mark[0] >= type.firstUnitKind() && mark[0] <= type.lastUnitKind()) {
         PartId end = PartId.at(KeyLayout.after(mark));
-        parts.addAll(scan(PartId.at(mark), end, maxCount + 1));
-        parts.addAll(older.scan(PartId.at(mark), end, maxCount + 1));
+        List<PartId> found = scan(PartId.at(mark), end, maxCount + 1);
+        parts.addAll(found);
+        // Each write leaves a mark. If the only one has put a row, none was deleted.
+        if (!areDistinct || found.stream().noneMatch(this::hasNewRow)) {
+          parts.addAll(older.scan(PartId.at(mark), end, maxCount + 1));
+        }
       }
     }
     return parts.size() > maxCount ? null : parts;
   }
 
   private boolean hasNewRow(PartId part) {
-    Row row = event.packed() == null && part.id.length > 0 ? rows().get(rawKeyOf(part.id)) : null;
+    Row row = event.packed() == null && part.id.length > 0 ? rowOf(part) : null;
     return row != null
         && row.born() == revision
         && !(type instanceof MemberType && PackedLayout.isCarried(row.value()));

@@ -22,8 +22,9 @@
  * </pre>
  *
  * <p>A <i>part</i> is what the fold judges separately: a field, a member, a stream entry, a
- * string's value or an expiry. Each type supplies its parts as a subclass of {@code Version}. The
- * fold <i>names</i> a part or a key if history cannot prove its value.
+ * string's value or an expiry. Each type supplies its parts as a subclass of {@code Version}. A
+ * part or a key is <i>unproven</i> if history cannot prove its value. The plan then <i>names</i> it
+ * to the user.
  */
 @NullMarked
 package heartwood.engine.history.plan;
