@@ -138,6 +138,9 @@ final class Fold {
 
   /** The parts to judge; null if history does not explain the write part by part. */
   private @Nullable Set<PartId> writtenParts(Write write, Set<PartId> picked) {
+    if (write.isOfExpiry()) {
+      return new TreeSet<>(); // That works for any type.
+    }
     boolean rebuilds =
         (write.mark().writesAll() && !write.editsText())
             || (write.older().exists() && !write.older().hasFormOf(write.written()));
@@ -176,6 +179,11 @@ final class Fold {
         write.mark().readsKey()
             && ((written.hasSeveralParts() && !write.editsText()) || write.hasRecord());
     return (reads || isHidden) && !unproven.isValueRight(write);
+  }
+
+  /** How often it has given up on a part or the key. */
+  long unprovenCount() {
+    return unproven.additionCount();
   }
 
   /** Whether the key is right, so that only another selected write could change the result. */

@@ -7,9 +7,10 @@ import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,10 @@ final class KeyFold {
   final List<Long> movesIn = new ArrayList<>();
 
   /** The selected revisions that may have moved data out of it. */
-  final Set<Long> movesOut = new HashSet<>();
+  private final NavigableSet<Long> movesOut = new TreeSet<>();
+
+  /** The last write at which the fold gave up on anything. */
+  private long givenUpRevision;
 
   /** Whether a selected write has deleted the key, and a client has created it again. */
   boolean isCreatedAgain;
@@ -66,13 +70,17 @@ final class KeyFold {
       list = new ListFold(selection, write.older());
     }
     fold = started;
-    Selection.Share share = fold.take(write, isMatch);
+    long unprovenCount = started.unprovenCount();
+    Selection.Share share = started.take(write, isMatch);
     if (list != null && share == Selection.Share.SOME) {
       list.giveUp();
     } else if (list != null) {
       list.take(write, share == Selection.Share.ALL);
     }
     noteTies(write, share != Selection.Share.NONE);
+    if (started.unprovenCount() != unprovenCount) {
+      givenUpRevision = write.revision;
+    }
   }
 
   private void noteTies(Write write, boolean isSelected) {
@@ -109,6 +117,14 @@ final class KeyFold {
       elements.improve(plan, now(), () -> areIdsReused.test(elements.losses()));
     }
     return plan;
+  }
+
+  /** The selected moves whose data this key's plan gets back, unless a later write replaced it. */
+  Set<Long> returnedMoves(Plan plan) {
+    if (!plan.keepsFoldedData()) {
+      return Set.of();
+    }
+    return plan.reason() == null ? movesOut : movesOut.tailSet(givenUpRevision, false);
   }
 
   private Version now() {

@@ -60,10 +60,11 @@ final class ListFold {
   private final Set<End> pushEnds = EnumSet.noneOf(End.class);
   private long length;
 
-  /** Whether a pop was selected, or has taken an element of a selected push. */
+  /** Whether a selected pop has taken a good element, or another pop a selected one. */
   private boolean hasWrongPop;
 
   private boolean hasOtherWrite;
+  private boolean isWrittenAfterLoss;
   private boolean hasExpiry;
   private boolean hasGivenUp;
   private @Nullable KeyType type;
@@ -108,6 +109,7 @@ final class ListFold {
       return true;
     }
     hasOtherWrite |= !isSelected;
+    isWrittenAfterLoss |= !isSelected && !losses.isEmpty();
     for (End end : End.values()) {
       Verb push = end == End.LEFT ? Verb.PUSH_LEFT : Verb.PUSH_RIGHT;
       Verb extend = end == End.LEFT ? Verb.EXTEND_LEFT : Verb.EXTEND_RIGHT;
@@ -124,9 +126,12 @@ final class ListFold {
     } else if (write.hasVerb(Verb.TRIM)) {
       remove(end, length - newLength, write.older(), newLength == 0 ? null : end);
       return isSelected
+          && selection.requeues()
           && !(selection.selector().commands().isEmpty() && selection.changes().isEmpty());
     }
-    hasWrongPop |= remove(end, length - newLength, null, null) || isWrong;
+    hasWrongPop |=
+        remove(end, length - newLength, null, null).stream()
+            .anyMatch(run -> run.isSelected != isWrong);
     return !hasExpiry || newLength == 0 || remains(); // An empty list would have lost its expiry.
   }
 
@@ -193,12 +198,12 @@ final class ListFold {
   }
 
   /**
-   * Removes elements at an end, and returns whether a selected write had pushed any of them.
+   * Removes elements at an end, and returns the runs that had them.
    *
    * @param lostFrom the version in which the elements can be found again; null if they are not lost
    */
-  private boolean remove(End end, long count, @Nullable Version lostFrom, @Nullable End trimmed) {
-    boolean hasSelected = false;
+  private List<Run> remove(End end, long count, @Nullable Version lostFrom, @Nullable End trimmed) {
+    List<Run> removed = new ArrayList<>();
     long oldLength = length;
     for (long done = 0; done < count; ) {
       Run run = poll(end);
@@ -209,9 +214,9 @@ final class ListFold {
             new Loss(lostFrom, end == End.LEFT ? done : oldLength - done - taken, taken, trimmed));
       }
       done += taken;
-      hasSelected |= run.isSelected;
+      removed.add(run);
     }
-    return hasSelected;
+    return removed;
   }
 
   /** Whether the list has elements without the selected writes. */
@@ -237,11 +242,12 @@ final class ListFold {
         || selection.policy() == Policy.RESTORE
         || (!losses.isEmpty() && pushEnds.size() > 1)) {
       return;
-    } else if (!losses.isEmpty() && hasOtherWrite && !selection.requeues()) {
+    } else if (isWrittenAfterLoss && !selection.requeues()) {
       plan.leaveKey(Reason.QUEUE);
     } else if (needsEdits && !losses.isEmpty() && areIdsReused.getAsBoolean()) {
       plan.leaveKey(Reason.IDS);
-    } else if (needsEdits && (selection.policy() != Policy.KEEP || !losses.isEmpty())) {
+    } else if (needsEdits
+        && (selection.policy() != Policy.KEEP || (selection.requeues() && !losses.isEmpty()))) {
       plan.editList(edits(real), remains() ? type : null, hasWrongPop ? Reason.POPPED : null);
     }
   }

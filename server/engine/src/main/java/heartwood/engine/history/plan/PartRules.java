@@ -33,7 +33,9 @@ final class PartRules {
     for (PartId part : parts) {
       if (!picked.contains(part)) {
         next.put(part, after(write, part));
-        keepContainers(write, part, parts, next);
+        if (next.get(part) != null) {
+          keepContainers(write, part, parts, next);
+        }
         dropInnerParts(write, part, parts, next);
       }
     }
@@ -79,7 +81,9 @@ final class PartRules {
   private @Nullable Content afterAmendment(
       Write write, PartId part, @Nullable Content folded, @Nullable Content was) {
     Content is = write.newer.get(part);
-    if (folded != null
+    if (folded == null && write.isOfFieldExpiry() && !write.mark().readsKey()) {
+      return null; // It would have found no field.
+    } else if (folded != null
         && was != null
         && is != null
         && write.isOfFieldExpiry()
@@ -91,7 +95,7 @@ final class PartRules {
         : giveUp(write, part, Reason.AMENDED);
   }
 
-  /** A written part needs the objects or the stream that it is in. */
+  /** A part that a write leaves needs the objects or the stream that it is in. */
   private void keepContainers(
       Write write, PartId part, Set<PartId> parts, Map<PartId, @Nullable Content> next) {
     Version written = write.written();

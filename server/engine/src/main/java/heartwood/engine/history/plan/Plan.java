@@ -51,6 +51,7 @@ public final class Plan {
 
   private @Nullable Reason reason;
   private @Nullable KeyType editedType;
+  private boolean isLeftAlone;
 
   Plan(
       FoldedValue value,
@@ -138,6 +139,11 @@ public final class Plan {
         named.get(part));
   }
 
+  /** Whether the plan has all data that the fold has kept, such as that of a selected move. */
+  boolean keepsFoldedData() {
+    return !isLeftAlone && reason != Reason.POPPED;
+  }
+
   boolean changesKey() {
     return !edits.isEmpty() || !value.differences(PartId.ROOT, 1, hasPassed).isEmpty();
   }
@@ -146,6 +152,7 @@ public final class Plan {
   void leaveKey(Reason why) {
     value.reset(value.real());
     edits.clear();
+    isLeftAlone = true;
     reason = why;
   }
 

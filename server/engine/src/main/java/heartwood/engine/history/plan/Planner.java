@@ -72,7 +72,7 @@ public final class Planner {
   /** Whether each key from which moved data came gets it back, through any chain of moves. */
   private boolean doSourcesReturn(byte[] key, KeyFold first, Plan firstPlan) {
     Map<ByteBuffer, Set<Long>> returned = new HashMap<>();
-    returned.put(ByteBuffer.wrap(key), firstPlan.reason() == null ? first.movesOut : Set.of());
+    returned.put(ByteBuffer.wrap(key), first.returnedMoves(firstPlan));
     Set<Long> seen = new HashSet<>();
     Deque<Long> open = new ArrayDeque<>(first.movesIn);
     for (Long move = open.poll(); move != null; move = open.poll()) {
@@ -84,10 +84,10 @@ public final class Planner {
         ByteBuffer name = ByteBuffer.wrap(source);
         if (!returned.containsKey(name)) {
           KeyFold fold = returned.size() < MAX_SOURCES ? tryFold(source, selection) : null;
-          if (fold == null || finish(fold, source).reason() != null) {
+          if (fold == null) {
             return false;
           }
-          returned.put(name, fold.movesOut);
+          returned.put(name, fold.returnedMoves(finish(fold, source)));
           open.addAll(fold.movesIn);
         }
         if (!requireNonNull(returned.get(name)).contains(move)) {

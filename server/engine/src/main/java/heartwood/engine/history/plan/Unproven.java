@@ -15,6 +15,7 @@ final class Unproven {
   private final NavigableMap<PartId, Reason> parts = new TreeMap<>();
 
   private long heapBytes;
+  private long additionCount;
 
   /** Why any part may be wrong, or null. Only a replacement of the key ends it. */
   private @Nullable Reason ofKey;
@@ -25,6 +26,7 @@ final class Unproven {
 
   /** A part keeps its first reason. */
   void add(PartId part, Reason reason) {
+    additionCount++;
     if (parts.putIfAbsent(part, reason) == null) {
       heapBytes += part.heapBytes();
       value.real().present.meter().requireFree(heapBytes);
@@ -36,6 +38,7 @@ final class Unproven {
   }
 
   void addKey(Reason reason) {
+    additionCount++;
     ofKey = reason;
   }
 
@@ -53,6 +56,11 @@ final class Unproven {
 
   @Nullable Reason ofKey() {
     return ofKey;
+  }
+
+  /** How often anything was added, also if it was here already. */
+  long additionCount() {
+    return additionCount;
   }
 
   boolean isEmpty() {
