@@ -67,7 +67,8 @@ final class Destinations {
             local.table,
             step -> raftLoop.execute(() -> writes.submit(step)),
             space::refusal,
-            state.spaceLimiter()::use);
+            state.spaceLimiter()::use,
+            state.reads().plans());
     node.delayPlannedTransfersWhile(() -> writes.hasUnappliedSlice() || slices.isBusy());
     membership = new MembershipRequests(node, self, apply, completion, CommandEngine.TICK_MILLIS);
   }

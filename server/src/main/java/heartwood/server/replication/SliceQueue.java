@@ -1,8 +1,12 @@
 package heartwood.server.replication;
 
+import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
+import heartwood.engine.command.data.history.PlannedRewind;
 import heartwood.engine.history.SpaceUse;
+import heartwood.server.replication.read.PlanReads;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +25,12 @@ public final class SliceQueue {
   /** Invariant: at most {@code Jobs.MAX_JOBS} writes of each term, because each has a job. */
   private final ArrayDeque<SlicedWrite> waiting = new ArrayDeque<>();
 
+  private final PlanReads plans;
+
   private volatile @Nullable SlicedWrite inFlight;
+
+  /** The writes that wait for their next patch to be planned. */
+  private final AtomicInteger planningCount = new AtomicInteger();
 
   /**
    * @param submit hands a batch to the write path
@@ -32,7 +41,9 @@ public final class SliceQueue {
       CommandTable table,
       Consumer<CommandBatch> submit,
       Supplier<@Nullable String> refusalOfData,
-      Supplier<SpaceUse> space) {
+      Supplier<SpaceUse> space,
+      PlanReads plans) {
+    this.plans = plans;
     this.space = space;
     this.table = table;
     this.submit = submit;
@@ -53,12 +64,30 @@ public final class SliceQueue {
 
   /** Whether a write has further slices. It may be false while a step is applied. Any thread. */
   public boolean isBusy() {
-    return inFlight != null;
+    return planningCount.get() > 0 || inFlight != null;
   }
 
   void add(SlicedWrite write) {
     waiting.addLast(write);
     maybeSubmit();
+  }
+
+  PlannedRewind newPlan(Arguments rewind, long job) {
+    return new PlannedRewind(table, rewind, job);
+  }
+
+  /** Adds a write once a read has planned its next patch. */
+  void addAfterPlan(SlicedWrite write, PlannedRewind undo, Consumer<Arguments> onPatch) {
+    planningCount.incrementAndGet();
+    plans.add(
+        write.request(),
+        undo,
+        write.isDryRun(),
+        patch -> {
+          onPatch.accept(patch);
+          add(write);
+          planningCount.decrementAndGet();
+        });
   }
 
   void onStepEnded(SlicedWrite write) {

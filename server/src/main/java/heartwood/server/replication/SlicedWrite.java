@@ -6,10 +6,12 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.InternalCommand;
 import heartwood.engine.command.SlicedDrop;
 import heartwood.engine.command.SlicedRewind;
+import heartwood.engine.command.data.history.PlannedRewind;
 import heartwood.engine.history.SpaceUse;
 import heartwood.engine.keyspace.job.JobLimits;
 import heartwood.engine.keyspace.job.Jobs;
 import heartwood.resp.Request;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client's write that may take many entries, on the leader that took it. Each step is a batch of
@@ -47,6 +49,14 @@ public final class SlicedWrite {
    */
   private final boolean isOverQuota;
 
+  /** Null unless it is a REWIND that the leader plans. */
+  private @Nullable PlannedRewind planned;
+
+  /** The next step of such a REWIND. */
+  private @Nullable Arguments patch;
+
+  private boolean hasPatched;
+
   /**
    * @param request has only the client's command, and is never proposed
    */
@@ -63,7 +73,9 @@ public final class SlicedWrite {
 
   /** Whether a logged command is a step of a sliced write after the first. */
   public static boolean isSlice(CommandSpec logged) {
-    return logged.id() == SlicedRewind.SLICE || logged.id() == InternalCommand.DROP_SLICE.id();
+    return logged.id() == SlicedRewind.SLICE
+        || logged.id() == SlicedRewind.PATCH
+        || logged.id() == InternalCommand.DROP_SLICE.id();
   }
 
   /** The batch for the first step. */
@@ -75,6 +87,9 @@ public final class SlicedWrite {
   }
 
   CommandBatch nextSlice(CommandTable table) {
+    if (patch != null) {
+      return step(table.get(InternalCommand.REWIND_PATCH), withSpace(patch));
+    }
     return isDrop()
         ? step(table.get(InternalCommand.DROP_SLICE), SlicedDrop.slice(request.arguments(0), job))
         : step(table.get(InternalCommand.REWIND_SLICE), withSpace(SlicedRewind.slice(job)));
@@ -112,6 +127,13 @@ public final class SlicedWrite {
     return !isDrop() && SlicedRewind.isDryRun(request.arguments(0));
   }
 
+  /**
+   * Whether it may have changed keys although it has not ended. Each patch takes effect at once.
+   */
+  public boolean mayBePartial() {
+    return hasPatched;
+  }
+
   /** Whether a step was applied. */
   public boolean hasBegun() {
     return job != 0;
@@ -130,6 +152,7 @@ public final class SlicedWrite {
   public void onApplied(CurrentState state, BatchReplies replies, long beginNanos) {
     if (hasBegun()) {
       replies.calls().onBackground();
+      hasPatched = planned != null && !isDryRun();
     } else {
       job = state.revision();
     }
@@ -143,7 +166,15 @@ public final class SlicedWrite {
     }
     replies.cancel();
     String refusal = isDrop() || isOverQuota ? null : queue.refusal();
-    if (refusal == null) {
+    if (planned == null
+        && !isDrop()
+        && job == state.revision()
+        && PlannedRewind.isPlanned(state.reading(), job)) {
+      planned = queue.newPlan(request.arguments(0), job);
+    }
+    if (refusal == null && planned != null) {
+      queue.addAfterPlan(this, planned, next -> patch = next);
+    } else if (refusal == null) {
       queue.add(this);
     } else {
       progress = Progress.ENDED;

@@ -44,8 +44,11 @@ public record NodeThreads(
   /** After a sync that takes longer than this, the next syncs are left to the log thread. */
   private static final long SLOW_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /** Two for the longest reads, one for a trial, and one on which shorter reads pass them. */
-  private static final int READERS = 4;
+  /**
+   * Two for the longest reads, one for a trial, one for the plan of an undo, and one on which
+   * shorter reads pass them.
+   */
+  private static final int READERS = 5;
 
   /**
    * @param loops makes a named group of so many event loops

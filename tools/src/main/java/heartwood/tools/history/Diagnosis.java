@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import heartwood.engine.history.rewind.KeyJudge;
 import heartwood.engine.history.rewind.Obstacle;
 import heartwood.engine.history.rewind.Problem;
+import heartwood.engine.history.rewind.UndoReport;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
@@ -71,7 +72,7 @@ record Diagnosis(
         KeyJudge.guess(
             UndoScope.Policy.valueOf(rewind.onConflict().name()),
             rewind.onExpired(),
-            new KeyJudge.Result(
+            new UndoReport.Result(
                 key.outcome(), key.type(), key.conflictCount(), key.loss(), key.cause()),
             obstacle);
     return new Diagnosis(key, withoutBlindRemedy(problem, isBlind), null, obstacle, List.of());

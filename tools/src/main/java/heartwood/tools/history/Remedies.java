@@ -109,6 +109,17 @@ record Remedies(String connect, String address) {
           "The deleted list held jobs that workers may have finished. To copy it for a check:";
       case MOVE -> "These hold moved data whose source does not come back. To inspect one:";
       case EXISTENCE -> "An undo of parts would have to create or delete these. To inspect one:";
+      case RESAVED ->
+          "Clients have saved the wrong values again. If those are all wrong, select them with --change. To inspect one:";
+      case POPPED -> "Workers have got selected elements, and no pop returns. To inspect one:";
+      case UNSCALED ->
+          "--scale has found no number in these, or would give an integer a fraction. To inspect one:";
+      case REWOUND ->
+          "A rewind has written these since, and its result may hold the damage. To inspect one:";
+      case BUSY ->
+          "Clients have kept changing these while the undo ran. Pause them, and run it again:";
+      case LARGE ->
+          "The changes are too many for command-budget. Raise it, or undo a shorter interval or fewer fields at a time. To inspect one:";
       case AMENDED -> "Later writes have built on the selected ones. To inspect one:";
       case DOUBT -> "A later write may depend on a selected one. To inspect one:";
       case TRIMMED ->
@@ -127,12 +138,12 @@ record Remedies(String connect, String address) {
    */
   List<String> ofAll(Rewind advised, Problem problem, Rewind.Key example) {
     return switch (problem) {
-      case KEPT, INCREMENTED, QUEUE -> List.of(undo(advised));
+      case KEPT, INCREMENTED, QUEUE, BUSY -> List.of(undo(advised));
       case UNSELECTED, COMMANDS -> List.of(diff(advised, example.database()));
       case EXPIRED ->
           List.of(undo(advised.with(OnExpired.DELETE)), undo(advised.with(OnExpired.RENEW)));
       case NOT_RENEWED -> List.of(undo(advised.with(OnExpired.DELETE)));
-      case MOVE, EXISTENCE, AMENDED, DOUBT ->
+      case MOVE, EXISTENCE, AMENDED, DOUBT, RESAVED, POPPED, UNSCALED, REWOUND, LARGE ->
           List.of(cli(example, "HISTORY", example.name(), "WITHAUTHOR"));
       case TRIMMED, PURGED, EXCLUDED, FORMER_CACHE -> List.of("heartwood help restore");
       case BLOCKED, ENTANGLED, GROUP, IDS, IN_FLIGHT -> List.of();

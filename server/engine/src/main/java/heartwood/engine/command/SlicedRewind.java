@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
  *   argument 0   "rewind"
  *   argument 1   begin   slice bytes(4) idle milliseconds(4) arguments        big endian
  *                slice   job id(8)
+ *                patch   job id(8) patch, see RewindPatch                    from cluster version 13
  *   argument 2   from cluster version 11: {@link SpaceUse}
  * </pre>
  */
@@ -30,6 +31,8 @@ public final class SlicedRewind {
   public static final int BEGIN = InternalCommand.REWIND_BEGIN.id();
   public static final int SLICE = InternalCommand.REWIND_SLICE.id();
 
+  public static final int PATCH = InternalCommand.REWIND_PATCH.id();
+
   private static final byte[] NAME = "rewind".getBytes(StandardCharsets.US_ASCII);
   private static final int LIMITS_BYTES = 8;
 
@@ -37,7 +40,7 @@ public final class SlicedRewind {
 
   /** Whether a command id is that of REWIND or of one of its steps. */
   public static boolean isRewind(int commandId) {
-    return commandId == REWIND || commandId == BEGIN || commandId == SLICE;
+    return commandId == REWIND || commandId == BEGIN || commandId == SLICE || commandId == PATCH;
   }
 
   /** Whether an argument is one of the options that describe the damage. Each takes one word. */
@@ -47,7 +50,13 @@ public final class SlicedRewind {
         || rewind.is(argument, "client")
         || isOnExpired(rewind, argument)
         || isListOption(rewind, argument)
-        || isPartOption(rewind, argument);
+        || isPartOption(rewind, argument)
+        || isCorrection(rewind, argument);
+  }
+
+  /** Whether an argument is CHANGE or SCALE, from cluster version 13. */
+  public static boolean isCorrection(Arguments rewind, int argument) {
+    return rewind.is(argument, "change") || rewind.is(argument, "scale");
   }
 
   /** Whether an argument is FIELD, PATH or KEY: repeatable options, from cluster version 12. */
@@ -158,6 +167,16 @@ public final class SlicedRewind {
   /** The request for the next slice of a job. */
   public static Arguments slice(long job) {
     return Arguments.of(NAME, ByteBuffer.allocate(Long.BYTES).putLong(job).array());
+  }
+
+  /** The request for the next patch of an undo that the leader plans. */
+  public static Arguments patch(long job, ByteBuffer patch) {
+    return Arguments.of(
+        NAME, ByteBuffer.allocate(Long.BYTES + patch.remaining()).putLong(job).put(patch).array());
+  }
+
+  public static ByteBuffer patchOf(Arguments patch) {
+    return patch.slice(1).slice().position(Long.BYTES);
   }
 
   public static long jobOf(Arguments slice) {

@@ -98,6 +98,12 @@ public interface TreeType extends ScalarType {
     /** Replaces a leaf with an integer. */
     void putInteger(List<byte[]> path, long number);
 
+    /** Sets a path to the value that a text has. Its parent must be a branch. */
+    void putText(List<byte[]> path, byte[] text);
+
+    /** Removes a member, if it exists. */
+    void remove(List<byte[]> path);
+
     /** Writes the changes to the key. */
     void save();
   }

@@ -33,7 +33,18 @@ public record UndoHold(String name, long expiry) {
 
   /** Each of these options has a value, and restricts an undo to some keys or writes. */
   private static final Set<String> RESTRICTIONS =
-      Set.of("exclude", "by", "client", "address", "connection", "command", "field", "path", "key");
+      Set.of(
+          "exclude",
+          "by",
+          "client",
+          "address",
+          "connection",
+          "command",
+          "field",
+          "path",
+          "key",
+          "change",
+          "scale");
 
   /** The options without a value that restrict or change an undo. */
   private static final Set<String> FLAGS = Set.of("onlyrewound", "onlydeleted", "requeue");

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 1C or 1D │ namespace 4 │ name …            → an index or alias, see Catalog
  *              01 │ 2A                                         → see EarlierUndos
  *              01 │ 2B                                         → see ClockOffset
+ *              01 │ 2C                                         → see PatchRecord
  *              01 │ 40…                                        not used by the keyspace
  *   DIRECTORY  02 │ namespace 4 │ slot 2 │ hash 8 │ key …      → see MetadataRow
  *   ELEMENT    03 │ object id 8 │ kind 1 │ …                   → a part of a value
@@ -136,6 +137,7 @@ public final class KeyLayout {
   public static final byte META_ALIAS = 0x1D;
   public static final byte META_UNDO = 0x2A;
   static final byte META_CLOCK_OFFSET = 0x2B;
+  public static final byte META_PATCH = 0x2C;
 
   static final byte COUNTER_NEXT_OBJECT = 1;
   static final byte COUNTER_FLOORS = 2;

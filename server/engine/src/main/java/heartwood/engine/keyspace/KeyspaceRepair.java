@@ -246,6 +246,7 @@ public final class KeyspaceRepair {
     deleteIf(row -> true, KeyLayout.SUBSCRIBER);
     deleteIf(row -> true, KeyLayout.META, KeyLayout.META_PIN);
     deleteIf(row -> true, KeyLayout.META, KeyLayout.META_UNDO);
+    deleteIf(row -> true, KeyLayout.META, KeyLayout.META_PATCH);
     Stream.of(
             KeyLayout.COUNTER_FLOORS,
             KeyLayout.COUNTER_GARBAGE_SUM,

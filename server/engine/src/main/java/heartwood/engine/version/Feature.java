@@ -340,7 +340,10 @@ public enum Feature {
   /** The pin of a restore keeps the backup's history, however old that is. */
   RESTORED_HISTORY(12),
   /** A read of history inside a write counts its old values and long names against the budgets. */
-  METERED_HISTORY(13);
+  METERED_HISTORY(13),
+
+  /** The leader can plan an undo, and log its result as patches. */
+  PATCHES(13);
 
   private final int since;
 

@@ -3,6 +3,7 @@ package heartwood.engine.command;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.command.data.DataType;
+import heartwood.engine.command.data.history.PlannedRewind;
 import heartwood.engine.command.transaction.CommandQueue;
 import heartwood.engine.command.transaction.TransactionCommands;
 import heartwood.engine.command.transaction.TransactionRequest;
@@ -171,7 +172,8 @@ public final class DataServer implements Server {
   /**
    * Logs the slices that a leader would log for a REWIND, and returns the reply of the last one.
    *
-   * @param goesOn is asked between two slices, with the number of earlier such calls
+   * @param goesOn is asked between two slices, and between a plan and its patch, with the number of
+   *     earlier such calls
    */
   public Object rewind(String line, JobLimits limits, IntPredicate goesOn) {
     long job = revision + 1;
@@ -179,8 +181,22 @@ public final class DataServer implements Server {
         write(
             SlicedRewind.BEGIN, SlicedRewind.begin(Arguments.of(CommandLine.parse(line)), limits));
     endEntry();
-    for (int slices = 0; reply.equals("UNFINISHED") && goesOn.test(slices); slices++) {
-      reply = write(SlicedRewind.SLICE, SlicedRewind.slice(job));
+    lifecycle.begin(present.read(), context());
+    PlannedRewind planned =
+        PlannedRewind.isPlanned(keyspace, job)
+            ? new PlannedRewind(table, Arguments.of(CommandLine.parse(line)), job)
+            : null;
+    for (int slices = 0; reply.equals("UNFINISHED"); slices++) {
+      Author operator = author;
+      Arguments step =
+          planned == null
+              ? SlicedRewind.slice(job)
+              : planned.nextStep(executor, present.read(), database, context());
+      if (!goesOn.test(slices)) {
+        break;
+      }
+      author = planned == null ? author : operator;
+      reply = write(planned == null ? SlicedRewind.SLICE : SlicedRewind.PATCH, step);
       endEntry();
     }
     return reply;

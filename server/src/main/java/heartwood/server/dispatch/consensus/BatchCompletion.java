@@ -142,7 +142,10 @@ public final class BatchCompletion {
       if (isUnknown || !sliced.hasBegun()) {
         batches.add(request);
       } else {
-        String error = ErrorReplies.interrupted(request.spec(0));
+        String error =
+            sliced.mayBePartial()
+                ? ErrorReplies.UNCERTAIN
+                : ErrorReplies.interrupted(request.spec(0));
         observeBegun(request, 0, error);
         fail(request, 0, error);
       }

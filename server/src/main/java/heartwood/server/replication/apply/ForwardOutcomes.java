@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.command.BlockedRetry;
 import heartwood.engine.command.CommandSpec;
+import heartwood.engine.command.SlicedRewind;
 import heartwood.engine.keyspace.job.Jobs;
 import heartwood.engine.keyspace.limit.MemoryBounds;
 import heartwood.resp.ReplySink;
@@ -128,6 +129,7 @@ public final class ForwardOutcomes {
     if (SlicedWrite.isBegin(logged)) {
       write.job = state.revision();
     }
+    write.isPatched |= logged.id() == SlicedRewind.PATCH;
     boolean isStep = SlicedWrite.isBegin(logged) || SlicedWrite.isSlice(logged);
     if (hasReply && (!isStep || isLastStep(write, reply))) {
       keep(write, reply);

@@ -91,6 +91,9 @@ public final class Origin {
     } else if (write.mayBeSkipped) {
       return Outcome.UNKNOWN;
     }
+    if (write.isPatched) {
+      return Outcome.UNKNOWN;
+    }
     return write.job == 0 ? Outcome.NOT_EXECUTED : Outcome.INTERRUPTED;
   }
 

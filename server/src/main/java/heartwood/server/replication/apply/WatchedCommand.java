@@ -30,6 +30,9 @@ public final class WatchedCommand {
   /** The job of a sliced write whose first step was applied; otherwise 0. */
   volatile long job;
 
+  /** Whether a patch of that job was applied. It has taken effect, even if the job never ends. */
+  volatile boolean isPatched;
+
   /** The reply that this node has made. Invariant: set once at most. */
   private volatile byte @Nullable [] reply;
 

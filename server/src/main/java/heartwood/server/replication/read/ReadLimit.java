@@ -1,6 +1,7 @@
 package heartwood.server.replication.read;
 
 import heartwood.engine.command.CommandException;
+import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.server.replication.Client;
 import heartwood.server.report.LongScripts;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,18 @@ final class ReadLimit {
   private volatile boolean isEnded;
   private volatile boolean isKilled;
 
+  private final boolean outlivesClient;
+  private int runCount;
+
   ReadLimit(Client client, long maxMillis) {
+    this(client, maxMillis, false);
+  }
+
+  /**
+   * @param outlivesClient whether the read goes on after its client has left
+   */
+  ReadLimit(Client client, long maxMillis, boolean outlivesClient) {
+    this.outlivesClient = outlivesClient;
     this.client = client;
     this.sinceNanos = client.nowNanos();
     this.maxMillis = maxMillis;
@@ -57,12 +69,21 @@ final class ReadLimit {
       error = LongScripts.KILLED;
     } else if (millis >= maxMillis) {
       error = "ERR the read took longer than long-read-max-ms: " + maxMillis;
-    } else if (isAbandoned()) {
+    } else if (!outlivesClient && isAbandoned()) {
       error = "ERR the client has disconnected";
     }
     if (error != null) {
       throw new CommandException(error);
     }
+  }
+
+  /** A watch for each row. Reading the clock every time would cost as much as the row itself. */
+  Runnable sometimes() {
+    return () -> {
+      if (++runCount % ReadBudget.WATCH_RUNS_A_CHECK == 0) {
+        check();
+      }
+    };
   }
 
   /** Any thread. */

@@ -8,7 +8,8 @@ import java.util.function.Supplier;
 /**
  * The threads that read beside the apply thread, and their limits. Immutable.
  *
- * @param forLongReads needs {@link #LONG_READ_SLOTS} threads, one for a trial, and one more
+ * @param forLongReads needs {@link #LONG_READ_SLOTS} threads, one for a trial, one for the plan of
+ *     an undo, and one more
  * @param forSearches runs the long reads that are searches, so that they delay no other read
  * @param forBatches must run no long reads, because all later batches would wait for those
  * @param longReadMaxMillis the longest time that a long read may take, including its wait

@@ -63,6 +63,7 @@ public final class Reads {
   private final ParallelReads parallelReads;
   private final DryRuns dryRuns;
   private final InlineReads inline;
+  private final PlanReads plans;
   private final Set<StateView> views = ConcurrentHashMap.newKeySet();
   private final Set<Trial> trials = ConcurrentHashMap.newKeySet();
 
@@ -88,6 +89,7 @@ public final class Reads {
     cursors = new Cursors(clockMillis);
     runner = new ReadRunner(state, cursors, new ReadTimes(clockMillis), seed);
     coldPages = new ColdPages(state, table);
+    plans = new PlanReads(state, readers);
     inline = new InlineReads(state, clock.monotonicNanos());
     answers = new ReadAnswers(state, runner, replies, counters, longReads, inline);
     scheduler = new ReadScheduler(state, answers, longReads, inline, replies.unobserved(), clock);
@@ -99,6 +101,11 @@ public final class Reads {
   /** Any thread. */
   public DryRuns dryRuns() {
     return dryRuns;
+  }
+
+  /** Any thread. */
+  public PlanReads plans() {
+    return plans;
   }
 
   /** To be called regularly. */
@@ -222,6 +229,7 @@ public final class Reads {
   public void stopReaders() {
     longReads.endAll();
     parallelReads.endAll();
+    plans.endAll();
     views.forEach(StateView::end);
     trials.forEach(Trial::cancel);
     checks.keySet().stream().filter(ReaderSnapshot::tryTake).forEach(ReaderSnapshot::close);

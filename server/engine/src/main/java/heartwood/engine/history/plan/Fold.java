@@ -1,11 +1,19 @@
 package heartwood.engine.history.plan;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import heartwood.engine.history.QueueType;
 import heartwood.engine.history.rewind.OnExpired;
 import heartwood.engine.history.rewind.UndoScope.Policy;
+import heartwood.engine.keyspace.KeyType;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Fold {
+
   private final Selection selection;
   private final FoldedValue value;
   private final Unproven unproven;
@@ -31,56 +40,225 @@ final class Fold {
   private final Lifetime lifetime;
   private final PartRules rules;
 
+  private final Affected affected;
+  private final Decisions decisions;
+
+  /** Whether this undo has selected a write. Until then, the fold only repeats earlier undos. */
   private boolean hasSelected;
+
+  /**
+   * The version that the folded value still equals, because all writes since were left out; or
+   * null.
+   */
+  private @Nullable Version lastRight;
 
   /** Whether another write has followed the selected ones, since the key was last right. */
   private boolean isWrittenSince;
 
-  /** Whether another write has met a wrong content. */
-  private boolean isOverwritten;
+  private boolean withdrawsInPart;
+
+  /** RESTORE drops every write after the first selected one that is not repaired yet. */
+  private boolean dropsAllWrites;
+
+  private final PastVersions versions = new PastVersions();
 
   /**
    * @param first the first write that the fold will take
    */
-  Fold(Selection selection, Write first) {
+  Fold(Selection selection, EarlierPatches earlier, Write first) {
     this.selection = selection;
     value = new FoldedValue(first.older());
     unproven = new Unproven(value);
     renewals = new Renewals(selection.onExpired() == OnExpired.RENEW, value);
     lifetime = new Lifetime(value, renewals);
-    rules = new PartRules(selection, value, unproven, renewals);
+    hasSelected = earlier.withdrawsBeforeLivePatch();
+    affected = new Affected(earlier.hasLivePatch() && !hasSelected);
+    decisions = new Decisions(selection);
+    rules = new PartRules(selection, value, unproven, renewals, affected, decisions);
   }
 
   /**
-   * Takes the next write, and returns for how many of its parts it was selected.
+   * Takes the next write, and returns for how many of its parts this undo has selected it.
    *
    * @param isMatch whether the selection {@linkplain Selection#matches matches} it
    */
-  Selection.Share take(Write write, boolean isMatch) {
+  Selection.Share take(Write write, boolean isMatch, Obeyed obeyed) {
     lifetime.pass(write::hasPassed);
     if (write.isSweep()) {
       value.follow(write.newer, Map.of());
       return Selection.Share.NONE;
-    } else if (selection.policy() == Policy.RESTORE || (isMatch && selection.takesAllOf(write))) {
+    } else if (dropsAllWrites
+        && write.isRewind()
+        && lastRight != null
+        && write.newer.hasValueOf(lastRight)
+        && !rules.clashes.isOfKey) {
+      startAfresh(write.newer);
+      return Selection.Share.NONE;
+    } else if (dropsAllWrites
+        || (isMatch && (selection.policy() == Policy.RESTORE || selection.takesAllOf(write)))) {
+      if (isMatch) {
+        onSelected(write);
+      } else {
+        rules.clashes.isOfKey = true;
+      }
+      boolean isIdle =
+          !write.older().exists() && !write.newer.exists(); // A flush has found no key.
+      dropsAllWrites |= selection.policy() == Policy.RESTORE && !obeyed.isRepaired() && !isIdle;
+      affected.add(write, null, obeyed, Obeyed.Choice.SKIP);
+      if (dropsAllWrites) {
+        affected.addAll();
+      }
+      decisions.onSkipped(write);
       skip(write);
-      hasSelected = true;
+      if (write.isWithdrawn && !selection.parts().isAll()) {
+        keepUnselectedParts(write);
+      }
       return Selection.Share.ALL;
     }
-    Picks picks = isMatch ? new Picks(selection, write, value) : Picks.NONE;
-    boolean isPicked = !picks.contents.isEmpty() || !picks.refused.isEmpty();
-    hasSelected |= isPicked;
-    // A REWIND may bring back what a selected write had left.
-    if (!isPicked && isSettled() && !(hasSelected && write.isRewind())) {
+    boolean mayPick = isMatch || !(obeyed.isEmpty() || obeyed.skipsAll());
+    Picks picks = mayPick ? new Picks(selection, isMatch, obeyed, write, value) : Picks.NONE;
+    if (picks.isSelected()) {
+      onSelected(write);
+      affected.add(write, picks.selected, obeyed, Obeyed.Choice.of(selection));
+      affected.add(write, picks.refused.keySet(), obeyed, Obeyed.Choice.of(selection));
+    }
+    if (obeyed.skipsAll() && (picks.selected.isEmpty() || selection.scale() == null)) {
+      skip(write);
+    } else if (picks.isEmpty() && isSettled() && !(hasSelected && write.isRewind())) {
+      // Not for a REWIND, which may bring back what a selected write had left.
       value.reset(write.newer);
       isWrittenSince = false;
+      if (write.mark().replacesKey()) {
+        versions.addRight(write.older());
+      }
+    } else if (picks.isEmpty() && versions.restoresRightOne(write)) {
+      startAfresh(write.newer);
     } else {
       apply(write, picks);
     }
-    return isPicked ? Selection.Share.SOME : Selection.Share.NONE;
+    decisions.onOther(write, picks.selected);
+    return picks.isSelected() ? Selection.Share.SOME : Selection.Share.NONE;
+  }
+
+  /**
+   * FIELD and PATH may take back only some of a patch. No record can say that, so this undo's patch
+   * is an ordinary one.
+   */
+  private void keepUnselectedParts(Write patch) {
+    Set<PartId> parts = requireNonNull(patch.parts(Write.ALL_PARTS));
+    parts.removeIf(part -> selection.hasPart(patch.written(), part));
+    if (!patch.older().hasFormOf(patch.newer)) {
+      value.reset(patch.newer);
+      unproven.addKey(Reason.EXISTENCE);
+    } else {
+      parts.forEach(part -> value.put(part, patch.newer.get(part)));
+    }
+    value.put(PartId.EXPIRY, patch.newer.get(PartId.EXPIRY));
+    withdrawsInPart |= !parts.isEmpty();
+    lastRight = null;
+  }
+
+  private void onSelected(Write write) {
+    hasSelected = true;
+    rules.clashes.onSelected(write, isSettled());
+    if (isSettled()) {
+      versions.addRight(write.older());
+    }
+  }
+
+  /** Takes a version that is known to be right. */
+  private void startAfresh(Version version) {
+    List.copyOf(unproven.parts().keySet()).forEach(unproven::remove);
+    unproven.removeKey();
+    rules.clashes.clear();
+    decisions.clear();
+    lifetime.onReplaced();
+    value.reset(version);
+    isWrittenSince = false;
+    dropsAllWrites = false;
+  }
+
+  /**
+   * A {@link ListFold} has found the elements right after a patch. Returns whether the expiry is
+   * too.
+   */
+  boolean tryAcceptList(Write patch) {
+    boolean isRight = value.type() == null || value.expiry() == patch.newer.event.expiry();
+    if (isRight) {
+      startAfresh(patch.newer);
+    }
+    return isRight;
+  }
+
+  /** Takes the write of a live patch. The fold has its effect already, from its record. */
+  void takePatch(Write write) {
+    lifetime.pass(write::hasPassed);
+    decisions.onOther(write, Set.of());
+    if (hasSelected && affected.parts() == null) {
+      skip(write);
+    }
+    if (dropsAllWrites) {
+      rules.clashes.isOfKey |=
+          value.mayDiffer() && lastRight != null && !write.newer.hasValueOf(lastRight);
+    } else {
+      rejoin(write.newer, write::hasPassed);
+    }
+  }
+
+  /** Passes a live patch that has changed nothing in the key. */
+  void passPatch() {
+    if (!dropsAllWrites) {
+      rejoin(value.real(), expiry -> false);
+    }
+  }
+
+  /**
+   * After a live patch, the real value is right as far as its undo is concerned. So only the parts
+   * that this undo affects, and can prove, keep their folded contents.
+   */
+  private void rejoin(Version real, LongPredicate hasPassed) {
+    KeyType type = value.type();
+    Set<PartId> parts = affected.parts();
+    Set<PartId> unaffected =
+        unproven.parts().keySet().stream()
+            .filter(part -> !affected.has(part))
+            .collect(Collectors.toSet());
+    unaffected.forEach(unproven::remove);
+    boolean hasOwnParts = parts != null || !unproven.parts().isEmpty();
+    if (!hasSelected) {
+      unproven.removeKey();
+      lifetime.onReplaced();
+      rules.clashes.clear();
+      value.reset(real);
+    } else if (unproven.hasGivenUpOnKey()
+        || (hasOwnParts && real.exists() && !value.mayBecome(real))) {
+      unproven.addKey(requireNonNullElse(unproven.ofKey(), Reason.REWOUND));
+      decisions.clear();
+      value.reset(real);
+    } else if (hasOwnParts) {
+      if (parts != null) {
+        value.keepOnly(parts, real);
+      }
+      unproven.parts().keySet().forEach(part -> value.put(part, real.get(part)));
+      if (value.hasOrphan()) {
+        unproven.addKey(Reason.REWOUND);
+        decisions.clear();
+        value.reset(real);
+      }
+      value.settle(type == null ? real.type() : type, hasPassed);
+    } else if (value.differences(PartId.ROOT, 1, hasPassed).isEmpty()) {
+      value.reset(real);
+    } else {
+      return;
+    }
+    rules.clashes.parts.keySet().removeIf(unaffected::contains);
+    isWrittenSince &= value.mayDiffer();
+    lastRight = null;
   }
 
   /** The real value moves on, and the folded one stays. */
   private void skip(Write write) {
+    lastRight = value.mayDiffer() ? lastRight : value.real();
     Set<PartId> parts =
         write.newer.exists() && value.mayBecome(write.newer) && !value.hasOldBase()
             ? write.parts(Write.MAX_PARTS)
@@ -93,26 +271,61 @@ final class Fold {
       renewals.beforeWrite(parts, write);
       value.follow(write.newer, value.contentsOf(parts));
       renewals.afterSkip(parts, write);
+      forgetOverwritten(parts.stream().filter(part -> !part.isExpiry()));
+    }
+  }
+
+  /**
+   * A part that is damaged again goes back to the content that has overwritten the earlier damage.
+   */
+  private void forgetOverwritten(Stream<PartId> parts) {
+    if (!rules.clashes.parts.isEmpty()) {
+      parts.filter(part -> !unproven.has(part)).forEach(rules.clashes.parts::remove);
     }
   }
 
   /** Applies a write to the folded value, except to the parts for which it is selected. */
   private void apply(Write write, Picks picks) {
     Set<PartId> picked = picks.contents.keySet();
-    isOverwritten |= value.mayDiffer();
+
+    lastRight = null;
     lifetime.onApplied(write);
+    boolean mayBeByChance =
+        write.isRewind()
+            && write.mark().replacesKey()
+            && hasSelected
+            && !unproven.isValueRight(write);
     Replacement replacement = new Replacement(write, picked, value, unproven);
     if (replacement.isCertain()) {
+      if (hasSelected && replacement.overwritesDamage()) {
+        rules.clashes.clear();
+        // The elements of a deleted list are simply gone.
+        rules.clashes.isOfKey =
+            write.newer.exists()
+                || !(write.stored.type() instanceof QueueType || value.type() instanceof QueueType);
+      }
       replacement.apply(rules);
       lifetime.onReplaced();
-      isWrittenSince = value.mayDiffer();
+      isWrittenSince = hasSelected && value.mayDiffer();
     } else {
       edit(write, picked);
-      isWrittenSince |= selection.onExpired() != OnExpired.RENEW || !write.isOfExpiry();
+      isWrittenSince |=
+          hasSelected && (selection.onExpired() != OnExpired.RENEW || !write.isOfExpiry());
+    }
+    if (mayBeByChance && unproven.isEmpty()) {
+      unproven.addKey(Reason.REWOUND); // It has copied a version that had the damage.
     }
     picks.contents.forEach(value::put);
+    forgetOverwritten(picked.stream());
     picks.refused.forEach(unproven::add);
+    picks
+        .refused
+        .keySet()
+        .forEach(part -> rules.clashes.add(part, write.older().get(part), write.newer.get(part)));
     value.settle(write.newer.exists() ? write.newer.type() : write.stored.type(), write::hasPassed);
+    if (!isSettled()) {
+      versions.addDamaged(write.newer);
+    }
   }
 
   /** Applies a write part by part. */
@@ -163,6 +376,7 @@ final class Fold {
     }
     if (!unproven.isValueRight(write) || !unproven.isExpiryRight()) {
       unproven.addKey(write.isRewind() ? Reason.REWOUND : Reason.AMENDED);
+      decisions.clear();
     }
     value.reset(write.newer);
   }
@@ -181,6 +395,10 @@ final class Fold {
     return (reads || isHidden) && !unproven.isValueRight(write);
   }
 
+  boolean hasSelected() {
+    return hasSelected;
+  }
+
   /** How often it has given up on a part or the key. */
   long unprovenCount() {
     return unproven.additionCount();
@@ -196,7 +414,13 @@ final class Fold {
     LongPredicate hasPassed = value.real().present.clock()::isDue;
     renewals.finish(hasPassed);
     lifetime.pass(hasPassed);
-    Plan plan = new Plan(value, unproven.parts(), unproven.ofKey(), isOverwritten);
+    Plan plan = new Plan(value, unproven.parts(), unproven.ofKey(), rules.clashes);
+    plan.trace =
+        new Plan.Trace(
+            decisions,
+            lastRight,
+            renewals.hasRenewed() || withdrawsInPart,
+            lifetime.hasOldValueExpired());
     OnExpired onExpired = selection.onExpired();
     if (lifetime.isOutlived() && onExpired != OnExpired.DELETE && plan.changesKey()) {
       plan.leaveKey(onExpired == OnExpired.RENEW ? Reason.NOT_RENEWED : Reason.EXPIRED);

@@ -75,6 +75,34 @@ final class FoldedValue {
     return mayDiffer() && parts.noneMatch(part -> !part.names.isEmpty() && get(part) != null);
   }
 
+  /** Whether a member of a document lacks its object, or an entry its stream. */
+  boolean hasOrphan() {
+    Version form = base().exists() ? base() : real;
+    Stream<PartId> inner =
+        overrides.keySet().stream()
+            .filter(part -> !part.isExpiry())
+            .flatMap(part -> form.parts(part, 2).stream());
+    return Stream.concat(overrides.keySet().stream(), inner)
+        .anyMatch(
+            part -> {
+              PartId outer = part.isExpiry() || get(part) == null ? null : form.containerOf(part);
+              Content container = outer == null ? null : get(outer);
+              return outer != null
+                  && (container == null
+                      || (form instanceof TreeVersion && !form.isContainer(container)));
+            });
+  }
+
+  /** Null while the base is the real version. */
+  @Nullable Version oldBase() {
+    return oldBase;
+  }
+
+  /** The parts in which it differs from its base, without the expiry. */
+  Set<PartId> overridden() {
+    return overrides.headMap(PartId.EXPIRY).keySet();
+  }
+
   Map<PartId, @Nullable Content> contentsOf(Set<PartId> parts) {
     Map<PartId, @Nullable Content> contents = new TreeMap<>();
     parts.forEach(part -> contents.put(part, get(part)));
@@ -115,6 +143,13 @@ final class FoldedValue {
    */
   void follow(Version version, Map<PartId, @Nullable Content> contents) {
     real = version;
+    contents.forEach(this::put);
+  }
+
+  /** Becomes a real version, except in some parts. */
+  void keepOnly(Set<PartId> parts, Version version) {
+    Map<PartId, @Nullable Content> contents = contentsOf(parts);
+    reset(version);
     contents.forEach(this::put);
   }
 

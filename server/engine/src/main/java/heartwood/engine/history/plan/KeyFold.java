@@ -1,7 +1,10 @@
 package heartwood.engine.history.plan;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.QueueType;
+import heartwood.engine.history.patch.PatchRecords;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
@@ -11,7 +14,8 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,50 +38,100 @@ final class KeyFold {
   private final Keyspace present;
   private final Selection selection;
   private final byte[] key;
+  private final EarlierPatches earlier;
+  private final boolean readsText;
+  private final LongConsumer onSelected;
 
-  /** Both are null until the first selected write. */
+  /** Both are null until the first write that this undo or an earlier one has selected. */
   private @Nullable Fold fold;
 
   private @Nullable ListFold list;
   private boolean isDeleted;
+  private boolean isSelectedBeforeCut;
 
   /**
    * @throws BelowFloorException if the key's history does not reach back to the interval
    */
-  KeyFold(Keyspace present, Selection selection, Verb.Table verbs, byte[] key) {
+  KeyFold(
+      Keyspace present,
+      PatchRecords records,
+      Selection selection,
+      Verb.Table verbs,
+      byte[] key,
+      LongConsumer onSelected) {
+    this.onSelected = onSelected;
     this.present = present;
     this.selection = selection;
     this.key = key;
-    try (WriteReader writes = new WriteReader(present, key, verbs, selection)) {
+    earlier = new EarlierPatches(present, records, selection, key);
+    readsText = !selection.parts().paths().isEmpty() || earlier.readsText();
+    try (WriteReader writes = new WriteReader(present, key, verbs, earlier.start, readsText)) {
       if (selection.keys().test(key)) {
         writes.readTo(selection.untilRevision(), this::take);
       }
-      if (fold != null) {
+      if (hasSelected() || (selection.keys().test(key) && earlier.withdrawsBeforeLivePatch())) {
         writes.readTo(present.history().lastRevision(), this::take);
+        passPatchesBefore(Long.MAX_VALUE);
       }
     }
   }
 
+  private boolean hasSelected() {
+    return fold != null && fold.hasSelected();
+  }
+
   private void take(Write write) {
-    boolean isMatch = selection.matches(write) && !write.isSweep();
-    if (fold == null && !isMatch) {
-      return;
+    passPatchesBefore(write.revision);
+    boolean isMatch =
+        selection.matches(write) && earlier.maySelect(write.revision) && !write.isSweep();
+    write.isWithdrawn = earlier.withdrawn.contains(write.revision);
+    Obeyed obeyed = earlier.obeyedAt(write.revision);
+    if (earlier.passPatchAt(write.revision)) {
+      if (fold != null) {
+        fold.takePatch(write);
+      }
+      if (list != null) {
+        list.take(write, false, earlier.entryAt(write.revision));
+        list = requireNonNull(fold).isSettled() ? null : list;
+      }
+    } else if (fold != null || isMatch || !obeyed.isEmpty()) {
+      fold = fold == null ? new Fold(selection, earlier, write) : fold;
+      take(fold, write, isMatch, obeyed);
     }
-    Fold started = fold == null ? new Fold(selection, write) : fold;
+  }
+
+  private void passPatchesBefore(long revision) {
+    if (earlier.passPatchesBefore(revision) && fold != null) {
+      fold.passPatch();
+    }
+  }
+
+  private void take(Fold started, Write write, boolean isMatch, Obeyed obeyed) {
     boolean isOfList =
         write.stored.type() instanceof QueueType || write.newer.type() instanceof QueueType;
     if (list == null && isMatch && isOfList && selection.takesAllOf(write) && started.isSettled()) {
       list = new ListFold(selection, write.older());
     }
-    fold = started;
     long unprovenCount = started.unprovenCount();
-    Selection.Share share = started.take(write, isMatch);
+    Selection.Share share = started.take(write, isMatch, obeyed);
     if (list != null && share == Selection.Share.SOME) {
       list.giveUp();
     } else if (list != null) {
-      list.take(write, share == Selection.Share.ALL);
+      list.take(write, share == Selection.Share.ALL, earlier.entryAt(write.revision));
     }
-    noteTies(write, share != Selection.Share.NONE);
+    if (list != null
+        && list.isSettled()
+        && earlier.isStandingListEdit(write.revision)
+        && started.tryAcceptList(write)) {
+      list = null;
+    }
+    if (share != Selection.Share.NONE) {
+      onSelected.accept(write.revision);
+    }
+    isSelectedBeforeCut |= share != Selection.Share.NONE && earlier.isBeforeCut(write.revision);
+    if (share != Selection.Share.NONE || obeyed.isEmpty()) {
+      noteTies(write, share != Selection.Share.NONE);
+    }
     if (started.unprovenCount() != unprovenCount) {
       givenUpRevision = write.revision;
     }
@@ -105,16 +159,19 @@ final class KeyFold {
   /**
    * The plan, whatever becomes of the sources of moves. It may be asked for once.
    *
-   * @param areIdsReused tests the elements that a list would get back
+   * @param obstacle says why a list must not get these elements back, or returns null
    */
-  Plan finish(Predicate<Collection<ListFold.Loss>> areIdsReused) {
-    if (fold == null) {
-      return Plan.unchanged(now());
-    }
-    Plan plan = fold.finish();
+  Plan finish(Function<Collection<ListFold.Loss>, @Nullable Reason> obstacle) {
+    Plan plan = fold != null && hasSelected() ? fold.finish() : Plan.unchanged(now(), selection);
+    plan.reading =
+        new Plan.Reading(
+            earlier.start, readsText, earlier.withdrawn, hasSelected(), isCreatedAgain);
     ListFold elements = list;
     if (elements != null) {
-      elements.improve(plan, now(), () -> areIdsReused.test(elements.losses()));
+      elements.improve(plan, now(), () -> obstacle.apply(elements.losses()));
+    }
+    if (isSelectedBeforeCut) {
+      plan.leaveKey(Reason.REWOUND);
     }
     return plan;
   }

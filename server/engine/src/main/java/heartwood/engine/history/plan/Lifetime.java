@@ -13,6 +13,8 @@ final class Lifetime {
   /** Whether the old value has expired before the real one, since the last replacement. */
   private boolean isOutlived;
 
+  private boolean hasOldValueExpired;
+
   /** Whether a write that stands has set a field's expiry. Its end is then not the old value's. */
   private boolean hasNewFieldExpiry;
 
@@ -26,8 +28,10 @@ final class Lifetime {
     Version real = value.real();
     boolean hasRealExpired = hasPassed.test(real.event.goneAt());
     if (!value.mayDiffer() && renewals.isEmpty()) {
+      boolean isAbsent = hasOldValueExpired && !real.exists();
       value.reset(hasRealExpired ? real.absent() : real);
       onReplaced();
+      hasOldValueExpired = isAbsent;
       return;
     } else if (hasRealExpired) {
       value.stayBehind(real.absent());
@@ -36,6 +40,7 @@ final class Lifetime {
       renewals.endAll();
     }
     if (value.hasExpired(hasPassed)) {
+      hasOldValueExpired = true;
       isOutlived |= value.real().exists() && (hasPassed.test(value.expiry()) || !hasNewFieldExpiry);
       value.delete();
     }
@@ -48,8 +53,13 @@ final class Lifetime {
   /** Forgets the old value, because the key no longer depends on it. */
   void onReplaced() {
     isOutlived = false;
+    hasOldValueExpired = false;
     hasNewFieldExpiry = false;
     renewals.clear();
+  }
+
+  boolean hasOldValueExpired() {
+    return hasOldValueExpired;
   }
 
   /** Whether the plan would remove a value only because the old one has expired. */

@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import heartwood.engine.history.QueueType;
+import heartwood.engine.history.patch.KeyPatch;
+import heartwood.engine.history.patch.ListEdit;
+import heartwood.engine.history.patch.PatchRecord;
 import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
@@ -12,15 +15,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,15 +42,31 @@ final class ListFold {
     RIGHT
   }
 
+  /** Where elements come from. */
+  private enum Origin {
+    GOOD,
+    /** A selected write has pushed them. */
+    SELECTED,
+    /** A selected write had removed them, and a patch has put them back. */
+    RETURNED,
+    /** A patch that is taken back has put them there. Workers were meant to get them. */
+    WITHDRAWN;
+
+    boolean stays() {
+      return this == GOOD || this == RETURNED;
+    }
+  }
+
   /** Neighbouring elements of the real list. */
-  private record Run(long count, boolean isSelected) {}
+  private record Run(long count, Origin origin) {}
 
   /**
    * Elements that a selected write has removed from a version.
    *
+   * @param lastRevision the last revision at which the list was that version
    * @param end the end from which a trim took them; null for a deletion
    */
-  record Loss(Version version, long first, long count, @Nullable End end) {}
+  record Loss(Version version, long lastRevision, long first, long count, @Nullable End end) {}
 
   private final Selection selection;
 
@@ -59,20 +78,29 @@ final class ListFold {
 
   private final Set<End> pushEnds = EnumSet.noneOf(End.class);
   private long length;
+  private long lastRevision;
 
   /** Whether a selected pop has taken a good element, or another pop a selected one. */
   private boolean hasWrongPop;
 
   private boolean hasOtherWrite;
+  private boolean hasSelectedPush;
   private boolean isWrittenAfterLoss;
   private boolean hasExpiry;
   private boolean hasGivenUp;
+  private boolean hasPassedPatch;
+  private boolean isTargetOfMoves;
+
+  /** The first version, at which the elements are first counted. */
+  private final long startRevision;
+
   private @Nullable KeyType type;
 
   ListFold(Selection selection, Version first) {
     this.selection = selection;
     hasGivenUp = !isListOrAbsent(first);
-    add(End.RIGHT, first.event.size(), false);
+    startRevision = first.revision;
+    add(End.RIGHT, first.event.size(), Origin.GOOD);
   }
 
   private boolean isListOrAbsent(Version version) {
@@ -81,14 +109,100 @@ final class ListFold {
     return !version.exists() || version.type() instanceof QueueType;
   }
 
-  void take(Write write, boolean isSelected) {
-    hasGivenUp =
+  /**
+   * @param patch null unless the write is one
+   */
+  void take(Write write, boolean isSelected, PatchRecord.@Nullable Entry patch) {
+    lastRevision = write.revision;
+    hasPassedPatch |= patch != null && !patch.elements().isEmpty();
+    isTargetOfMoves |= !isSelected && write.mark().isTarget() && !write.mark().writesAll();
+    boolean isLost =
         hasGivenUp
             || !isListOrAbsent(write.newer)
             || write.older().event.size() != length // It has expired.
             || runs.size() + losses.size() > MAX_RUNS
             || write.mark().isTarget()
-            || !tryTake(write, isSelected);
+            || !(patch == null
+                ? tryTake(write, isSelected)
+                : tryTakePatch(write, isSelected && selection.hasSelector(), patch));
+    hasGivenUp |= isLost;
+  }
+
+  /** Whether the real list is right. */
+  boolean isSettled() {
+    return !hasGivenUp
+        && !hasWrongPop
+        && losses.isEmpty()
+        && runs.stream().allMatch(run -> run.origin.stays());
+  }
+
+  /** A patch moves elements between the list and its losses. */
+  private boolean tryTakePatch(Write write, boolean isWithdrawn, PatchRecord.Entry patch) {
+    List<ListEdit> edits = new ArrayList<>(patch.elements());
+    if (patch.base() != KeyPatch.PRESENT) {
+      edits.add(new ListEdit(0, 0, length, false));
+      edits.addAll(
+          patch.base() == KeyPatch.NOTHING
+              ? List.of()
+              : List.of(new ListEdit(patch.base(), 0, write.newer.event.size(), false)));
+    }
+    hasOtherWrite |= !isWithdrawn;
+    long removedCount = 0;
+    for (ListEdit edit : edits) {
+      if (!edit.isRemoval()) {
+        boolean isLost = tryTakeLoss(edit);
+        if (!isLost && edit.source() > startRevision) {
+          return false;
+        }
+        add(
+            edit.isLeft() ? End.LEFT : End.RIGHT,
+            edit.count(),
+            isWithdrawn ? Origin.WITHDRAWN : isLost ? Origin.RETURNED : Origin.GOOD);
+      } else if (isWithdrawn && edit.count() > 0) {
+        return false;
+      } else {
+        cutOut(edit, edit.first() - removedCount, write.older());
+        removedCount += edit.count();
+      }
+    }
+    return length == write.newer.event.size();
+  }
+
+  /** Whether the elements that an edit returns are among the losses. They then leave those. */
+  private boolean tryTakeLoss(ListEdit edit) {
+    List<Loss> inside =
+        losses.stream()
+            .filter(
+                loss ->
+                    loss.version.event.revision() <= edit.source()
+                        && edit.source() <= loss.lastRevision
+                        && edit.first() <= loss.first
+                        && loss.first + loss.count <= edit.end())
+            .toList();
+    boolean isLost = inside.stream().mapToLong(Loss::count).sum() == edit.count();
+    hasGivenUp |=
+        !isLost
+            && losses.stream()
+                .anyMatch(
+                    loss ->
+                        loss.version.event.revision() <= edit.source()
+                            && edit.source() <= loss.lastRevision);
+    losses.removeAll(isLost ? inside : List.of());
+    return isLost;
+  }
+
+  /** Removes elements from the middle. Those that a patch had returned are lost again. */
+  private void cutOut(ListEdit edit, long index, Version before) {
+    List<Run> head = remove(End.LEFT, index, null, null);
+    long first = edit.first();
+    for (Run run : remove(End.LEFT, edit.count(), null, null)) {
+      if (run.origin == Origin.RETURNED) {
+        losses.addFirst(new Loss(before, lastRevision - 1, first, run.count, null));
+      }
+      first += run.count;
+    }
+    Collections.reverse(head);
+    head.forEach(run -> add(End.LEFT, run.count, run.origin));
   }
 
   void giveUp() {
@@ -103,7 +217,7 @@ final class ListFold {
       return false;
     } else if (write.mark().writesAll()) {
       remove(End.RIGHT, length, write.older(), null);
-      add(End.RIGHT, newLength, true);
+      add(End.RIGHT, newLength, Origin.SELECTED);
       return isSelected && !write.mark().isSource();
     } else if (write.isOfExpiry()) {
       return true;
@@ -114,8 +228,9 @@ final class ListFold {
       Verb push = end == End.LEFT ? Verb.PUSH_LEFT : Verb.PUSH_RIGHT;
       Verb extend = end == End.LEFT ? Verb.EXTEND_LEFT : Verb.EXTEND_RIGHT;
       if (write.hasOnly(verb -> verb == push || verb == extend)) {
+        hasSelectedPush |= isWrong;
         boolean wouldPush = isWrong || !write.hasVerb(extend) || remains();
-        add(end, newLength - length, isWrong);
+        add(end, newLength - length, isWrong ? Origin.SELECTED : Origin.GOOD);
         pushEnds.addAll(isWrong ? Set.of() : Set.of(end));
         return wouldPush;
       }
@@ -131,7 +246,7 @@ final class ListFold {
     }
     hasWrongPop |=
         remove(end, length - newLength, null, null).stream()
-            .anyMatch(run -> run.isSelected != isWrong);
+            .anyMatch(run -> run.origin != Origin.WITHDRAWN && run.origin.stays() == isWrong);
     return !hasExpiry || newLength == 0 || remains(); // An empty list would have lost its expiry.
   }
 
@@ -181,12 +296,12 @@ final class ListFold {
         .forEachFrom(list.view(), list.entry(), index, visitor);
   }
 
-  private void add(End end, long count, boolean isSelected) {
+  private void add(End end, long count, Origin origin) {
     if (count > 0) {
       Run outer = end == End.LEFT ? runs.peekFirst() : runs.peekLast();
-      long joined = outer != null && outer.isSelected == isSelected ? poll(end).count : 0;
+      long joined = outer != null && outer.origin == origin ? poll(end).count : 0;
       Consumer<Run> push = end == End.LEFT ? runs::addFirst : runs::addLast;
-      push.accept(new Run(joined + count, isSelected));
+      push.accept(new Run(joined + count, origin));
       length += joined + count;
     }
   }
@@ -208,10 +323,15 @@ final class ListFold {
     for (long done = 0; done < count; ) {
       Run run = poll(end);
       long taken = Math.min(run.count, count - done);
-      add(end, run.count - taken, run.isSelected);
-      if (lostFrom != null && !run.isSelected) {
+      add(end, run.count - taken, run.origin);
+      if (lostFrom != null && run.origin.stays()) {
         losses.addFirst(
-            new Loss(lostFrom, end == End.LEFT ? done : oldLength - done - taken, taken, trimmed));
+            new Loss(
+                lostFrom,
+                lastRevision - 1,
+                end == End.LEFT ? done : oldLength - done - taken,
+                taken,
+                trimmed));
       }
       done += taken;
       removed.add(run);
@@ -221,7 +341,7 @@ final class ListFold {
 
   /** Whether the list has elements without the selected writes. */
   private boolean remains() {
-    return !losses.isEmpty() || runs.stream().anyMatch(run -> !run.isSelected);
+    return !losses.isEmpty() || runs.stream().anyMatch(run -> run.origin.stays());
   }
 
   /** The elements that {@link #improve} would return. */
@@ -230,35 +350,46 @@ final class ListFold {
   }
 
   /** Gives a plan the edits of the list, if it could not simply get its old value. */
-  void improve(Plan plan, Version real, BooleanSupplier areIdsReused) {
-    boolean needsEdits =
-        selection.hasSelector() ? hasOtherWrite : selection.requeues() && !losses.isEmpty();
+  void improve(Plan plan, Version real, Supplier<@Nullable Reason> obstacle) {
+    boolean returns = selection.requeues() && !losses.isEmpty();
+    boolean followsPatch = hasPassedPatch && (selection.hasSelector() || selection.requeues());
+    boolean needsEdits = followsPatch || (selection.hasSelector() ? hasOtherWrite : returns);
     Reason reason = plan.reason();
-    if (hasGivenUp
+    if (reason == Reason.EXPIRED
+        || reason == Reason.NOT_RENEWED
+        || selection.policy() == Policy.RESTORE) {
+      return;
+    } else if (hasGivenUp
         || real.event.size() != length
         || (hasExpiry && !real.exists() && !losses.isEmpty())
-        || reason == Reason.EXPIRED
-        || reason == Reason.NOT_RENEWED
-        || selection.policy() == Policy.RESTORE
         || (!losses.isEmpty() && pushEnds.size() > 1)) {
+      // Its old value would lack the jobs that clients have pushed since.
+      if (followsPatch
+          || (returns
+              && (isTargetOfMoves
+                  || (reason == null && !selection.hasSelector() && !pushEnds.isEmpty())))) {
+        plan.leaveKey(
+            isTargetOfMoves ? Reason.IN_FLIGHT : followsPatch ? Reason.REWOUND : Reason.AMENDED);
+      }
       return;
-    } else if (isWrittenAfterLoss && !selection.requeues()) {
+    }
+    Reason against = (returns || needsEdits) && !losses.isEmpty() ? obstacle.get() : null;
+    if (isWrittenAfterLoss && !losses.isEmpty() && !selection.requeues()) {
       plan.leaveKey(Reason.QUEUE);
-    } else if (needsEdits && !losses.isEmpty() && areIdsReused.getAsBoolean()) {
-      plan.leaveKey(Reason.IDS);
-    } else if (needsEdits
-        && (selection.policy() != Policy.KEEP || (selection.requeues() && !losses.isEmpty()))) {
-      plan.editList(edits(real), remains() ? type : null, hasWrongPop ? Reason.POPPED : null);
+    } else if (against != null) {
+      plan.leaveKey(against);
+    } else if (needsEdits && (selection.policy() != Policy.KEEP || returns || !hasSelectedPush)) {
+      plan.editList(edits(), remains() ? type : null, hasWrongPop ? Reason.POPPED : null);
     }
   }
 
   /** First the removals, by their indexes in the real list. Then the returns, from inside out. */
-  private List<Plan.Row> edits(Version real) {
-    List<Plan.Row> rows = new ArrayList<>();
+  private List<ListEdit> edits() {
+    List<ListEdit> edits = new ArrayList<>();
     long index = 0;
     for (Run run : runs) {
-      if (run.isSelected) {
-        rows.add(row(rows.size(), elements("", index, run.count, real), null));
+      if (!run.origin.stays()) {
+        edits.add(new ListEdit(0, index, run.count, false));
       }
       index += run.count;
     }
@@ -271,21 +402,13 @@ final class ListFold {
                 loss ->
                     requireNonNullElse(loss.end, opposite) == End.LEFT ? -loss.first : loss.first));
     for (Loss loss : ordered) {
-      String end = requireNonNullElse(loss.end, opposite).name().toLowerCase(Locale.ROOT);
-      rows.add(row(rows.size(), null, elements(end, loss.first, loss.count, loss.version)));
+      edits.add(
+          new ListEdit(
+              loss.version.revision,
+              loss.first,
+              loss.count,
+              requireNonNullElse(loss.end, opposite) == End.LEFT));
     }
-    return rows;
-  }
-
-  private static Plan.Row row(int number, @Nullable Content now, @Nullable Content planned) {
-    Content any = requireNonNull(planned != null ? planned : now);
-    ByteBuffer position = ByteBuffer.allocate(Integer.BYTES).putInt(0, number);
-    return new Plan.Row(position, any.kind(), any.name(), now, planned, null);
-  }
-
-  private static Content elements(String end, long first, long count, Version version) {
-    List<ByteBuffer> range = List.of(Content.bytesOf(first), Content.bytesOf(first + count - 1));
-    return new Content(
-        "elements", Content.bytesOf(end), range, KeyEntry.NO_EXPIRY, version.revision, true);
+    return edits;
   }
 }

@@ -1,6 +1,7 @@
 package heartwood.engine.history.plan;
 
 import heartwood.engine.keyspace.KeyEntry;
+import heartwood.storage.Hash64;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -52,6 +53,11 @@ final class PartId implements Comparable<PartId> {
 
   long heapBytes() {
     return OVERHEAD_BYTES + id.length + names.stream().mapToLong(name -> name.length).sum();
+  }
+
+  /** What a record of a patch has in place of its name. */
+  long storedHash() {
+    return Hash64.hash(0, id);
   }
 
   boolean isExpiry() {

@@ -1,6 +1,7 @@
 package heartwood.engine.history.plan;
 
 import heartwood.engine.history.plan.Write.Effect;
+import heartwood.engine.history.rewind.OnExpired;
 import heartwood.engine.history.rewind.UndoScope.Policy;
 import java.math.BigDecimal;
 import java.util.Map;
@@ -19,12 +20,23 @@ final class PartRules {
   private final FoldedValue value;
   private final Unproven unproven;
   private final Renewals renewals;
+  private final Affected affected;
+  private final Decisions decisions;
+  final Clashes clashes = new Clashes();
 
-  PartRules(Selection selection, FoldedValue value, Unproven unproven, Renewals renewals) {
+  PartRules(
+      Selection selection,
+      FoldedValue value,
+      Unproven unproven,
+      Renewals renewals,
+      Affected affected,
+      Decisions decisions) {
     this.selection = selection;
     this.value = value;
     this.unproven = unproven;
     this.renewals = renewals;
+    this.affected = affected;
+    this.decisions = decisions;
   }
 
   /** The folded contents of the written parts that are not picked, and always of the expiry. */
@@ -61,13 +73,27 @@ final class PartRules {
     if (!isInputRight && write.savesAgain(part)) {
       return afterResave(write, part);
     }
+    Content folded = Content.alive(value.get(part), write::hasPassed);
+    Content is = write.newer.get(part);
+    boolean isSliding = part.isExpiry() && selection.onExpired() == OnExpired.RENEW;
+    if (!isInputRight
+        && !isSliding
+        && !unproven.has(part)
+        && affected.hasSelectedWrite()
+        && !write.newer.isSame(part, folded, is)) {
+      clashes.add(part, folded, write.older().get(part));
+    }
     unproven.remove(part);
-    return write.newer.get(part);
+    return is;
   }
 
   /** An object mapper saves what it has loaded. CHANGE says that this content is the mistake. */
   @Nullable Content afterResave(Write write, PartId part) {
-    return selection.changes().isEmpty() ? giveUp(write, part, Reason.RESAVED) : value.get(part);
+    if (selection.changes().isEmpty() || !affected.has(part)) {
+      return giveUp(write, part, Reason.RESAVED);
+    }
+    decisions.onResave(part);
+    return value.get(part);
   }
 
   private @Nullable Content afterAddition(Write write, PartId part, @Nullable Content folded) {
@@ -75,7 +101,10 @@ final class PartRules {
     if (sum == null) {
       return giveUp(write, part, Reason.AMENDED);
     }
-    return selection.policy() == Policy.SUBTRACT ? sum : giveUp(write, part, Reason.INCREMENTED);
+    // If only an earlier undo has made the number differ, that undo has subtracted.
+    return selection.policy() == Policy.SUBTRACT || !affected.has(part)
+        ? sum
+        : giveUp(write, part, Reason.INCREMENTED);
   }
 
   private @Nullable Content afterAmendment(
@@ -127,6 +156,7 @@ final class PartRules {
 
   /** Lists a part as unproven, and returns its real content. */
   private @Nullable Content giveUp(Write write, PartId part, Reason reason) {
+    clashes.add(part, value.get(part), write.older().get(part));
     unproven.add(part, reason);
     return write.newer.get(part);
   }

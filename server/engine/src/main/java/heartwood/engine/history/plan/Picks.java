@@ -9,11 +9,12 @@ import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a selection does with a write part by part, because of FIELD, PATH, COMMAND, CHANGE or
- * SCALE. Confined to one thread.
+ * What happens to a write part by part: because of FIELD, PATH, COMMAND, CHANGE or SCALE, or
+ * because an earlier undo has decided so. Confined to one thread.
  */
 final class Picks {
   static final Picks NONE = new Picks();
@@ -27,40 +28,69 @@ final class Picks {
   /** The write is selected for these parts too, but must stand. */
   final Map<PartId, Reason> refused = new TreeMap<>();
 
+  /** Those of the {@link #contents} that this undo has selected, and not only an earlier one. */
+  final Set<PartId> selected = new TreeSet<>();
+
+  private boolean isRefusedBySelection;
+
   private Picks() {}
 
-  Picks(Selection selection, Write write, FoldedValue value) {
-    Version older = write.older();
-    Version newer = write.newer;
-    boolean hasParts = !selection.parts().isAll();
-    boolean isEdit = older.hasFormOf(newer) && value.type() == newer.type();
-    if (hasParts && !isEdit && !selection.hasSelector() && write.removal() != Removal.EMPTIED) {
-      return; // Nothing says that it was wrong to create or delete the whole key.
+  /**
+   * @param isMatch whether the selection {@linkplain Selection#matches matches} the write
+   */
+  Picks(Selection selection, boolean isMatch, Obeyed obeyed, Write write, FoldedValue value) {
+    Version written = write.written();
+    boolean isEdit = write.older().hasFormOf(write.newer) && value.type() == write.newer.type();
+    // Without a selector, nothing says that it was wrong to create or delete the whole key.
+    boolean maySelect =
+        isMatch
+            && (selection.parts().isAll()
+                || isEdit
+                || selection.hasSelector()
+                || write.removal() == Removal.EMPTIED);
+    if (!maySelect && obeyed.isEmpty()) {
+      return;
     }
     Set<PartId> parts = requireNonNull(write.parts(Write.ALL_PARTS));
-    if (write.mark().writesAll() && isEdit && !write.editsText()) {
+    if (write.mark().writesAll()
+        && !write.editsText()
+        && (isEdit || (!obeyed.isEmpty() && value.mayBecome(written)))) {
       parts.addAll(value.differences(PartId.ROOT, Write.ALL_PARTS, write::hasPassed));
     }
     if (write.writesExpiry() || write.mark().writesAll()) {
       parts.add(PartId.EXPIRY);
     }
-    Version written = write.written();
     boolean isSeparable =
         isEdit || (mayCreateOrEmpty(selection, write) && value.mayBecome(written));
     for (PartId part : parts) { // A container comes before its parts.
-      Selection.Share share = selection.shareOf(write, part);
+      Selection.Share share = maySelect ? selection.shareOf(write, part) : Selection.Share.NONE;
+      boolean hasPlace = !lacksContainer(part, written, parts, value);
       if (share == Selection.Share.SOME) {
         refused.put(part, Reason.COMMANDS);
-      } else if (share == Selection.Share.ALL) {
-        if (!isSeparable || lacksContainer(part, written, parts, value)) {
-          refused.put(part, reasonToRefuse(selection));
-        } else if (selection.scale() == null) {
-          contents.put(part, value.get(part));
-        } else {
-          scale(selection, write, part, Content.alive(value.get(part), write::hasPassed));
-        }
+      } else if (share == Selection.Share.ALL && !(isSeparable && hasPlace)) {
+        refused.put(part, reasonToRefuse(selection));
+      } else if (share == Selection.Share.ALL && isMeant(selection, write, part)) {
+        pick(write, part, value, Obeyed.Choice.of(selection));
+      }
+      isRefusedBySelection |= refused.containsKey(part);
+      Obeyed.Choice earlier = obeyed.of(write, part);
+      if (contents.containsKey(part)) {
+        selected.add(part);
+      } else if (earlier != null && hasPlace && value.mayBecome(written)) {
+        pick(write, part, value, earlier);
+      } else if (earlier != null) {
+        refused.putIfAbsent(part, Reason.REWOUND);
       }
     }
+  }
+
+  /** Whether this undo selects the write for any part, even if it must stand. */
+  boolean isSelected() {
+    return !selected.isEmpty() || isRefusedBySelection;
+  }
+
+  boolean isEmpty() {
+    return contents.isEmpty() && refused.isEmpty();
   }
 
   /** Whether a write can be selected for some parts although it has created or emptied the key. */
@@ -89,20 +119,38 @@ final class Picks {
         && (parts.contains(outer) ? !contents.containsKey(outer) : value.get(outer) == null);
   }
 
+  /** Beside a number, a TTL is scaled only if the selection says so. */
+  private static boolean isMeant(Selection selection, Write write, PartId part) {
+    return selection.scale() == null
+        || !part.isExpiry()
+        || write.isOfExpiry()
+        || write.isOfFieldExpiry()
+        || selection.has(Change.Kind.TTL)
+        || (!selection.selector().commands().isEmpty() && write.hasVerb(Verb.EXPIRE));
+  }
+
+  private void pick(Write write, PartId part, FoldedValue value, Obeyed.Choice choice) {
+    BigDecimal factor = choice.scale();
+    if (factor == null) {
+      contents.put(part, value.get(part));
+    } else {
+      scale(
+          write,
+          part,
+          Content.alive(value.get(part), write::hasPassed),
+          factor,
+          choice.scalesTtl());
+    }
+  }
+
   /** Multiplies the amount of an addition, a number that was set, or a TTL. */
-  private void scale(Selection selection, Write write, PartId part, @Nullable Content folded) {
-    BigDecimal factor = requireNonNull(selection.scale());
+  private void scale(
+      Write write, PartId part, @Nullable Content folded, BigDecimal factor, boolean scalesTtl) {
     Content is = write.newer.get(part);
     BigDecimal number = Decimals.in(is);
     Content scaled;
-    if (part.isExpiry() || write.isOfFieldExpiry() || selection.has(Change.Kind.TTL)) {
-      // Beside a number, a TTL is meant only if the selection says so.
-      boolean isMeant =
-          write.isOfExpiry()
-              || write.isOfFieldExpiry()
-              || selection.has(Change.Kind.TTL)
-              || (!selection.selector().commands().isEmpty() && write.hasVerb(Verb.EXPIRE));
-      if (!isMeant || is == null || part.expiryIn(is) == KeyEntry.NO_EXPIRY) {
+    if (part.isExpiry() || write.isOfFieldExpiry() || scalesTtl) {
+      if (is == null || part.expiryIn(is) == KeyEntry.NO_EXPIRY) {
         return;
       }
       scaled = withScaledTtl(write, part, is, write.isOfFieldExpiry() ? folded : is, factor);

@@ -1,7 +1,12 @@
 package heartwood.engine.history.plan;
 
+import static java.util.Objects.requireNonNull;
+
+import heartwood.engine.history.patch.ListEdit;
+import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
@@ -9,6 +14,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,13 +47,43 @@ public final class Plan {
       @Nullable Content planned,
       @Nullable Reason reason) {}
 
-  private final FoldedValue value;
-  private final NavigableMap<PartId, Reason> named;
-  private final boolean isOverwritten;
-  private final LongPredicate hasPassed;
+  /**
+   * What the fold has done.
+   *
+   * @param lastRight the version before the selected writes, if no other write has followed them
+   */
+  record Trace(
+      Decisions decisions,
+      @Nullable Version lastRight,
+      boolean isOrdinary,
+      boolean hasOldValueExpired) {}
+
+  /**
+   * How the key was read.
+   *
+   * @param withdrawn the earlier patches that the undo takes back
+   */
+  record Reading(
+      long oldestRevision,
+      boolean readsText,
+      List<Long> withdrawn,
+      boolean hasSelectedWrite,
+      boolean isCreatedAgain) {}
+
+  final FoldedValue value;
+  final NavigableMap<PartId, Reason> named;
+
+  /** The keys from which selected moves have taken data to this one, the nearest first. */
+  final List<byte[]> sources = new ArrayList<>();
 
   /** The edits of a list, whose value is one part. */
-  private final NavigableMap<PartId, Row> edits = new TreeMap<>();
+  final List<ListEdit> listEdits = new ArrayList<>();
+
+  @Nullable Trace trace;
+  @Nullable Reading reading;
+
+  final Clashes clashes;
+  final LongPredicate hasPassed;
 
   private @Nullable Reason reason;
   private @Nullable KeyType editedType;
@@ -57,16 +93,70 @@ public final class Plan {
       FoldedValue value,
       NavigableMap<PartId, Reason> named,
       @Nullable Reason reason,
-      boolean isOverwritten) {
+      Clashes clashes) {
     this.value = value;
     this.named = named;
     this.reason = reason;
-    this.isOverwritten = isOverwritten;
+    this.clashes = clashes;
     hasPassed = value.real().present.clock()::isDue;
   }
 
-  static Plan unchanged(Version real) {
-    return new Plan(new FoldedValue(real), new TreeMap<>(), null, false);
+  static Plan unchanged(Version real, Selection selection) {
+    Plan plan = new Plan(new FoldedValue(real), new TreeMap<>(), null, new Clashes());
+    plan.trace = new Trace(new Decisions(selection), null, false, false);
+    return plan;
+  }
+
+  /** Whether the undo selects any write of the key. */
+  public boolean isSelected() {
+    return requireNonNull(reading).hasSelectedWrite || !reading.withdrawn.isEmpty();
+  }
+
+  /** Whether a selected write has deleted the key, and a client has created it again. */
+  public boolean isRecreated() {
+    return requireNonNull(reading).isCreatedAgain;
+  }
+
+  /** Whether the whole key stays as it is, for its {@link #reason}. */
+  public boolean isLeftAlone() {
+    return isLeftAlone;
+  }
+
+  /**
+   * Whether the key gets back the value that it had before the selected writes, because no other
+   * write has followed them.
+   */
+  public boolean restoresOldValue() {
+    return !isLeftAlone && listEdits.isEmpty() && requireNonNull(trace).lastRight != null;
+  }
+
+  /** A revision at which the key had that value. */
+  public long oldRevision() {
+    return requireNonNull(requireNonNull(trace).lastRight).revision;
+  }
+
+  /** Whether the key is absent, and would have expired without the selected writes too. */
+  public boolean hasExpiredAnyway() {
+    return requireNonNull(trace).hasOldValueExpired && presentType() == null && type() == null;
+  }
+
+  boolean hasConflict() {
+    return reason() != null || clashes.isOfKey || !clashes.parts.isEmpty();
+  }
+
+  /** The reason of the key as a whole, or null. */
+  @Nullable Reason reasonOfKey() {
+    return reason;
+  }
+
+  /** The key's present type; null if it is absent. */
+  public @Nullable KeyType presentType() {
+    return value.real().type();
+  }
+
+  /** The keys that must get their data back before this one is changed. */
+  public List<byte[]> sources() {
+    return isLeftAlone ? List.of() : sources;
   }
 
   public Outcome outcome() {
@@ -75,7 +165,7 @@ public final class Plan {
     } else if (changesKey()) {
       return Outcome.RESTORED;
     }
-    return isOverwritten ? Outcome.OVERWRITTEN : Outcome.UNCHANGED;
+    return hasConflict() ? Outcome.OVERWRITTEN : Outcome.UNCHANGED;
   }
 
   /** The reason of the whole key, or else that of its first named part. */
@@ -85,7 +175,7 @@ public final class Plan {
 
   /** The planned type; null if the key would be absent. */
   public @Nullable KeyType type() {
-    return edits.isEmpty() ? value.type() : editedType;
+    return listEdits.isEmpty() ? value.type() : editedType;
   }
 
   /** The first rows from a position on. The empty position is the start. */
@@ -93,8 +183,11 @@ public final class Plan {
     PartId from = PartId.at(position);
     NavigableSet<PartId> parts = new TreeSet<>(value.differences(from, maxCount, hasPassed));
     named.tailMap(from).keySet().stream().limit(maxCount).forEach(parts::add);
-    edits.tailMap(from).keySet().stream().limit(maxCount).forEach(parts::add);
-    Stream<Row> rows = parts.stream().map(this::rowOf);
+    Stream<Row> edits =
+        IntStream.range(0, listEdits.size())
+            .mapToObj(this::rowOfEdit)
+            .filter(row -> PartId.at(row.position.array()).compareTo(from) >= 0);
+    Stream<Row> rows = Stream.concat(edits, parts.stream().map(this::rowOf));
     if (position.length == 0 && value.real() instanceof TextVersion text && changesKey()) {
       rows =
           Stream.concat(
@@ -119,15 +212,32 @@ public final class Plan {
         named.get(PartId.ROOT));
   }
 
+  /** An edit has a content either now or in the plan. */
+  private Row rowOfEdit(int number) {
+    ListEdit edit = listEdits.get(number);
+    Content elements =
+        new Content(
+            "elements",
+            Content.bytesOf(edit.isRemoval() ? "" : edit.isLeft() ? "left" : "right"),
+            List.of(Content.bytesOf(edit.first()), Content.bytesOf(edit.end() - 1)),
+            KeyEntry.NO_EXPIRY,
+            edit.isRemoval() ? value.real().revision : edit.source(),
+            true);
+    ByteBuffer position = ByteBuffer.allocate(Integer.BYTES).putInt(0, number);
+    return new Row(
+        position,
+        elements.kind(),
+        elements.name(),
+        edit.isRemoval() ? elements : null,
+        edit.isRemoval() ? null : elements,
+        null);
+  }
+
   private Row rowOf(PartId part) {
-    Row edit = edits.get(part);
-    if (edit != null) {
-      return edit;
-    }
     Content now = Content.alive(value.real().get(part), hasPassed);
     Content planned = Content.alive(value.get(part), hasPassed);
     for (Content each : Arrays.asList(now, planned)) {
-      value.real().present.meter().keep(each == null ? 0 : each.heapBytes());
+      value.real().present.meter().collect(each == null ? 0 : each.heapBytes());
     }
     Content any = planned != null ? planned : now;
     return new Row(
@@ -144,20 +254,20 @@ public final class Plan {
     return !isLeftAlone && reason != Reason.POPPED;
   }
 
-  boolean changesKey() {
-    return !edits.isEmpty() || !value.differences(PartId.ROOT, 1, hasPassed).isEmpty();
+  public boolean changesKey() {
+    return !listEdits.isEmpty() || !value.differences(PartId.ROOT, 1, hasPassed).isEmpty();
   }
 
   /** Leaves the whole key as it is, and names it. */
-  void leaveKey(Reason why) {
+  public void leaveKey(Reason why) {
     value.reset(value.real());
-    edits.clear();
+    listEdits.clear();
     isLeftAlone = true;
     reason = why;
   }
 
-  /** Replaces the plan of a list's value by edits. Each has a content either now or in the plan. */
-  void editList(List<Row> rows, @Nullable KeyType type, @Nullable Reason why) {
+  /** Replaces the plan of a list's value by edits. */
+  void editList(List<ListEdit> edits, @Nullable KeyType type, @Nullable Reason why) {
     Content expiry =
         value.type() == null ? value.real().get(PartId.EXPIRY) : value.get(PartId.EXPIRY);
     value.reset(value.real());
@@ -165,8 +275,10 @@ public final class Plan {
       value.put(PartId.EXPIRY, expiry);
     }
     named.remove(PartId.ROOT);
-    rows.forEach(row -> edits.put(PartId.at(row.position().array()), row));
+    listEdits.addAll(edits);
     editedType = type;
     reason = why;
+    isLeftAlone = false;
+    clashes.clear();
   }
 }

@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.ChangeId;
 import heartwood.engine.history.ChangeScan;
+import heartwood.engine.history.HistoryEvent;
+import heartwood.engine.history.KeyHistory;
+import heartwood.engine.history.patch.PatchRecords;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.Namespaces;
@@ -19,7 +22,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +36,7 @@ public final class Planner {
   /** A key with more sources of moves is left alone. */
   private static final int MAX_SOURCES = 10_000;
 
+  private static final int MAX_EARLIER_WRITES = 1000;
   private static final int MAX_ID_BYTES = 256;
   private static final ByteBuffer ID_COUNTER = Content.bytesOf("id");
 
@@ -37,16 +44,26 @@ public final class Planner {
   private final Selection selection;
   private final Verb.Table verbs;
   private final Predicate<byte[]> mayRead;
+  private final PatchRecords records;
+  private final BiPredicate<byte[], Long> hasUnrecordedUndo;
 
   /**
    * @param mayRead whether the user may read another key that a plan depends on
+   * @param hasUnrecordedUndo whether an undo after a revision may have taken back a key's writes
+   *     without a record
    */
   public Planner(
-      Keyspace present, Selection selection, Verb.Table verbs, Predicate<byte[]> mayRead) {
+      Keyspace present,
+      Selection selection,
+      Verb.Table verbs,
+      Predicate<byte[]> mayRead,
+      BiPredicate<byte[], Long> hasUnrecordedUndo) {
+    this.hasUnrecordedUndo = hasUnrecordedUndo;
     this.present = present;
     this.selection = selection;
     this.verbs = verbs;
     this.mayRead = mayRead;
+    records = new PatchRecords(present);
   }
 
   /**
@@ -55,7 +72,7 @@ public final class Planner {
    * @throws BelowFloorException if the key's history does not reach back to the interval
    */
   public Plan plan(byte[] key) {
-    KeyFold fold = new KeyFold(present, selection, verbs, key);
+    KeyFold fold = new KeyFold(present, records, selection, verbs, key, revision -> {});
     Plan plan = finish(fold, key);
     if (!fold.movesIn.isEmpty() && plan.changesKey() && !doSourcesReturn(key, fold, plan)) {
       plan.leaveKey(Reason.MOVE); // It may hold the only copy.
@@ -63,8 +80,50 @@ public final class Planner {
     return plan;
   }
 
+  /** Tests whether the undo selects a revision's write of a key. */
+  public LongPredicate selectedWrites(byte[] key) {
+    LongStream.Builder revisions = LongStream.builder();
+    var unused = new KeyFold(present, records, selection, verbs, key, revisions);
+    long[] sorted = revisions.build().toArray();
+    return revision -> Arrays.binarySearch(sorted, revision) >= 0;
+  }
+
   private Plan finish(KeyFold fold, byte[] key) {
-    return fold.finish(losses -> areIdsReused(key, losses));
+    Plan plan =
+        fold.finish(
+            losses ->
+                losses.stream().anyMatch(loss -> wasFilledByMove(key, loss))
+                    ? Reason.IN_FLIGHT
+                    : areIdsReused(key, losses) ? Reason.IDS : null);
+    Version before = plan.clashes.before;
+    if (before != null && hasUnrecordedUndo.test(key, before.revision) && plan.changesKey()) {
+      plan.leaveKey(Reason.REWOUND);
+    }
+    return plan;
+  }
+
+  /** Whether the last write that made a list longer, before its loss, was a move such as LMOVE. */
+  private boolean wasFilledByMove(byte[] key, ListFold.Loss loss) {
+    List<HistoryEvent> events = new ArrayList<>();
+    KeyHistory history = new KeyHistory(present, key);
+    history.walk(
+        0,
+        loss.lastRevision(),
+        event -> {
+          present.budget().onRow();
+          events.add(event);
+          return events.size() < MAX_EARLIER_WRITES
+              && (events.size() < 2 || event.size() >= events.get(events.size() - 2).size());
+        });
+    int last = events.size() - 1;
+    boolean hasGrown = last > 0 && events.get(last).size() < events.get(last - 1).size();
+    WriteMark mark =
+        last < 0
+            ? null
+            : WriteMark.in(
+                history.markedOperationOf(
+                    events.get(hasGrown ? last - 1 : last).revision(), Long.MAX_VALUE));
+    return mark != null && mark.isTarget() && !mark.writesAll();
   }
 
   // ---- Moves ----
@@ -87,6 +146,7 @@ public final class Planner {
           if (fold == null) {
             return false;
           }
+          firstPlan.sources.add(source);
           returned.put(name, fold.returnedMoves(finish(fold, source)));
           open.addAll(fold.movesIn);
         }
@@ -177,7 +237,9 @@ public final class Planner {
   /** Null if the user may not read the key, or its history is too short. */
   private @Nullable KeyFold tryFold(byte[] key, Selection of) {
     try {
-      return mayRead.test(key) ? new KeyFold(present, of, verbs, key) : null;
+      return mayRead.test(key)
+          ? new KeyFold(present, records, of, verbs, key, revision -> {})
+          : null;
     } catch (BelowFloorException e) {
       return null;
     }

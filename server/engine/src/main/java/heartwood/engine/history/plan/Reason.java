@@ -24,6 +24,9 @@ public enum Reason {
   POPPED,
   /** A deleted list held ids that clients have used again. */
   IDS,
+  /** A deleted list was the target of moves, so it held jobs that workers may have finished. */
+  IN_FLIGHT,
+
   /** The key holds moved data whose source does not get it back. */
   MOVE,
   /** Only some of the commands that wrote the part in one revision are selected. */
@@ -33,7 +36,13 @@ public enum Reason {
   /** SCALE found no number, or would give an integer a fraction. */
   UNSCALED,
   /** An earlier REWIND has written another value since a selected write. */
-  REWOUND;
+  REWOUND,
+
+  /** Clients have changed the key between each of its plans and the patch. */
+  BUSY,
+
+  /** The plan or its patch would need too much memory or time. */
+  LARGE;
 
   /** Its name in replies. */
   public String word() {

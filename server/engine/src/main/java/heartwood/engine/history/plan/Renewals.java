@@ -34,6 +34,9 @@ final class Renewals {
   /** Whether the whole key was absent at some time. */
   private boolean hasEnded;
 
+  /** Whether a fold without RENEW might have another result. */
+  private boolean hasRenewed;
+
   Renewals(boolean isOn, FoldedValue value) {
     this.isOn = isOn;
     this.value = value;
@@ -68,6 +71,7 @@ final class Renewals {
           renewal.expired = folded;
           renewal.renewed = part.withExpiry(folded, later);
           value.put(part, renewal.renewed);
+          hasRenewed = true;
         }
       }
     }
@@ -89,7 +93,9 @@ final class Renewals {
   /** Whether a part's old value lives as long as the real one, whatever its own expiry is. */
   boolean follows(PartId part) {
     Renewal renewal = renewals.get(part);
-    return renewal != null && !renewal.hasEnded;
+    boolean follows = renewal != null && !renewal.hasEnded;
+    hasRenewed |= follows;
+    return follows;
   }
 
   /** Takes back each renewal whose real value has expired by now, or whose TTL was shortened. */
@@ -101,6 +107,10 @@ final class Renewals {
             end(part, renewal);
           }
         });
+  }
+
+  boolean hasRenewed() {
+    return hasRenewed;
   }
 
   boolean isEmpty() {
@@ -116,6 +126,7 @@ final class Renewals {
   void clear() {
     renewals.clear();
     hasEnded = false;
+    hasRenewed = false;
   }
 
   private void end(PartId part, Renewal renewal) {

@@ -43,6 +43,21 @@ final class Replacement {
             || unproven.isValueRight(write));
   }
 
+  /**
+   * Whether it meets a wrong content that is not picked, and does not simply set the right one
+   * again.
+   */
+  boolean overwritesDamage() {
+    boolean isRightAgain =
+        write.newer instanceof WholeVersion
+            && write.newer.type() == value.type()
+            && write.newer.isSame(
+                PartId.ROOT, value.get(PartId.ROOT), write.newer.get(PartId.ROOT));
+    return !isRightAgain
+        && picked.isEmpty()
+        && !(unproven.isValueRight(write) && unproven.isExpiryRight());
+  }
+
   void apply(PartRules rules) {
     boolean mayKeepExpiry =
         !write.mark().replacesKey() && write.older().event.expiry() == write.newer.event.expiry();

@@ -1,5 +1,6 @@
 package heartwood.engine.history.plan;
 
+import heartwood.engine.history.patch.PatchRecord;
 import heartwood.engine.history.rewind.OnExpired;
 import heartwood.engine.history.rewind.Parts;
 import heartwood.engine.history.rewind.UndoScope.Policy;
@@ -43,14 +44,44 @@ public record Selection(
 
   /** Whether a write is selected, at least for some parts. */
   boolean matches(Write write) {
-    return write.revision <= untilRevision
+    return write.revision > toRevision
+        && write.revision <= untilRevision
         && (!isOnlyRewound || write.isRewind())
         && selector.matches(write);
   }
 
+  /**
+   * Whether it takes an earlier patch back. That holds even for the keys which the patch has not
+   * changed.
+   */
+  boolean takes(PatchRecord patch) {
+    return patch.revision > toRevision
+        && patch.revision <= untilRevision
+        && (parts.isAll() || isOnlyRewound)
+        && changes.isEmpty()
+        && scale == null
+        && selector.matchesRewindOf(patch.author);
+  }
+
+  /** The same selection, with another treatment of conflicts. */
+  public Selection with(Policy otherPolicy, boolean withRequeue) {
+    return new Selection(
+        toRevision,
+        untilRevision,
+        selector,
+        isOnlyRewound,
+        keys,
+        parts,
+        changes,
+        scale,
+        otherPolicy,
+        onExpired,
+        withRequeue);
+  }
+
   /** Whether a write that {@link #matches} is selected for all parts. */
   boolean takesAllOf(Write write) {
-    return parts.isAll()
+    return (parts.isAll() || write.isWithdrawn)
         && scale == null
         && (changes.isEmpty() || changes.stream().anyMatch(change -> change.matchesKey(write)))
         && (selector.commands().isEmpty() || shareOf(write, write.commands()) == Share.ALL);
@@ -75,7 +106,7 @@ public record Selection(
     return count < commands.size() || write.hidesCommands() ? Share.SOME : Share.ALL;
   }
 
-  private boolean hasPart(Version version, PartId part) {
+  boolean hasPart(Version version, PartId part) {
     ReadBudget budget = version.present.budget();
     if (parts.isAll() || part.names.isEmpty()) {
       return parts.isAll();

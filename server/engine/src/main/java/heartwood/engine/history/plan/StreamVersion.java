@@ -1,5 +1,8 @@
 package heartwood.engine.history.plan;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
+
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
@@ -64,6 +67,16 @@ final class StreamVersion extends UnitVersion {
     }
     return (folded == null || (folded.data().size() == 1 && compare(folded, is) < 0))
         && (was == null || Long.compareUnsigned(numberOf(was, 0), write.stampMillis()) <= 0);
+  }
+
+  boolean isEntry(PartId part) {
+    return part.id.length > 0 && part.id[0] == type.firstUnitKind();
+  }
+
+  /** Whether an entry's id is higher than the last id, so that the entry can be appended. */
+  boolean endsBefore(Content entry) {
+    Content last = requireNonNull(get(PartId.ROOT));
+    return compare(last, last.withText(US_ASCII.decode(entry.name().duplicate()))) < 0;
   }
 
   private static int compare(Content left, Content right) {

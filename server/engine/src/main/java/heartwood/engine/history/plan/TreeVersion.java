@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * only that it exists, and an array is one part.
  */
 abstract sealed class TreeVersion extends Version permits DocumentVersion, TextVersion {
+  static final String KIND = "path";
+
   private static final List<ByteBuffer> OBJECT = List.of(Content.bytesOf("{}"));
 
   final TreeType json;
@@ -30,7 +32,7 @@ abstract sealed class TreeVersion extends Version permits DocumentVersion, TextV
   final Content contentAt(PartId part, @Nullable ByteBuffer text) {
     ByteBuffer path = ByteBuffer.wrap(json.pathOf(part.names, Integer.MAX_VALUE));
     List<ByteBuffer> data = text == null ? OBJECT : List.of(text);
-    return new Content("path", path, data, KeyEntry.NO_EXPIRY, revision, false);
+    return new Content(KIND, path, data, KeyEntry.NO_EXPIRY, revision, false);
   }
 
   /** The part at a path. Its memory counts until the next write is read. */
@@ -61,6 +63,10 @@ abstract sealed class TreeVersion extends Version permits DocumentVersion, TextV
   @Override
   final boolean mayKeepSomeOf(@Nullable Content was, @Nullable Content is) {
     return isArray(was) && isArray(is);
+  }
+
+  static boolean isObject(Content content) {
+    return content.kind().equals(KIND) && content.data().equals(OBJECT);
   }
 
   private static boolean isArray(@Nullable Content content) {

@@ -58,6 +58,11 @@ final class Unproven {
     return ofKey;
   }
 
+  /** Whether the folded value has become the real one, with whatever damage that had. */
+  boolean hasGivenUpOnKey() {
+    return ofKey != null && ofKey != Reason.DOUBT;
+  }
+
   /** How often anything was added, also if it was here already. */
   long additionCount() {
     return additionCount;

@@ -5,6 +5,7 @@ import heartwood.engine.history.TreeType;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.ValueComparison;
 import heartwood.engine.keyspace.collection.GroupedType;
 import heartwood.engine.keyspace.collection.UnitType;
 import java.util.List;
@@ -60,6 +61,13 @@ abstract sealed class Version permits WholeVersion, UnitVersion, TreeVersion {
   final boolean hasFormOf(Version other) {
     return type() == other.type()
         && (this instanceof TextVersion) == (other instanceof TextVersion);
+  }
+
+  /** Whether both have the same type, value and expiry. */
+  final boolean hasValueOf(Version other) {
+    return type() == other.type()
+        && event.expiry() == other.event.expiry()
+        && (!exists() || ValueComparison.isSame(view(), entry(), other.view(), other.entry()));
   }
 
   /** A part's content, even if it has expired. */

@@ -1,5 +1,6 @@
 package heartwood.engine.history.plan;
 
+import heartwood.engine.history.ChangeFinder;
 import heartwood.engine.history.CommandRecords;
 import heartwood.engine.history.rewind.Removal;
 import heartwood.engine.history.rewind.WriteSelector;
@@ -44,6 +45,10 @@ final class Write implements WriteSelector.Write {
   private static final long UNKNOWN = -1;
 
   final long revision;
+
+  /** Whether it is a patch that this undo takes back. That always holds for all its parts. */
+  boolean isWithdrawn;
+
   final Version newer;
 
   /** The previous version, even if it has expired since. */
@@ -171,7 +176,7 @@ final class Write implements WriteSelector.Write {
     } else if (editsText()) {
       return Effect.SETS;
     } else if (mark().isIncrement()
-        || commandsOn(part).stream().allMatch(each -> verbOf(each).adds())) {
+        || (commandsOn(part).stream().allMatch(each -> verbOf(each).adds()) && !hidesCommands())) {
       return Effect.ADDS;
     }
     CommandRecord all = record();

@@ -2,6 +2,7 @@ package heartwood.engine.history.plan;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.ChangeFinder;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.keyspace.BelowFloorException;
@@ -48,14 +49,15 @@ final class WriteReader implements AutoCloseable {
   /**
    * @throws BelowFloorException if the key's history does not reach back to the interval
    */
-  WriteReader(Keyspace present, byte[] key, Verb.Table verbs, Selection selection) {
-    new KeyHistory(present, key).requireAskable(selection.toRevision());
+  WriteReader(
+      Keyspace present, byte[] key, Verb.Table verbs, long afterRevision, boolean readsText) {
+    new KeyHistory(present, key).requireAskable(afterRevision);
     this.present = present;
     this.key = key;
     this.verbs = verbs;
+    this.readsText = readsText;
     changes = new ChangeFinder(present);
-    position = selection.toRevision();
-    readsText = !selection.parts().paths().isEmpty();
+    position = afterRevision;
   }
 
   /** Visits the further writes up to a revision. */

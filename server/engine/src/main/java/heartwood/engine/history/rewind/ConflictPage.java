@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import heartwood.engine.history.BytesType;
 import heartwood.engine.history.QueueType;
 import heartwood.engine.history.TreeType;
+import heartwood.engine.history.rewind.UndoReport.Conflict;
+import heartwood.engine.history.rewind.UndoReport.Form;
 import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
@@ -44,34 +46,6 @@ public final class ConflictPage {
 
   /** The work is counted against the command's budget after every so many rows. */
   private static final int SLICE_ROWS = 1024;
-
-  /** What a page lists. */
-  public enum Form {
-    CONFLICTS,
-    WITH_SUMS,
-    WITH_CAUSES,
-    /** The units that the undo would change, each with its new value in {@code before}. */
-    PREVIEW;
-
-    public boolean hasSums() {
-      return this == WITH_SUMS || this == WITH_CAUSES;
-    }
-  }
-
-  /**
-   * A unit with its values before the bad writes, after them, and now. A null value means that it
-   * is absent.
-   *
-   * @param sum what the bad writes have added to its number; null if that is unknown or not wanted
-   */
-  public record Conflict(
-      String kind,
-      byte @Nullable [] name,
-      @Nullable ShownValue before,
-      @Nullable ShownValue after,
-      @Nullable ShownValue now,
-      @Nullable BigDecimal sum,
-      Cause cause) {}
 
   private final UndoneKey past;
   private final long top;

@@ -1,5 +1,6 @@
 package heartwood.engine.history.rewind;
 
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.author.SenderText;
 import heartwood.storage.Sender;
 import java.nio.ByteBuffer;

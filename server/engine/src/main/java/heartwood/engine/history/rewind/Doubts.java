@@ -1,6 +1,7 @@
 package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.HistoryEvent;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.rewind.EarlierUndos.Relation;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;

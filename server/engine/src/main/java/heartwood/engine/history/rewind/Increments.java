@@ -2,6 +2,7 @@ package heartwood.engine.history.rewind;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.StateWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

@@ -1,14 +1,15 @@
 package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.QueueType;
-import heartwood.engine.history.rewind.ConflictPage.Conflict;
-import heartwood.engine.history.rewind.ConflictPage.Form;
+import heartwood.engine.history.rewind.UndoReport.Conflict;
+import heartwood.engine.history.rewind.UndoReport.Finding;
+import heartwood.engine.history.rewind.UndoReport.Form;
+import heartwood.engine.history.rewind.UndoReport.Result;
 import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.engine.keyspace.Keyspace;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,38 +26,13 @@ public final class KeyJudge {
   /** At most this many conflicts of a key are read for each choice that is tried. */
   private static final int MAX_CONFLICTS = 100;
 
-  /**
-   * What REWIND has replied for the key. Immutable.
-   *
-   * @param loss how many of its elements still hold bad data
-   * @param cause {@link Cause#NONE} if the reply has none
-   */
-  public record Result(Outcome outcome, String type, long conflictCount, long loss, Cause cause) {
-    boolean hasConflicts() {
-      return conflictCount > 0 || outcome == Outcome.SKIPPED;
-    }
-
-    boolean staysInConflict(Policy policy) {
-      return policy == Policy.RESTORE ? outcome == Outcome.SKIPPED : hasConflicts();
-    }
+  private static boolean hasConflicts(Result result) {
+    return result.conflictCount() > 0 || result.outcome() == Outcome.SKIPPED;
   }
 
-  /**
-   * Immutable.
-   *
-   * @param problem null if the key's value is right
-   * @param isRepairable whether a merge, a subtraction or a requeue would repair the whole key
-   * @param damaged the first conflicts of a merge that no good write has overwritten
-   * @param example a part that stays wrong
-   * @param groups the consumer groups that miss entries, although the value may be right
-   */
-  public record Finding(
-      @Nullable Problem problem,
-      boolean isRepairable,
-      List<Conflict> damaged,
-      @Nullable Conflict example,
-      @Nullable Obstacle obstacle,
-      List<PassedGroups.Group> groups) {}
+  private static boolean staysInConflict(Result result, Policy policy) {
+    return policy == Policy.RESTORE ? result.outcome() == Outcome.SKIPPED : hasConflicts(result);
+  }
 
   /** The first rows that {@link ConflictPage} lists for one choice, and whether they are all. */
   private record Trial(List<Conflict> rows, boolean isLast) {
@@ -116,21 +92,18 @@ public final class KeyJudge {
   }
 
   private static @Nullable Problem guessOfConflict(Policy policy, Result result) {
-    if (result.cause == Cause.OVERWRITTEN) {
+    if (result.cause() == Cause.OVERWRITTEN) {
       return null;
-    } else if (result.cause == Cause.INCREMENTED && policy != Policy.SUBTRACT) {
+    } else if (result.cause() == Cause.INCREMENTED && policy != Policy.SUBTRACT) {
       return Problem.INCREMENTED;
     }
-    boolean mayMerge = policy == Policy.KEEP && !List.of("list", "string").contains(result.type);
-    return mayMerge ? Problem.KEPT : Problem.of(result.cause);
+    boolean mayMerge = policy == Policy.KEEP && !List.of("list", "string").contains(result.type());
+    return mayMerge ? Problem.KEPT : Problem.of(result.cause());
   }
 
-  /**
-   * @param movesGroup whether a command sets a group's position, as XGROUP SETID does
-   */
-  public Finding judge(IntPredicate movesGroup) {
+  public Finding judge() {
     Problem ofConflict = null;
-    if (result.staysInConflict(scope.policy())) {
+    if (staysInConflict(result, scope.policy())) {
       tryChoices();
       ofConflict = problemOfConflict();
     }
@@ -151,7 +124,7 @@ public final class KeyJudge {
     // Only a merge can restore entries that a consumer group has already passed.
     List<PassedGroups.Group> groups =
         scope.policy().merges()
-            ? new PassedGroups(keyspace, scope, operations, key, movesGroup).find()
+            ? new PassedGroups(keyspace, scope, operations, key, null).find()
             : List.of();
     return new Finding(problem, isRepairable, merged.damaged(), example, obstacle, groups);
   }
@@ -167,7 +140,7 @@ public final class KeyJudge {
     }
     boolean mayRequeue =
         scope.rules().selectsParts() && !scope.hasParts() && scope.policy() != Policy.RESTORE;
-    if (mayRequeue && !scope.requeues() && result.type.equals("list")) {
+    if (mayRequeue && !scope.requeues() && result.type().equals("list")) {
       requeued = list(scope.with(scope.policy(), true), Form.WITH_CAUSES);
     }
   }
@@ -183,7 +156,7 @@ public final class KeyJudge {
       return Problem.QUEUE;
     } else if (!requeued.damaged().isEmpty()) {
       return requeued.worstProblem();
-    } else if (result.cause == Cause.OVERWRITTEN) {
+    } else if (result.cause() == Cause.OVERWRITTEN) {
       return null;
     } else if (subtracted != null && subtracted.damaged().size() < merged.damaged().size()) {
       return Problem.INCREMENTED;
@@ -195,19 +168,19 @@ public final class KeyJudge {
     // A merge reports AMENDED for a write that arrives while it runs. The trial reads that write
     // from the history, and may find that it has overwritten the bad value.
     boolean isUnexplained =
-        result.cause == Cause.NONE
-            ? result.conflictCount > 0
-            : result.cause == Cause.AMENDED && result.outcome.isWrite();
-    boolean isOverwritten = isUnexplained && merged.rows.size() >= result.conflictCount;
-    return (keeps || isOverwritten) && merged.isLast ? null : Problem.of(result.cause);
+        result.cause() == Cause.NONE
+            ? result.conflictCount() > 0
+            : result.cause() == Cause.AMENDED && result.outcome().isWrite();
+    boolean isOverwritten = isUnexplained && merged.rows.size() >= result.conflictCount();
+    return (keeps || isOverwritten) && merged.isLast ? null : Problem.of(result.cause());
   }
 
   private @Nullable Obstacle findObstacle() {
     boolean mayBeInDoubt =
-        result.cause == Cause.NONE
+        result.cause() == Cause.NONE
             ? merged.rows.stream().anyMatch(each -> each.cause() == Cause.DOUBT)
-            : result.cause == Cause.DOUBT;
-    return result.hasConflicts() && mayBeInDoubt && scope.policy() != Policy.RESTORE
+            : result.cause() == Cause.DOUBT;
+    return hasConflicts(result) && mayBeInDoubt && scope.policy() != Policy.RESTORE
         ? new ConflictPage(keyspace, scope, operations, key, Form.CONFLICTS).obstacle()
         : null;
   }
@@ -215,13 +188,13 @@ public final class KeyJudge {
   private static @Nullable Problem problemOf(
       Policy policy, OnExpired onExpired, Result result, @Nullable Problem ofConflict) {
     Problem expired = onExpired == OnExpired.RENEW ? Problem.NOT_RENEWED : Problem.EXPIRED;
-    return switch (result.outcome) {
+    return switch (result.outcome()) {
       case TRIMMED -> Problem.TRIMMED;
       case PURGED -> Problem.PURGED;
       case EXCLUDED -> Problem.EXCLUDED;
       case FORMER_CACHE -> Problem.FORMER_CACHE;
-      case EXPIRED -> result.loss > 0 ? expired : null;
-      default -> result.staysInConflict(policy) ? ofConflict : null;
+      case EXPIRED -> result.loss() > 0 ? expired : null;
+      default -> staysInConflict(result, policy) ? ofConflict : null;
     };
   }
 

@@ -6,6 +6,7 @@ import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.QueueType;
 import heartwood.engine.history.ScalarType;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.engine.history.rewind.ValueRestorer.Result;

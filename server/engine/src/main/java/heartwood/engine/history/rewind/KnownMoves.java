@@ -1,5 +1,6 @@
 package heartwood.engine.history.rewind;
 
+import heartwood.engine.history.StateWriter;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;

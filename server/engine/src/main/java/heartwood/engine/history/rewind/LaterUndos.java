@@ -5,6 +5,7 @@ import heartwood.engine.keyspace.name.GlobPattern;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,16 @@ public final class LaterUndos {
         standing.add(undo);
       }
     }
+  }
+
+  /** Records a page of a planned undo, whose database is selected. Only the notices read that. */
+  public static void recordPage(
+      Keyspace keyspace, UndoScope scope, boolean hasLoss, boolean isLast) {
+    UndoRecord.Progress progress =
+        UndoRecord.Progress.in(
+            UndoRecord.since(keyspace, scope), scope, keyspace.databases().selected());
+    UndoRecord.write(
+        keyspace, scope, List.of(), Map.of(), progress.afterPage(hasLoss, isLast), true);
   }
 
   /** An undo that selected all these writes, a complete one if possible; or null. */

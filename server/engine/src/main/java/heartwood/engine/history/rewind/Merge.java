@@ -1,5 +1,6 @@
 package heartwood.engine.history.rewind;
 
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.author.WriteKind;
 import heartwood.engine.keyspace.limit.Slice;

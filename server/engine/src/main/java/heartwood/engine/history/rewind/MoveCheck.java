@@ -2,6 +2,7 @@ package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.ChangeId;
 import heartwood.engine.history.ChangeScan;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;

@@ -3,6 +3,7 @@ package heartwood.engine.history.rewind;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.HistoryEvent;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.author.WriteMark;
 import heartwood.engine.keyspace.limit.Slice;
 import java.nio.ByteBuffer;

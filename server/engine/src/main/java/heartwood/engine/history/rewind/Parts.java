@@ -1,5 +1,6 @@
 package heartwood.engine.history.rewind;
 
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.collection.MemberType;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ public final class PassedGroups {
   public record Group(byte[] name, String id, long missedCount, long twiceCount) {}
 
   private final UndoneKey past;
-  private final IntPredicate movesGroup;
+  private final LongPredicate isSelected;
   private final long top;
 
   /** The revision before the oldest selected write, or -1 if there is none. */
@@ -48,16 +48,16 @@ public final class PassedGroups {
   private final List<Long> moves = new ArrayList<>();
 
   /**
-   * @param movesGroup whether a command sets a group's position, as XGROUP SETID does
+   * @param isSelected tests the revisions of the key; null if the scope decides
    */
   public PassedGroups(
       Keyspace keyspace,
       UndoScope scope,
       UndoScope.Operations operations,
       byte[] key,
-      IntPredicate movesGroup) {
+      @Nullable LongPredicate isSelected) {
     past = new UndoneKey(keyspace, scope, operations, key);
-    this.movesGroup = movesGroup;
+    this.isSelected = isSelected != null ? isSelected : revision -> past.isIn(scope, revision);
     top = keyspace.history().lastRevision();
   }
 
@@ -106,14 +106,14 @@ public final class PassedGroups {
 
   private void onEvent(HistoryEvent newer, HistoryEvent older) {
     long revision = newer.revision();
-    if (past.isIn(past.scope, revision)) {
+    if (isSelected.test(revision)) {
       intact = revision - 1;
     } else if (rewind == 0) {
       int command = past.recorded.commandOf(revision);
       if (past.operations.isRewind(command)) {
         rewind = revision;
         hasRewindShrunk = newer.size() < older.size();
-      } else if (movesGroup.test(command)) {
+      } else if (past.operations.movesGroup(command)) {
         moves.add(revision);
       }
     }

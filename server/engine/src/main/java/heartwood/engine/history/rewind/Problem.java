@@ -26,6 +26,18 @@ public enum Problem {
   IN_FLIGHT,
   MOVE,
   EXISTENCE,
+  /** A client has saved a wrong value again. */
+  RESAVED,
+  /** A pop was selected, or has taken a selected element. */
+  POPPED,
+  /** SCALE has found no number. */
+  UNSCALED,
+  /** A REWIND that the plan cannot replay has written the key since. */
+  REWOUND,
+  /** Clients have changed the key between each of its plans and the patch. */
+  BUSY,
+  /** The plan or its patch would need too much memory. */
+  LARGE,
   AMENDED,
   DOUBT,
   TRIMMED,

@@ -3,6 +3,7 @@ package heartwood.engine.history.rewind;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.QueueType;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.limit.Slice;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.MissingKeys;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.rewind.RewindTarget.Phase;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.engine.history.rewind.ValueRestorer.Result;
@@ -65,7 +66,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   private static final int SKIPS_FINISHED_UNDOS = 64;
   private static final int TREATS_EXPIRED_VALUES = 128;
 
-  /** The flags in the second byte. */
+  /** The flags in the second byte. The bit 4 marks a {@code PatchJob}. */
   private static final int LISTS_KEYS = 1;
 
   private static final int MEASURES_SPACE = 2;
@@ -430,6 +431,12 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
    * selector does not filter them, because history does not record who dropped an index.
    */
   private List<KeyResult> droppedIndexes() {
+    return droppedIndexes(keyspace, mode, head.restoresIndexes());
+  }
+
+  /** The same for any page. */
+  public static List<KeyResult> droppedIndexes(
+      Keyspace keyspace, Mode mode, boolean restoresIndexes) {
     UndoScope scope = mode.scope();
     if (scope == null
         || scope.isOnlyRewound()
@@ -438,7 +445,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         || mode.cursor() != 0) {
       return List.of();
     }
-    Outcome outcome = head.restoresIndexes() ? Outcome.REINDEXED : Outcome.DROPPED;
+    Outcome outcome = restoresIndexes ? Outcome.REINDEXED : Outcome.DROPPED;
     return keyspace
         .participants()
         .indexes()

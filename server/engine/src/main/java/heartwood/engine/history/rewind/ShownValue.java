@@ -5,6 +5,7 @@ import heartwood.engine.history.TreeType;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.KeyType;
+import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.ValueOperations;
 import heartwood.engine.keyspace.collection.Unit;
 import heartwood.engine.keyspace.collection.UnitType;
@@ -24,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 public record ShownValue(
     KeyType type, long size, long expiry, long revision, List<byte[]> content) {
   /** Names and contents are cut to these limits, so that a reply is bounded. */
-  static final int MAX_BYTES = 4096;
+  public static final int MAX_BYTES = 4096;
 
   private static final int MAX_PARTS = 100;
 
   /** No other command can read the result of a JSON merge, so more of it is shown. */
-  private static final int MAX_MERGED_BYTES = 256 << 10;
+  public static final int MAX_MERGED_BYTES = 256 << 10;
 
-  static byte[] cutName(byte[] name) {
+  public static byte[] cutName(byte[] name) {
     return Arrays.copyOf(name, Math.min(name.length, MAX_BYTES));
   }
 
@@ -44,7 +45,7 @@ public record ShownValue(
     return of(type, tree, List.of(), 0, MAX_MERGED_BYTES);
   }
 
-  static @Nullable ShownValue ofMerged(KeyType type, byte @Nullable [] bytes, long expiry) {
+  public static @Nullable ShownValue ofMerged(KeyType type, byte @Nullable [] bytes, long expiry) {
     return bytes == null
         ? null
         : new ShownValue(type, bytes.length, expiry, 0, cut(List.of(ByteBuffer.wrap(bytes))));
@@ -65,28 +66,38 @@ public record ShownValue(
     if (unit == null) {
       return null;
     }
-    List<ByteBuffer> content = type.shownContent(unit, hasLargeIntegers);
-    long bytes = content.stream().mapToLong(ByteBuffer::remaining).sum();
-    return new ShownValue(type, bytes, unit.expiry(), revision, cut(content));
+    return ofPart(type, type.shownContent(unit, hasLargeIntegers), unit.expiry(), revision);
+  }
+
+  public static ShownValue ofPart(
+      KeyType type, List<ByteBuffer> content, long expiry, long revision) {
+    return new ShownValue(
+        type,
+        content.stream().mapToLong(ByteBuffer::remaining).sum(),
+        expiry,
+        revision,
+        cut(content));
   }
 
   static @Nullable ShownValue of(UndoneKey.Version version) {
-    KeyEntry entry = version.entry();
+    return of(version.keyspace(), version.entry());
+  }
+
+  public static @Nullable ShownValue of(Keyspace view, KeyEntry entry) {
     KeyType type = entry.type();
     if (type == null) {
       return null;
     }
-    Excerpt text =
-        type instanceof TreeType trees ? trees.textOf(version.keyspace(), entry, MAX_BYTES) : null;
+    Excerpt text = type instanceof TreeType trees ? trees.textOf(view, entry, MAX_BYTES) : null;
     List<byte[]> content =
         text != null
             ? List.of(text.start())
-            : ValueOperations.of(entry).excerpt(version.keyspace(), entry, MAX_PARTS, MAX_BYTES);
+            : ValueOperations.of(entry).excerpt(view, entry, MAX_PARTS, MAX_BYTES);
     return new ShownValue(
         type,
         text != null ? text.length() : entry.size(),
         entry.expiry(),
-        version.keyspace().context().revision(),
+        view.context().revision(),
         cut(content.stream().map(ByteBuffer::wrap).toList()));
   }
 

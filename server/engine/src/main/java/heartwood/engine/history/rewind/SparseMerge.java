@@ -2,6 +2,7 @@ package heartwood.engine.history.rewind;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.collection.MemberType;
 import heartwood.engine.keyspace.collection.Unit;

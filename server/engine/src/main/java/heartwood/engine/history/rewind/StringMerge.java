@@ -3,6 +3,7 @@ package heartwood.engine.history.rewind;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.BytesType;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.RevisionMeter;
 import heartwood.engine.keyspace.author.WriteKind;

@@ -2,6 +2,7 @@ package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.BytesType;
 import heartwood.engine.history.HistoryEvent;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.KeyEntry;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

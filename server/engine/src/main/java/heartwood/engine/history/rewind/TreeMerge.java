@@ -2,6 +2,7 @@ package heartwood.engine.history.rewind;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.history.TreeType.Shape;
 import heartwood.engine.history.TreeType.Tree;

@@ -2,6 +2,7 @@ package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.LaterWrites;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.history.TreeType.Shape;
 import heartwood.engine.history.TreeType.Tree;

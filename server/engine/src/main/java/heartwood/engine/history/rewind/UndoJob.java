@@ -2,6 +2,7 @@ package heartwood.engine.history.rewind;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.rewind.RewindTarget.Phase;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.Keyspace;
@@ -122,7 +123,7 @@ final class UndoJob extends RewindJob {
     if (isRecorded && !mode.isDryRun()) {
       List<byte[]> keys = results.stream().map(KeyResult::key).toList();
       List<byte[]> namedKeys = scope.patterns().isEmpty() ? keys : List.of();
-      UndoRecord.write(keyspace, scope, namedKeys, openKeys(), progress(results));
+      UndoRecord.write(keyspace, scope, namedKeys, openKeys(), progress(results), false);
     }
     return results;
   }

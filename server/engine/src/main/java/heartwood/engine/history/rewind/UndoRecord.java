@@ -1,5 +1,6 @@
 package heartwood.engine.history.rewind;
 
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.storage.Hash64;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *     <i>start</i>: the revision to which its written parts went back. Null before cluster version
  *     9
  * @param progress null before cluster version 10, and if the undo names its keys
+ * @param isPlanned whether patches say what it has done. Such a record has -4 before its progress
  */
 record UndoRecord(
     long revision,
@@ -48,7 +50,8 @@ record UndoRecord(
     int database,
     int[] keyHashes,
     @Nullable ByteBuffer openKeys,
-    @Nullable Progress progress) {
+    @Nullable Progress progress,
+    boolean isPlanned) {
   static final byte[] ROW = KeyLayout.metaKey(KeyLayout.META_UNDO);
 
   /** The most records that one command reads. */
@@ -57,6 +60,7 @@ record UndoRecord(
   private static final int ANY_DATABASE = -1;
   private static final int HAS_OPEN_KEYS = -2;
   private static final int HAS_PROGRESS = -3;
+  private static final int IS_PLANNED = -4;
 
   /**
    * How far an undo has come in one database, over all its runs. Each page copies and updates it.
@@ -90,7 +94,8 @@ record UndoRecord(
       UndoScope scope,
       List<byte[]> namedKeys,
       Map<Long, Long> openKeys,
-      @Nullable Progress progress) {
+      @Nullable Progress progress,
+      boolean isPlanned) {
     long revision = keyspace.context().revision();
     StateWriter out = new StateWriter().number(revision);
     if (scope.rules().checksSequences()) {
@@ -99,12 +104,16 @@ record UndoRecord(
       UndoRecord last = lastAt(keyspace, keyspace.history().lastRevision());
       long first =
           last != null
+                  && last.isPlanned == isPlanned
                   && last.database == database
                   && last.scope.toBuffer().equals(scope.toBuffer())
                   && Arrays.equals(last.keyHashes, hashes)
               ? last.first
               : revision;
       out.rest(scope.toBuffer()).number(first);
+      if (isPlanned) {
+        out.count(IS_PLANNED);
+      }
       if (progress != null) {
         out.count(HAS_PROGRESS).flag(progress.hasLoss).flag(progress.isComplete);
       }
@@ -126,6 +135,8 @@ record UndoRecord(
     UndoScope scope = UndoScope.decode(in, UndoRules.VERSION_6);
     long first = in.hasRemaining() ? in.getLong() : revision;
     int database = in.hasRemaining() ? in.getInt() : ANY_DATABASE;
+    boolean isPlanned = database == IS_PLANNED;
+    database = isPlanned ? in.getInt() : database;
     Progress progress = null;
     if (database == HAS_PROGRESS) {
       progress = new Progress(StateWriter.flagIn(in), StateWriter.flagIn(in));
@@ -138,7 +149,7 @@ record UndoRecord(
     }
     int[] hashes = new int[in.remaining() / Integer.BYTES];
     in.asIntBuffer().get(hashes);
-    return new UndoRecord(revision, scope, first, database, hashes, openKeys, progress);
+    return new UndoRecord(revision, scope, first, database, hashes, openKeys, progress, isPlanned);
   }
 
   static long hashOf(byte[] key) {

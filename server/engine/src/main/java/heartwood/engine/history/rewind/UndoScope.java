@@ -4,16 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.RevisionAuthors;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.author.WriteMark;
 import heartwood.engine.keyspace.name.GlobPattern;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What an undo takes back, and how it treats conflicts. It takes back the <i>bad writes</i>: those
@@ -87,6 +85,9 @@ public record UndoScope(
 
     /** Whether this command alone can have produced the mark. */
     boolean mayLeave(int operation, WriteMark mark);
+
+    /** Whether the command sets the position of a consumer group, as XGROUP SETID does. */
+    boolean movesGroup(int operation);
 
     /** What the command does to a list. */
     QueueStep queueStepOf(int operation);
@@ -180,23 +181,18 @@ public record UndoScope(
   }
 
   /** Whether the patterns or the listed keys keep a key out of the rewind. */
-  boolean leavesOut(byte[] key, Keyspace keyspace) {
+  public boolean leavesOut(byte[] key, Keyspace keyspace) {
     return !keys.contain(key)
         || IntStream.range(0, patterns.size())
             .anyMatch(i -> patterns.get(i).matches(key, keyspace.budget()) == (i > 0));
   }
 
   @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
-  ByteBuffer toBuffer() {
+  public ByteBuffer toBuffer() {
     StateWriter out = new StateWriter();
     out.number(toRevision).number(toStampMillis).number(untilRevision);
     String choices = policy.name() + (onExpired == OnExpired.KEEP ? "" : " " + onExpired.name());
-    for (String text : Arrays.asList(choices, selector.user(), selector.client())) {
-      out.flag(text != null);
-      if (text != null) {
-        out.bytes(text.getBytes(StandardCharsets.UTF_8));
-      }
-    }
+    out.text(choices).text(selector.user()).text(selector.client());
     out.flags(
         (isOnlyRewound ? IS_ONLY_REWOUND : 0)
             | (selector.hasLists() ? HAS_LISTS : 0)
@@ -220,13 +216,13 @@ public record UndoScope(
   }
 
   @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
-  static UndoScope decode(ByteBuffer in, UndoRules rules) {
+  public static UndoScope decode(ByteBuffer in, UndoRules rules) {
     long toRevision = in.getLong();
     long toStampMillis = in.getLong();
     long untilRevision = in.getLong();
-    String[] choices = requireNonNull(textIn(in)).split(" ", -1);
-    String user = textIn(in);
-    String client = textIn(in);
+    String[] choices = requireNonNull(StateWriter.textIn(in)).split(" ", -1);
+    String user = StateWriter.textIn(in);
+    String client = StateWriter.textIn(in);
     int flags = in.get();
     return new UndoScope(
         toRevision,
@@ -244,11 +240,5 @@ public record UndoScope(
             : new ListedKeys(ByteBuffer.wrap(StateWriter.bytesIn(in))),
         (flags & HAS_PARTS) == 0 ? Parts.ALL : Parts.decode(in),
         (flags & REQUEUES) != 0);
-  }
-
-  private static @Nullable String textIn(ByteBuffer in) {
-    return StateWriter.flagIn(in)
-        ? new String(StateWriter.bytesIn(in), StandardCharsets.UTF_8)
-        : null;
   }
 }

@@ -11,7 +11,9 @@ import heartwood.engine.keyspace.limit.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists in pages what the writes that an undo selects did to one key, newest first, and which other
@@ -49,15 +51,22 @@ public final class UndoneWrites {
   private final List<Write> found = new ArrayList<>();
   private long next;
 
+  private final LongPredicate isSelected;
+
+  /**
+   * @param isSelected tests the revisions of the key; null if the scope decides
+   */
   public UndoneWrites(
       Keyspace keyspace,
       UndoScope scope,
       UndoScope.Operations operations,
       byte[] key,
-      Predicate<byte[]> mayRead) {
+      Predicate<byte[]> mayRead,
+      @Nullable LongPredicate isSelected) {
     this.past = new UndoneKey(keyspace, scope, operations, key);
     this.keyspace = keyspace;
     this.mayRead = mayRead;
+    this.isSelected = isSelected != null ? isSelected : past::isDamage;
   }
 
   /** What {@link #page} has found. */
@@ -83,7 +92,7 @@ public final class UndoneWrites {
                     return false;
                   }
                   spend(1);
-                  if (past.isDamage(next)) {
+                  if (isSelected.test(next)) {
                     found.add(describe(next));
                   }
                   return true;

@@ -3,6 +3,7 @@ package heartwood.engine.history.rewind;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.HistoryEvent;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.PackedElements;
 import heartwood.engine.keyspace.collection.BulkRemoval;

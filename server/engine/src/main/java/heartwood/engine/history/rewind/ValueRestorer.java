@@ -76,7 +76,7 @@ public final class ValueRestorer {
       boolean isRecreated,
       Cause cause,
       boolean isRevived) {
-    Result(Outcome outcome, long origin) {
+    public Result(Outcome outcome, long origin) {
       this(outcome, origin, null, 0, 0, false, Cause.NONE, false);
     }
   }

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.QueueType;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;

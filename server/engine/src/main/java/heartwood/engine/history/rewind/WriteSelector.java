@@ -1,5 +1,6 @@
 package heartwood.engine.history.rewind;
 
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.author.Author;
 import heartwood.engine.keyspace.name.GlobPattern;
 import heartwood.storage.Sender;
@@ -76,6 +77,13 @@ public record WriteSelector(
   /** Whether a write is bad. This is the only place that decides it. */
   public boolean matches(Write write) {
     return (!hasSenders() || matchesSender(write.sender(), false)) && matchesRest(write);
+  }
+
+  /** Whether it matches the writes of a REWIND. */
+  public boolean matchesRewindOf(@Nullable Author author) {
+    return !hasLists()
+        && removal == Removal.NONE
+        && ((user == null && client == null) || matchesAuthor(author));
   }
 
   /** Whether a write might match if history had recorded its address and connection. */

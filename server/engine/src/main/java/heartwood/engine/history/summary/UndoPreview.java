@@ -3,15 +3,14 @@ package heartwood.engine.history.summary;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.ScalarType;
-import heartwood.engine.history.rewind.ConflictPage;
-import heartwood.engine.history.rewind.MergedText;
 import heartwood.engine.history.rewind.ShownValue;
-import heartwood.engine.history.rewind.UndoScope;
+import heartwood.engine.history.rewind.UndoReport;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Valid within one command.
  */
 public final class UndoPreview implements ChangeSource {
-  private static final int PAGE_UNITS = 1000;
-
-  /**
-   * The most pages of changes that are read of one key. It needs a limit, because a page of the
-   * summary cannot end within a key.
-   */
-  private static final int MAX_PAGES = 500;
 
   /** Notes what the changes of one key were, to see whether they create or empty it. */
   private static final class Tally {
@@ -45,13 +37,14 @@ public final class UndoPreview implements ChangeSource {
   }
 
   private final Keyspace present;
-  private final UndoScope scope;
-  private final UndoScope.Operations operations;
+  private final Function<byte[], UndoReport> reports;
 
-  public UndoPreview(Keyspace present, UndoScope scope, UndoScope.Operations operations) {
+  /**
+   * @param reports opens the report of a key of the selected database
+   */
+  public UndoPreview(Keyspace present, Function<byte[], UndoReport> reports) {
     this.present = present;
-    this.scope = scope;
-    this.operations = operations;
+    this.reports = reports;
   }
 
   @Override
@@ -66,18 +59,9 @@ public final class UndoPreview implements ChangeSource {
                   type.redisName(), part, kind, before, after, null, 0, WriteSpan.of(0), 0));
         };
     ValueDiff diff = new ValueDiff(present, ValueDiff.Filter.ALL, parts);
-    byte[] cursor = {};
-    int pageCount = 0;
-    do {
-      long mark = present.meter().collectedBytes();
-      ConflictPage page =
-          new ConflictPage(present, scope, operations, key, ConflictPage.Form.PREVIEW);
-      cursor = page.page(cursor, PAGE_UNITS);
-      page.found().forEach(each -> expand(key, each, diff, parts));
-      present.meter().dropCollectedSince(mark);
-    } while (cursor.length > 0 && ++pageCount < MAX_PAGES);
+    boolean hasAll = reports.apply(key).forEachChange(each -> expand(key, each, diff, parts));
     visitExistence(key, tally, parts);
-    return cursor.length == 0 && diff.isComplete();
+    return hasAll && diff.isComplete();
   }
 
   /**
@@ -103,7 +87,7 @@ public final class UndoPreview implements ChangeSource {
   }
 
   private void expand(
-      byte[] key, ConflictPage.Conflict unit, ValueDiff diff, ValueDiff.Visitor parts) {
+      byte[] key, UndoReport.Conflict unit, ValueDiff diff, ValueDiff.Visitor parts) {
     ShownValue now = unit.now();
     ShownValue result = unit.before();
     if (now == null && result == null) {
@@ -135,7 +119,7 @@ public final class UndoPreview implements ChangeSource {
       diff.compareAllParts(now, old.withExpiry(result.expiry()));
     } else if (result.type() instanceof ScalarType) {
       byte[] text = requireNonNull(contentOf(result));
-      boolean isCut = text.length < result.size();
+
       byte[] before = now.text();
       if (before == null && now.type() != null) { // It is too long to compare.
         parts.onPart(
@@ -144,8 +128,7 @@ public final class UndoPreview implements ChangeSource {
             now.shown(),
             KeyVersion.sizeText(result.type(), result.size()));
       } else {
-        diff.compareTexts(
-            result.type(), before, isCut ? MergedText.of(present, scope, operations, key) : text);
+        diff.compareTexts(result.type(), before, text);
       }
     } else {
       parts.onPart(

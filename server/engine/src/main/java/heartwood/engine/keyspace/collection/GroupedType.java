@@ -1,6 +1,7 @@
 package heartwood.engine.keyspace.collection;
 
 import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -16,6 +17,12 @@ public interface GroupedType extends UnitType {
    * The value's last id as text. If it has idempotent producers, numbers that sum them up follow.
    */
   List<ByteBuffer> headOf(KeyEntry entry);
+
+  /**
+   * Gives a key the last id of an old value, unless it has a later entry. An absent key becomes an
+   * empty value.
+   */
+  void takeHead(Keyspace keyspace, KeyEntry entry, KeyEntry old);
 
   /** The unit id of an entry as commands take it. */
   String textOf(byte[] entryId);

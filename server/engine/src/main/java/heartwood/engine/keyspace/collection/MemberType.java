@@ -79,6 +79,11 @@ public interface MemberType extends UnitType {
     return value;
   }
 
+  /** The opposite of {@link #shown}, for a number or a value that it has shown. */
+  default byte[] valueOfShown(byte[] text) {
+    return text;
+  }
+
   /** The number of members that HISTORY shows for a key, whose metadata row has the given size. */
   default long shownSize(Keyspace then, byte[] key, long storedSize) {
     return storedSize;

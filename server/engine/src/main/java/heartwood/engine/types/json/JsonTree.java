@@ -8,6 +8,7 @@ import heartwood.engine.history.TreeType.Changes;
 import heartwood.engine.history.TreeType.Shape;
 import heartwood.engine.history.TreeType.Tree;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.types.json.text.JsonParser;
 import heartwood.engine.types.json.text.JsonPrinter;
 import heartwood.engine.types.json.value.JsonDocument;
 import heartwood.engine.types.json.value.JsonKind;
@@ -161,6 +162,19 @@ record JsonTree(JsonDocument document, Keyspace keyspace) implements Tree {
   @Override
   public void putInteger(List<byte[]> path, long number) {
     put(path, JsonValue.of(number));
+  }
+
+  @Override
+  public void putText(List<byte[]> path, byte[] text) {
+    put(path, JsonParser.literal(text, JsonMeter.of(keyspace)));
+  }
+
+  @Override
+  public void remove(List<byte[]> path) {
+    JsonValue value = find(path);
+    if (value != null) {
+      document.remove(value);
+    }
   }
 
   private void put(List<byte[]> path, JsonValue value) {

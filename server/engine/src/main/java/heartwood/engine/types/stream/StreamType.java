@@ -158,6 +158,11 @@ public enum StreamType implements DataType, GroupedType {
   }
 
   @Override
+  public void takeHead(Keyspace keyspace, KeyEntry entry, KeyEntry old) {
+    StreamUnits.takeHead(StreamValue.open(keyspace, entry), old);
+  }
+
+  @Override
   public String textOf(byte[] entryId) {
     return StreamLayout.idOf(ByteBuffer.wrap(entryId)).toString();
   }

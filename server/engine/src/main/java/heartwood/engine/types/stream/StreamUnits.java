@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +111,13 @@ final class StreamUnits {
     // After a lowered id, the next entry may have an id that would have been refused.
     return was.last.isAfter(is.last)
         && (next == null ? after.exists() : !headOf(next).last.isAfter(was.last));
+  }
+
+  static void takeHead(StreamValue stream, KeyEntry old) {
+    stream.create();
+    StreamId last = Collections.max(List.of(headOf(old).last, stream.lastEntryId()));
+    stream.setPast(
+        last, stream.entriesAdded(), Collections.min(List.of(stream.highestDeletedId(), last)));
   }
 
   static List<ByteBuffer> headText(KeyEntry entry) {

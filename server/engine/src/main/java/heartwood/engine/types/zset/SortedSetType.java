@@ -1,5 +1,7 @@
 package heartwood.engine.types.zset;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.RedisText;
 import heartwood.engine.command.data.DataType;
@@ -106,6 +108,13 @@ public enum SortedSetType implements DataType, MemberType {
   @Override
   public byte[] nameIn(ByteBuffer rawKey, ByteBuffer row) {
     return SortedSetValue.memberOf(rawKey, row);
+  }
+
+  @Override
+  public byte[] valueOfShown(byte[] text) {
+    return ByteBuffer.allocate(Double.BYTES)
+        .putDouble(Double.parseDouble(new String(text, US_ASCII)))
+        .array();
   }
 
   @Override

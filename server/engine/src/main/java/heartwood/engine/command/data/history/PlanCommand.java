@@ -1,30 +1,21 @@
 package heartwood.engine.command.data.history;
 
 import heartwood.engine.command.Arguments;
-import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.ReplyParts;
 import heartwood.engine.command.Timeline;
-import heartwood.engine.history.plan.Change;
 import heartwood.engine.history.plan.Content;
-import heartwood.engine.history.plan.Decimals;
 import heartwood.engine.history.plan.Plan;
-import heartwood.engine.history.plan.Planner;
 import heartwood.engine.history.plan.Reason;
 import heartwood.engine.history.plan.Selection;
 import heartwood.engine.history.plan.Verb;
 import heartwood.engine.history.rewind.UndoScope;
-import heartwood.engine.history.rewind.UndoScope.Policy;
-import heartwood.engine.history.rewind.WriteSelector;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.resp.ReplySink;
-import java.math.BigDecimal;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -32,15 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** TIMELINE PLAN: what a key would be without the selected writes. */
 final class PlanCommand {
-  private static final String INVALID_CHANGE =
-      "ERR CHANGE must be factor:N, difference:N, value:V, ttl:MILLISECONDS, added, removed,"
-          + " increased, decreased, deleted, emptied or trimmed";
-  private static final String TOO_MANY_CHANGES =
-      "ERR CHANGE may be given at most " + WriteSelector.MAX_VALUES + " times";
-  private static final String INVALID_SCALE = "ERR SCALE must be a number, such as 0.5 or 1000";
-  private static final String NEEDS_MERGE =
-      "ERR with CHANGE or SCALE, ONCONFLICT must be MERGE or SUBTRACT";
-
   private PlanCommand() {}
 
   static void register(CommandTable table) {
@@ -55,21 +37,16 @@ final class PlanCommand {
    */
   private static void plan(
       Arguments args, Keyspace keyspace, CommandTable table, Verb.Table verbs, ReplySink reply) {
-    UndoOptions options = new UndoOptions(keyspace, table);
+    UndoOptions options = new UndoOptions(keyspace, table, true);
     TimelineCommands.PageOptions keys = new TimelineCommands.PageOptions();
     boolean isOnlyRewound = false;
-    List<Change> changes = new ArrayList<>();
-    BigDecimal scale = null;
+
     byte[] cursor = {};
     int count = TimelineCommands.DEFAULT_COUNT;
     for (OptionCursor words = new OptionCursor(args, 5); words.hasNext(); ) {
       if (words.tryTake("onlyrewound")) {
         isOnlyRewound = true;
-      } else if (words.tryTake("change", 1)) {
-        Errors.require(changes.size() < WriteSelector.MAX_VALUES, TOO_MANY_CHANGES);
-        changes.add(require(Change.parse(words.takeBytes()), INVALID_CHANGE));
-      } else if (scale == null && words.tryTake("scale", 1)) {
-        scale = require(Decimals.parse(ByteBuffer.wrap(words.takeBytes())), INVALID_SCALE);
+
       } else if (words.tryTake("cursor", 1)) {
         cursor = UndoCommands.parseCursor(words.takeText());
       } else if (words.tryTake("count", 1)) {
@@ -82,35 +59,11 @@ final class PlanCommand {
     Timeline.Point to = interval.to();
     UndoScope scope =
         options.scope(to.revision(), to.stampMillis(), interval.until().revision(), isOnlyRewound);
-    Policy policy = scope.policy();
-    if (!changes.isEmpty() || scale != null) {
-      policy = options.hasPolicy() ? policy : Policy.MERGE;
-      Errors.require(policy == Policy.MERGE || policy == Policy.SUBTRACT, NEEDS_MERGE);
-    }
     Selection selection =
-        new Selection(
-            scope.toRevision(),
-            scope.untilRevision(),
-            scope.selector(),
-            isOnlyRewound,
-            key -> keys.matches(key, keyspace) && options.hasKey(key),
-            scope.parts(),
-            changes,
-            scale,
-            policy,
-            scope.onExpired(),
-            scope.requeues());
+        PlanSelection.of(scope, options, key -> keys.matches(key, keyspace) && options.hasKey(key));
     Plan plan =
-        new Planner(keyspace, selection, verbs, key -> keyspace.rights().mayRead(args, key))
-            .plan(args.bytes(2));
+        PlanSelection.plannerOf(args, keyspace, verbs, scope, selection).plan(args.bytes(2));
     replyPage(plan, plan.rows(cursor, count + 1), count, reply);
-  }
-
-  private static <T> T require(@Nullable T value, String error) {
-    if (value == null) {
-      throw new CommandException(error);
-    }
-    return value;
   }
 
   private static void replyPage(Plan plan, List<Plan.Row> rows, int count, ReplySink reply) {

@@ -16,6 +16,7 @@ import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.MissingKeys;
 import heartwood.engine.history.RevisionAuthors;
+import heartwood.engine.history.patch.PatchRecords;
 import heartwood.engine.history.rewind.EarlierUndos;
 import heartwood.engine.history.rewind.RewindJob;
 import heartwood.engine.history.rewind.RewindJob.KeyResult;
@@ -84,6 +85,7 @@ public final class RewindCommand {
     table.write("rewind", (args, keyspace, reply) -> rewind(args, keyspace, table, reply));
     UndoScope.Operations operations = new TableOperations(table);
     RewindSlices.register(table, operations);
+    RewindPatches.register(table);
     UndoCommands.register(table, operations);
     PlanCommand.register(table);
     WritersCommand.register(table);
@@ -111,59 +113,36 @@ public final class RewindCommand {
    * @param isSliced whether a {@link RewindJob} copies the elements
    */
   static Plan plan(Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
+    RewindChoice choice = choose(args, keyspace, table, isSliced, false);
+    choice.notices().onBegin(keyspace, keyspace.context().revision());
+    return choice.plan();
+  }
+
+  /**
+   * @param isPlanned whether the planner gets the keys, which may need some that look unchanged
+   */
+  static RewindChoice choose(
+      Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced, boolean isPlanned) {
     if (args.count() >= 5 && args.is(1, "match") && args.is(3, "to")) {
-      return planMatching(args, keyspace, table, isSliced);
+      return planMatching(args, new PageRequest(args, 4, keyspace, table, isSliced, isPlanned));
     } else if (args.is(1, "db") && args.is(2, "to")) {
-      return planDatabase(args, keyspace, table, isSliced);
+      Errors.require(args.count() >= 4, Errors.SYNTAX);
+      return planDatabase(
+          args, keyspace, new PageRequest(args, 3, keyspace, table, isSliced, isPlanned), isSliced);
     }
     return planKeys(args, keyspace, table, isSliced);
   }
 
-  /**
-   * For named keys, replies for each key with its name, the result, and the revision that wrote the
-   * old value. For a page, replies with the number of restored or deleted keys, the next cursor or
-   * 0, and its own revision, which the next call must confirm. WITHKEYS adds the results of its
-   * keys. The undo of an {@link UndoScope} adds to each result the key's type, its conflicts, its
-   * loss, and whether both sides created it.
-   */
-  static void reply(List<KeyResult> results, Mode mode, Keyspace keyspace, ReplySink reply) {
-    if (mode.cursor() != RewindJob.NONE) {
-      reply.array((mode.listsKeys() ? 4 : 3) + (mode.measuresSpace() ? 1 : 0));
-      reply.integer(results.stream().filter(each -> each.result().outcome().isWrite()).count());
-      reply.bulk(Long.toString(mode.cursor()));
-      reply.integer(keyspace.context().revision());
-      if (!mode.listsKeys()) {
-        return;
-      }
-    }
-    reply.array(results.size());
-    for (KeyResult each : results) {
-      ValueRestorer.Result result = each.result();
-      reply.array(mode.scope() == null ? 3 : mode.listsCauses() ? 9 : 7);
-      reply.bulk(each.key());
-      reply.bulk(result.outcome().name().toLowerCase(Locale.ROOT));
-      reply.integer(result.origin());
-      if (mode.scope() != null) {
-        reply.bulk(result.type() == null ? "none" : result.type().redisName());
-        reply.integer(result.conflicts());
-        reply.integer(result.loss());
-        reply.integer(result.isRecreated() ? 1 : 0);
-      }
-      if (mode.listsCauses()) {
-        reply.bulk(result.cause().word());
-        reply.integer(result.isRevived() ? 1 : 0);
-      }
-    }
+  /** Whether a REWIND of named keys has any of the {@link UndoOptions}. */
+  static boolean hasOptionsOfKeys(Arguments args, Keyspace keyspace, CommandTable table) {
+    UndoOptions options = new UndoOptions(keyspace, table, true);
+    takeOptionsOfKeys(args, keyspace, options, true);
+    return !options.isEmpty();
   }
 
-  /**
-   * REWIND key [key ...] TO time [UNTIL time] [option ...] [DRYRUN]. TO ~n goes back n versions of
-   * each key.
-   */
-  private static Plan planKeys(
-      Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
-    boolean isDryRun = args.is(args.count() - 1, "dryrun");
-    UndoOptions options = new UndoOptions(keyspace, table);
+  /** Returns the position of the last moment. */
+  private static int takeOptionsOfKeys(
+      Arguments args, Keyspace keyspace, UndoOptions options, boolean isSliced) {
     int end =
         SlicedRewind.lastMomentOf(
             args,
@@ -175,6 +154,67 @@ public final class RewindCommand {
         words.take(); // DRYRUN
       }
     }
+    return end;
+  }
+
+  /**
+   * For named keys, replies for each key with its name, the result, and the revision that wrote the
+   * old value. For a page, replies with the number of restored or deleted keys, the next cursor or
+   * 0, and its own revision, which the next call must confirm. WITHKEYS adds the results of its
+   * keys. The undo of an {@link UndoScope} adds to each result the key's type, its conflicts, its
+   * loss, and whether both sides created it.
+   */
+  static void reply(List<KeyResult> results, Mode mode, Keyspace keyspace, ReplySink reply) {
+    if (mode.cursor() != RewindJob.NONE) {
+      beginPage(results, mode, 0, keyspace, reply);
+      if (!mode.listsKeys()) {
+        return;
+      }
+    }
+    reply.array(results.size());
+    results.forEach(
+        each -> replyKey(each, mode.scope() == null ? 3 : mode.listsCauses() ? 9 : 7, reply));
+  }
+
+  /**
+   * @param moreCount the elements that the caller adds to those of the mode
+   */
+  static void beginPage(
+      List<KeyResult> results, Mode mode, int moreCount, Keyspace keyspace, ReplySink reply) {
+    reply.array((mode.listsKeys() ? 4 : 3) + (mode.measuresSpace() ? 1 : 0) + moreCount);
+    reply.integer(results.stream().filter(each -> each.result().outcome().isWrite()).count());
+    reply.bulk(Long.toString(mode.cursor()));
+    reply.integer(keyspace.context().revision());
+  }
+
+  /** Begins an array of a length, and writes its first 3, 7 or 9 elements. */
+  static void replyKey(KeyResult key, int length, ReplySink reply) {
+    ValueRestorer.Result result = key.result();
+    reply.array(length);
+    reply.bulk(key.key());
+    reply.bulk(result.outcome().name().toLowerCase(Locale.ROOT));
+    reply.integer(result.origin());
+    if (length >= 7) {
+      reply.bulk(result.type() == null ? "none" : result.type().redisName());
+      reply.integer(result.conflicts());
+      reply.integer(result.loss());
+      reply.integer(result.isRecreated() ? 1 : 0);
+    }
+    if (length >= 9) {
+      reply.bulk(result.cause().word());
+      reply.integer(result.isRevived() ? 1 : 0);
+    }
+  }
+
+  /**
+   * REWIND key [key ...] TO time [UNTIL time] [option ...] [DRYRUN]. TO ~n goes back n versions of
+   * each key.
+   */
+  private static RewindChoice planKeys(
+      Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
+    boolean isDryRun = args.is(args.count() - 1, "dryrun");
+    UndoOptions options = new UndoOptions(keyspace, table, isSliced);
+    int end = takeOptionsOfKeys(args, keyspace, options, isSliced);
     Errors.require(options.keys().isEmpty(), "ERR KEY needs MATCH or DB");
     boolean hasUntil = isSliced && args.is(end - 1, "until");
     int time = hasUntil ? end - 2 : end;
@@ -205,7 +245,8 @@ public final class RewindCommand {
       scope = options.scope(then.revision(), then.stampMillis(), until, false);
     }
     Mode mode = new Mode(isDryRun, true, false, RewindJob.NONE, until, scope, RewindJob.NONE);
-    return new Plan(keys, moments, List.of(), mode, RewindJob.NONE, RewindJob.NONE);
+    Plan plan = new Plan(keys, moments, List.of(), mode, RewindJob.NONE, RewindJob.NONE);
+    return new RewindChoice(plan, options, RewindChoice.Notices.NONE);
   }
 
   private static void requireOrder(long toRevision, long untilRevision) {
@@ -282,9 +323,7 @@ public final class RewindCommand {
   }
 
   /** REWIND MATCH pattern TO time [option ...]. */
-  private static Plan planMatching(
-      Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
-    PageRequest request = new PageRequest(args, 4, keyspace, table, isSliced);
+  private static RewindChoice planMatching(Arguments args, PageRequest request) {
     request.options.page.pattern = new GlobPattern(args.bytes(2));
     if (request.options.confirmed != null) {
       throw Errors.syntax();
@@ -297,10 +336,8 @@ public final class RewindCommand {
    * REWIND DB TO time CONFIRM revision [option ...]: fails if the database has changed since the
    * revision that the caller confirms. UNTIL and DRYRUN lose no write, so they need no CONFIRM.
    */
-  private static Plan planDatabase(
-      Arguments args, Keyspace keyspace, CommandTable table, boolean isSliced) {
-    Errors.require(args.count() >= 4, Errors.SYNTAX);
-    PageRequest request = new PageRequest(args, 3, keyspace, table, isSliced);
+  private static RewindChoice planDatabase(
+      Arguments args, Keyspace keyspace, PageRequest request, boolean isSliced) {
     request.hasAllKeys = true;
     RewindOptions options = request.options;
     Moment.Revision confirmed = options.confirmed;
@@ -364,7 +401,16 @@ public final class RewindCommand {
     /** The bytes that the revision which finishes this page writes, without the keys' elements. */
     private long pageBytes;
 
-    PageRequest(Arguments args, int time, Keyspace keyspace, CommandTable table, boolean isSliced) {
+    private final boolean isPlanned;
+
+    PageRequest(
+        Arguments args,
+        int time,
+        Keyspace keyspace,
+        CommandTable table,
+        boolean isSliced,
+        boolean isPlanned) {
+      this.isPlanned = isPlanned;
       this.keyspace = keyspace;
       this.moments = new Moments(keyspace);
       this.options = new RewindOptions(args, time, isSliced, keyspace, table);
@@ -381,7 +427,7 @@ public final class RewindCommand {
       }
     }
 
-    Plan plan(long confirmedRevision) {
+    RewindChoice plan(long confirmedRevision) {
       Timeline.Point point = moments.find(options.moment);
       Keyspace then = keyspace.at(point.revision(), point.stampMillis());
       Keyspace end = keyspace;
@@ -392,7 +438,10 @@ public final class RewindCommand {
       }
       long endRevision =
           options.until == null ? keyspace.history().lastRevision() : end.context().revision();
-      KeyDiff diff = new KeyDiff(keyspace, then, point.revision(), end, endRevision, true);
+      long first = isPlanned ? firstOfPlanned(point.revision(), endRevision) : point.revision();
+      Keyspace from =
+          first == point.revision() ? then : keyspace.at(first, keyspace.history().stampOf(first));
+      KeyDiff diff = new KeyDiff(keyspace, from, first, end, endRevision, true);
       if (options.listsMissing) {
         diff.visitMissing(this::addMissing);
       }
@@ -405,12 +454,14 @@ public final class RewindCommand {
                   .scope(point.revision(), point.stampMillis(), until, options.isOnlyRewound)
                   .within(options.page.pattern, options.page.excluded);
       if (!options.undo.keys().isEmpty()) {
-        return planListedKeys(then, scope, until, confirmedRevision);
+        return choiceOf(
+            planListedKeys(from, scope, until, confirmedRevision), RewindChoice.Notices.NONE);
       }
       // An author's key may exist at neither moment. The job finds out who wrote each key.
-      boolean hasAuthor = scope != null && scope.isSelective();
+      boolean hasAuthor = scope != null && (scope.isSelective() || options.undo.hasCorrection());
       boolean hasTransientKeys =
-          hasAuthor
+          isPlanned
+              || hasAuthor
               || (scope != null
                   && (scope.requeues() || EarlierUndos.mayHaveRevivedKeys(keyspace, scope)));
       if (hasTransientKeys) {
@@ -441,17 +492,11 @@ public final class RewindCommand {
                   });
       boolean undoesAll =
           hasAllKeys && options.page.excluded.isEmpty() && !options.isOnlyRewound && !hasAuthor;
-      if (options.page.cursor == 0 && hasAllKeys && !options.isDryRun) {
-        keyspace.participants().destructiveWrites().beginFirstPage(keyspace.databases().selected());
-      }
+      boolean isFirstOfAll = options.page.cursor == 0 && hasAllKeys && !options.isDryRun;
+      Undo completed = null;
       if (next == 0 && undoesAll && !options.isDryRun) {
-        Undo undo = new Undo(keyspace.databases().selected(), point.revision(), endRevision);
-        keyspace
-            .participants()
-            .destructiveWrites()
-            .beginLastPage(undo, keyspace.context().revision());
+        completed = new Undo(keyspace.databases().selected(), point.revision(), endRevision);
       }
-
       boolean mayRestoreIndexes =
           keyspace.has(Feature.SEARCH) && next == 0 && (!options.isDryRun || options.listsCauses);
       long flush =
@@ -459,18 +504,37 @@ public final class RewindCommand {
               ? lastUndoneFlush(point.revision(), endRevision, scope)
               : 0;
       if (flush != 0 && hasAllKeys && options.page.excluded.isEmpty() && !options.isDryRun) {
-        Undo undo = new Undo(keyspace.databases().selected(), flush - 1, flush);
-        keyspace
-            .participants()
-            .destructiveWrites()
-            .beginLastPage(undo, keyspace.context().revision());
+        completed = new Undo(keyspace.databases().selected(), flush - 1, flush);
       }
       boolean restoresIndexes = mayRestoreIndexes && (undoesAll || flush != 0);
-      return planOf(
-          then,
-          modeOf(next, until, scope),
-          confirmedRevision,
-          restoresIndexes ? point.revision() : RewindJob.NONE);
+      Plan plan =
+          planOf(
+              then,
+              modeOf(next, until, scope),
+              confirmedRevision,
+              restoresIndexes ? point.revision() : RewindJob.NONE);
+      return choiceOf(plan, new RewindChoice.Notices(isFirstOfAll, completed));
+    }
+
+    private RewindChoice choiceOf(Plan plan, RewindChoice.Notices notices) {
+      return new RewindChoice(plan, options.undo, notices);
+    }
+
+    /**
+     * Where the search for keys begins. An undo of a patch must also find the keys in which that
+     * has only recorded a write, so it begins before those writes.
+     */
+    private long firstOfPlanned(long to, long until) {
+      if (!options.undo.mayTakePatches()) {
+        return to;
+      }
+      long oldest =
+          new PatchRecords(keyspace)
+              .between(to, until)
+              .mapToLong(each -> each.oldestRevision)
+              .min()
+              .orElse(to);
+      return Math.max(keyspace.history().past().horizon(), Math.min(to, oldest));
     }
 
     /**
@@ -533,7 +597,7 @@ public final class RewindCommand {
     /** The revision of the last flush or swap of the database that this command undoes, or 0. */
     private long lastUndoneFlush(long to, long until, @Nullable UndoScope scope) {
       RevisionAuthors authors = new RevisionAuthors(keyspace);
-      return options.isOnlyRewound
+      return options.isOnlyRewound || !options.undo.mayTakeFlush()
           ? 0
           : Namespaces.spans(keyspace.history().past(), keyspace.databases().selected(), to, until)
               .stream()

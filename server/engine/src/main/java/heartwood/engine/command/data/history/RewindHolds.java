@@ -28,7 +28,7 @@ final class RewindHolds {
   private static final byte[] ALL_KEYS = {'*'};
 
   /** The name of a hold, and the revision that it keeps readable. */
-  private record Held(String name, long revision) {}
+  record Held(String name, long revision) {}
 
   private final Keyspace keyspace;
   private final Pins pins;
@@ -40,7 +40,7 @@ final class RewindHolds {
    */
   private final @Nullable Held held;
 
-  private RewindHolds(Keyspace keyspace, long job, @Nullable Held held) {
+  RewindHolds(Keyspace keyspace, long job, @Nullable Held held) {
     this.keyspace = keyspace;
     this.pins = new Pins(keyspace);
     this.job = job;
@@ -49,14 +49,21 @@ final class RewindHolds {
 
   /** For a job that begins in this revision. */
   static RewindHolds ofBegin(Arguments rewind, RewindJob job, Keyspace keyspace) {
-    Held held = null;
-    if (keyspace.has(Feature.UNDO_HOLDS) && !job.mode().isDryRun()) {
-      held =
-          job.mode().cursor() == RewindJob.NONE
-              ? ofKeys(rewind, job.oldestRevision(), keyspace)
-              : ofPages(rewind, keyspace);
+    return new RewindHolds(
+        keyspace,
+        keyspace.context().revision(),
+        heldBy(rewind, job.mode(), job.oldestRevision(), keyspace));
+  }
+
+  /** Null for a dry run, and before cluster version 11. */
+  static @Nullable Held heldBy(
+      Arguments rewind, RewindJob.Mode mode, long oldestRevision, Keyspace keyspace) {
+    if (!keyspace.has(Feature.UNDO_HOLDS) || mode.isDryRun()) {
+      return null;
     }
-    return new RewindHolds(keyspace, keyspace.context().revision(), held);
+    return mode.cursor() == RewindJob.NONE
+        ? ofKeys(rewind, oldestRevision, keyspace)
+        : ofPages(rewind, keyspace);
   }
 
   /** For a later slice of a job. */
@@ -122,16 +129,25 @@ final class RewindHolds {
   }
 
   void onFinished(RewindJob.Mode mode) {
-    if (held == null) {
-      return;
-    } else if (mode.cursor() != RewindJob.NONE && mode.cursor() != 0) {
-      put(held);
-      return;
-    }
-    remove(held);
-    if (SharedLimit.MAX_DATA_BYTES.read(keyspace.reads()) > 0) {
+    if (held != null
+        && endPage(mode.cursor())
+        && SharedLimit.MAX_DATA_BYTES.read(keyspace.reads()) > 0) {
       maybeHoldNextFlushedDatabase(held, mode.scope());
     }
+  }
+
+  /**
+   * Renews the hold if a further page follows, and else removes it. Returns whether the undo has
+   * ended.
+   */
+  boolean endPage(long cursor) {
+    boolean isLast = cursor == RewindJob.NONE || cursor == 0;
+    if (held != null && isLast) {
+      remove(held);
+    } else if (held != null) {
+      put(held);
+    }
+    return isLast;
   }
 
   /**

@@ -38,7 +38,7 @@ final class RewindOptions {
    * @param isSliced false in entries from before cluster version 3, which know fewer options
    */
   RewindOptions(Arguments args, int time, boolean isSliced, Keyspace keyspace, CommandTable table) {
-    undo = new UndoOptions(keyspace, table);
+    undo = new UndoOptions(keyspace, table, isSliced);
     moment = Moment.parse(args.text(time));
     page.count = TimelineCommands.MAX_COUNT;
     boolean canMerge = isSliced && keyspace.has(Feature.MERGING_REWIND);
@@ -59,6 +59,8 @@ final class RewindOptions {
       } else if (isSliced && keyspace.has(Feature.UNDO_HOLDS) && words.tryTake("space", 1)) {
         earlierBytes =
             Numbers.requireRange(words.takeLong(), 0, MAX_SPACE_BYTES, Errors.OUT_OF_RANGE);
+      } else if (isSliced && keyspace.has(Feature.PATCHES) && words.tryTake("withplan")) {
+        undo.asksForPlan = true;
       } else if (isSliced && words.tryTake("onlyrewound")) {
         isOnlyRewound = true;
       } else if (canMerge && words.tryTake("exclude", 1)) {
@@ -72,6 +74,7 @@ final class RewindOptions {
     if (listsCauses && undo.isEmpty()) {
       throw new CommandException("ERR WITHCAUSES needs ONCONFLICT, BY or CLIENT");
     }
+
     if (earlierBytes != RewindJob.NONE && !isDryRun) {
       throw new CommandException("ERR SPACE needs DRYRUN");
     }

@@ -5,12 +5,14 @@ import heartwood.engine.command.CommandAction.Write;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.DiscardException;
+import heartwood.engine.command.Errors;
 import heartwood.engine.command.InternalCommand;
 import heartwood.engine.command.Moment;
 import heartwood.engine.command.SlicedRewind;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.history.SpaceUse;
 import heartwood.engine.history.UndoHold;
+import heartwood.engine.history.patch.PatchJob;
 import heartwood.engine.history.rewind.RewindJob;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.keyspace.BelowFloorException;
@@ -27,7 +29,7 @@ import java.util.List;
  * REWIND. No client gets the reply of an earlier slice.
  */
 final class RewindSlices {
-  private static final String UNFINISHED = "UNFINISHED";
+  static final String UNFINISHED = "UNFINISHED";
 
   private static final String TOO_MANY_JOBS =
       "BUSY " + Jobs.MAX_JOBS + " large REWINDs are running, the command was not executed";
@@ -63,6 +65,13 @@ final class RewindSlices {
       return;
     }
     JobLimits limits = SlicedRewind.limitsOf(request);
+    Long planned = RewindPatches.plannedMomentOf(rewind, keyspace, table);
+    if (planned != null) {
+      Errors.require(Jobs.hasRoom(keyspace), TOO_MANY_JOBS);
+      PatchJob.begin(keyspace, planned, limits);
+      reply.simpleString(UNFINISHED);
+      return;
+    }
     RewindJob job =
         RewindAs.matches(rewind, keyspace)
             ? RewindAs.begin(rewind, keyspace, limits, operations)

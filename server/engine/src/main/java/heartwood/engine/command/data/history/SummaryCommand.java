@@ -10,6 +10,7 @@ import heartwood.engine.command.Moment;
 import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.history.Pins;
+import heartwood.engine.history.rewind.UndoReport;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.summary.ChangeSource;
 import heartwood.engine.history.summary.CursorReader;
@@ -77,7 +78,7 @@ final class SummaryCommand {
     this.keyspace = keyspace;
     this.table = table;
     this.operations = operations;
-    options = new UndoOptions(keyspace, table);
+    options = new UndoOptions(keyspace, table, true);
   }
 
   static void register(CommandTable table, UndoScope.Operations operations) {
@@ -156,6 +157,8 @@ final class SummaryCommand {
         hasAllDatabases ? keyspace.rights().refusal(SELECT, Rights.Place.TOPLEVEL) : null;
     if (denial != null) {
       throw new CommandException(denial);
+    } else if (options.hasCorrection() && !isPreview) {
+      throw new CommandException("ERR CHANGE and SCALE need PREVIEW");
     } else if (hasMoreKeys && options.keys().isEmpty()) {
       throw new CommandException("ERR MOREKEYS needs KEY");
     }
@@ -254,7 +257,10 @@ final class SummaryCommand {
     boolean beginsAtFirstValues = interval.start == Start.FIRST_VALUES;
     ChangeSource source =
         isPreview
-            ? new UndoPreview(keyspace, scope, operations)
+            ? new UndoPreview(
+                keyspace,
+                UndoReports.of(
+                    args, keyspace, table, operations, scope, options, UndoReport.Form.PREVIEW))
             : new NetChanges(
                 keyspace, scope, interval.until.stampMillis(), beginsAtFirstValues, operations);
     return (key, visitor) -> {

@@ -85,4 +85,9 @@ record TableOperations(CommandTable table) implements UndoScope.Operations {
     CommandSpec spec = table.byId(operation);
     return spec != null && spec.has(CommandTrait.AMENDS_UNITS);
   }
+
+  @Override
+  public boolean movesGroup(int operation) {
+    return List.of("xgroup|setid", "xgroup|create").contains(RevisionCauses.name(operation, table));
+  }
 }

@@ -15,13 +15,12 @@ import heartwood.engine.history.KeyAuthors;
 import heartwood.engine.history.KeyDiff;
 import heartwood.engine.history.RevisionAuthors;
 import heartwood.engine.history.rewind.Cause;
-import heartwood.engine.history.rewind.ConflictPage;
-import heartwood.engine.history.rewind.KeyJudge;
 import heartwood.engine.history.rewind.Obstacle;
 import heartwood.engine.history.rewind.PassedGroups;
 import heartwood.engine.history.rewind.Problem;
 import heartwood.engine.history.rewind.SelectedWrites;
 import heartwood.engine.history.rewind.ShownValue;
+import heartwood.engine.history.rewind.UndoReport;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.rewind.UndoneWrites;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
@@ -42,7 +41,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +53,6 @@ final class UndoCommands {
   private static final int NAMED_FIELDS = 4;
 
   private static final Arguments SELECT = Arguments.of("SELECT", "1");
-  private static final Set<String> GROUP_MOVES = Set.of("xgroup|setid", "xgroup|create");
 
   private UndoCommands() {}
 
@@ -219,13 +216,13 @@ final class UndoCommands {
       CommandTable table,
       UndoScope.Operations operations,
       ReplySink reply) {
-    UndoOptions options = new UndoOptions(keyspace, table);
+    UndoOptions options = new UndoOptions(keyspace, table, true);
     boolean isOnlyRewound = false;
-    ConflictPage.Form form = ConflictPage.Form.CONFLICTS;
+    UndoReport.Form form = UndoReport.Form.CONFLICTS;
     boolean listsWrites = false;
     boolean findsObstacle = false;
     boolean findsGroups = false;
-    KeyJudge.Result judged = null;
+    UndoReport.Result judged = null;
     TimelineCommands.PageOptions keys = new TimelineCommands.PageOptions();
     byte[] cursor = {};
     long count = TimelineCommands.DEFAULT_COUNT;
@@ -234,17 +231,17 @@ final class UndoCommands {
       boolean knowsAll = keyspace.has(Feature.WRITE_MARKS) || !keyspace.isWriting();
       boolean takesForm =
           knowsAll
-              && form == ConflictPage.Form.CONFLICTS
+              && form == UndoReport.Form.CONFLICTS
               && !listsWrites
               && !findsObstacle
               && !findsGroups
               && judged == null;
       if (takesForm && words.tryTake("withsums")) {
-        form = ConflictPage.Form.WITH_SUMS;
+        form = UndoReport.Form.WITH_SUMS;
       } else if (takesForm && options.rules.findsCauses() && words.tryTake("withcauses")) {
-        form = ConflictPage.Form.WITH_CAUSES;
+        form = UndoReport.Form.WITH_CAUSES;
       } else if (takesForm && words.tryTake("preview")) {
-        form = ConflictPage.Form.PREVIEW;
+        form = UndoReport.Form.PREVIEW;
       } else if (takesForm && words.tryTake("writes")) {
         listsWrites = true;
       } else if (takesForm
@@ -271,48 +268,42 @@ final class UndoCommands {
         options
             .scope(to.revision(), to.stampMillis(), interval.until().revision(), isOnlyRewound)
             .within(keys.pattern, keys.excluded);
-    IntPredicate movesGroup = each -> GROUP_MOVES.contains(RevisionCauses.name(each, table));
+    UndoReport report =
+        UndoReports.of(args, keyspace, table, operations, scope, options, form)
+            .apply(args.bytes(2));
     if (listsWrites) {
       Predicate<byte[]> mayRead = key -> keyspace.rights().mayRead(args, key);
-      replyWrites(
-          new UndoneWrites(keyspace, scope, operations, args.bytes(2), mayRead),
-          cursor,
-          count,
-          table,
-          reply);
+      replyWrites(report.writes(mayRead), cursor, count, table, reply);
       return;
     } else if (findsGroups) {
-      List<PassedGroups.Group> groups =
-          new PassedGroups(keyspace, scope, operations, args.bytes(2), movesGroup).find();
+      List<PassedGroups.Group> groups = report.groups();
       beginOnlyPage(reply);
       replyGroups(groups, reply);
       return;
     } else if (judged != null) {
-      replyFinding(
-          new KeyJudge(keyspace, scope, operations, args.bytes(2), judged).judge(movesGroup),
-          reply);
+      replyFinding(report.judge(judged), reply);
       return;
     }
-    ConflictPage conflicts = new ConflictPage(keyspace, scope, operations, args.bytes(2), form);
-    if (!conflicts.accepts(cursor)) {
+    if (!report.accepts(cursor)) {
       throw new CommandException(Errors.INVALID_CURSOR);
     } else if (findsObstacle) {
-      Obstacle obstacle = conflicts.obstacle();
+      Obstacle obstacle = report.obstacle();
       beginOnlyPage(reply);
       replyObstacle(obstacle, reply);
       return;
     }
-    byte[] next = conflicts.page(cursor, count);
+    UndoReport.Page page = report.page(cursor, count);
+    byte[] next = page.next();
     reply.array(2);
     reply.bulk(next.length == 0 ? "0" : HexFormat.of().formatHex(next));
-    reply.array(conflicts.found().size());
-    for (ConflictPage.Conflict each : conflicts.found()) {
+    reply.array(page.rows().size());
+    for (UndoReport.Conflict each : page.rows()) {
       replyConflict(each, form, reply);
     }
   }
 
-  private static KeyJudge.Result takeResult(OptionCursor words) {
-    return new KeyJudge.Result(
+  private static UndoReport.Result takeResult(OptionCursor words) {
+    return new UndoReport.Result(
         takeConstant(words, Outcome.values()),
         words.takeText(),
         words.takeLong(),
@@ -334,9 +325,9 @@ final class UndoCommands {
     reply.bulk("0");
   }
 
-  private static void replyFinding(KeyJudge.Finding finding, ReplySink reply) {
+  private static void replyFinding(UndoReport.Finding finding, ReplySink reply) {
     Problem problem = finding.problem();
-    ConflictPage.Conflict example = finding.example();
+    UndoReport.Conflict example = finding.example();
     List<byte[]> fields =
         finding.damaged().stream()
             .filter(each -> each.kind().equals("field"))
@@ -352,7 +343,7 @@ final class UndoCommands {
     fields.forEach(reply::bulk);
     reply.array(example == null ? 0 : 1);
     if (example != null) {
-      replyConflict(example, ConflictPage.Form.WITH_CAUSES, reply);
+      replyConflict(example, UndoReport.Form.WITH_CAUSES, reply);
     }
     replyObstacle(finding.obstacle(), reply);
     replyGroups(finding.groups(), reply);
@@ -414,8 +405,8 @@ final class UndoCommands {
   }
 
   private static void replyConflict(
-      ConflictPage.Conflict conflict, ConflictPage.Form form, ReplySink reply) {
-    boolean hasCause = form == ConflictPage.Form.WITH_CAUSES;
+      UndoReport.Conflict conflict, UndoReport.Form form, ReplySink reply) {
+    boolean hasCause = form == UndoReport.Form.WITH_CAUSES;
     reply.array(hasCause ? 7 : form.hasSums() ? 6 : 5);
     reply.bulk(conflict.kind());
     bulkOrNull(reply, conflict.name());

@@ -1,5 +1,7 @@
 package heartwood.engine.command.data.history;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.CommandTable;
@@ -14,6 +16,8 @@ import heartwood.engine.history.rewind.UndoRules;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.rewind.WriteSelector;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.version.Feature;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -21,8 +25,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options ONCONFLICT, ONEXPIRED, BY, CLIENT, KEY and REQUEUE, the {@link SelectorLists} and the
- * {@link PartOptions}, which describe an {@link UndoScope}. Confined to one command.
+ * The options ONCONFLICT, ONEXPIRED, BY, CLIENT, KEY and REQUEUE, CHANGE and SCALE, the {@link
+ * SelectorLists} and the {@link PartOptions}, which describe an {@link UndoScope}. Confined to one
+ * command.
  */
 final class UndoOptions {
   /** The limit for the values of BY and CLIENT, which a job stores again in each slice. */
@@ -39,7 +44,23 @@ final class UndoOptions {
   private @Nullable String user;
   private @Nullable String client;
 
+  private final boolean takesCorrections;
+
+  /** The values of CHANGE and SCALE. Only the planner reads them. */
+  final List<byte[]> changes = new ArrayList<>();
+
+  byte @Nullable [] scale;
+
+  /** WITHPLAN, which only a page takes. */
+  boolean asksForPlan;
+
+  /** For a command that has neither CHANGE nor SCALE. */
   UndoOptions(Keyspace keyspace, CommandTable table) {
+    this(keyspace, table, false);
+  }
+
+  UndoOptions(Keyspace keyspace, CommandTable table, boolean takesCorrections) {
+    this.takesCorrections = takesCorrections && keyspace.has(Feature.PATCHES);
     rules = UndoRules.of(keyspace);
     lists = new SelectorLists(keyspace, table);
     parts = new PartOptions(keyspace);
@@ -50,6 +71,7 @@ final class UndoOptions {
    */
   boolean isOption(Arguments args, int argument) {
     return SlicedRewind.isDamageOption(args, argument)
+        && (takesCorrections || !SlicedRewind.isCorrection(args, argument))
         && (rules.treatsExpiredValues() || !SlicedRewind.isOnExpired(args, argument))
         && (rules.selectsSenders() || !SlicedRewind.isListOption(args, argument))
         && (rules.selectsParts() || !SlicedRewind.isPartOption(args, argument));
@@ -73,6 +95,14 @@ final class UndoOptions {
   private void take(Arguments args, int argument) {
     if (args.is(argument, "key")) {
       takeKey(args.bytes(argument + 1));
+    } else if (args.is(argument, "change")) {
+      Errors.require(
+          changes.size() < WriteSelector.MAX_VALUES,
+          "ERR CHANGE may be given at most " + WriteSelector.MAX_VALUES + " times");
+      changes.add(args.bytes(argument + 1));
+    } else if (args.is(argument, "scale")) {
+      Errors.require(scale == null, "ERR SCALE may be given only once");
+      scale = args.bytes(argument + 1);
     } else if (SlicedRewind.isPartOption(args, argument)) {
       parts.take(args, argument);
     } else if (SlicedRewind.isOnExpired(args, argument)) {
@@ -121,12 +151,31 @@ final class UndoOptions {
             + (rules.findsCauses() ? ", MERGE or SUBTRACT" : " or MERGE"));
   }
 
-  boolean hasPolicy() {
-    return policy != null;
+  /** Whether it has CHANGE or SCALE, which only a planned undo can follow. */
+  boolean hasCorrection() {
+    return !changes.isEmpty() || scale != null;
+  }
+
+  /** False if it selects no earlier patch, whoever has sent that. */
+  boolean mayTakePatches() {
+    return !hasCorrection() && lists.isEmpty() && !isOnlyDeleted;
+  }
+
+  /** Whether CHANGE and SCALE let the undo take a flush back. */
+  boolean mayTakeFlush() {
+    return scale == null
+        && (changes.isEmpty()
+            || changes.stream()
+                .anyMatch(each -> new String(each, ISO_8859_1).equalsIgnoreCase("deleted")));
   }
 
   boolean isEmpty() {
-    return policy == null && onExpired == null && selector().isAll() && !hasOptionsOfVersion12();
+    return policy == null
+        && onExpired == null
+        && selector().isAll()
+        && !hasOptionsOfVersion12()
+        && !hasCorrection()
+        && !asksForPlan;
   }
 
   private boolean hasOptionsOfVersion12() {
@@ -153,7 +202,11 @@ final class UndoOptions {
 
   /** The error for a command that lacks what these options need. */
   CommandException needsError(String needed) {
-    if (hasOptionsOfVersion12()) {
+    if (hasCorrection()) {
+      return new CommandException("ERR CHANGE and SCALE need " + needed);
+    } else if (asksForPlan) {
+      return new CommandException("ERR WITHPLAN needs " + needed);
+    } else if (hasOptionsOfVersion12()) {
       return new CommandException("ERR FIELD, PATH, KEY, ONLYDELETED and REQUEUE need " + needed);
     }
     String options = onExpired == null ? "ONCONFLICT, BY and CLIENT need " : "ONEXPIRED needs ";
@@ -175,7 +228,9 @@ final class UndoOptions {
     requireCompatible(isOnlyRewound);
     WriteSelector selector = selector();
     UndoScope.Policy usual =
-        selector.isAll() && parts().isAll() ? UndoScope.Policy.KEEP : UndoScope.Policy.MERGE;
+        selector.isAll() && parts().isAll() && !hasCorrection()
+            ? UndoScope.Policy.KEEP
+            : UndoScope.Policy.MERGE;
     return new UndoScope(
         toRevision,
         toStampMillis,
@@ -195,6 +250,9 @@ final class UndoOptions {
     boolean hasParts = !parts().isAll();
     if (hasParts && (policy == UndoScope.Policy.KEEP || policy == UndoScope.Policy.RESTORE)) {
       throw new CommandException("ERR with FIELD or PATH, ONCONFLICT must be MERGE or SUBTRACT");
+    } else if (hasCorrection()
+        && (policy == UndoScope.Policy.KEEP || policy == UndoScope.Policy.RESTORE)) {
+      throw new CommandException("ERR with CHANGE or SCALE, ONCONFLICT must be MERGE or SUBTRACT");
     } else if (hasParts && (requeues || (onExpired != null && onExpired != OnExpired.KEEP))) {
       throw new CommandException("ERR FIELD and PATH do not go with ONEXPIRED or REQUEUE");
     } else if (requeues && policy == UndoScope.Policy.RESTORE) {

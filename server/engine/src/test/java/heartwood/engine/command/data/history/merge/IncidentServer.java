@@ -38,7 +38,6 @@ final class IncidentServer {
 
   private final VersionedStore store;
   final DataServer data;
-  private boolean isOld;
 
   IncidentServer() {
     this(VersionedStore.LAST_RULES);
@@ -47,13 +46,15 @@ final class IncidentServer {
   IncidentServer(int clusterVersion) {
     store = StrictStore.stepped(1 << 28, clusterVersion);
     data = new DataServer(store, TABLE, DataTypes.ALL);
-    isOld = clusterVersion < VersionedStore.LAST_RULES;
   }
 
   void upgrade() {
-    if (isOld) {
-      store.takeRules(VersionedStore.LAST_RULES);
-      isOld = false;
+    upgradeTo(VersionedStore.LAST_RULES);
+  }
+
+  void upgradeTo(int clusterVersion) {
+    if (store.rules() < clusterVersion) {
+      store.takeRules(clusterVersion);
     }
   }
 
@@ -170,6 +171,34 @@ final class IncidentServer {
         .filter(key -> number(key.get(4)) > 0)
         .forEach(key -> causes.put(unquoted(key.get(0)), unquoted(key.get(7))));
     return causes;
+  }
+
+  /**
+   * Runs all pages of a planned undo. Returns the reason of each key to check.
+   *
+   * @param goesOn runs between each plan and its patch. If it returns false, the undo ends there,
+   *     as in a failover
+   */
+  Map<String, String> plannedUndo(
+      String pattern, String options, int sliceBytes, BooleanSupplier goesOn) {
+    Map<String, String> reasons = new TreeMap<>();
+    for (String cursor = ""; !cursor.equals("0"); ) {
+      String line =
+          "REWIND MATCH %s %s WITHPLAN WITHCAUSES WITHMISSING CURSOR %s"
+              .formatted(pattern, options, cursor.isEmpty() ? "0" : cursor);
+      Object reply = rewind(line, sliceBytes, goesOn);
+      if (reply.equals("UNFINISHED")) {
+        break;
+      }
+      assertThat(reply).as(line).isInstanceOf(List.class);
+      List<?> page = Replies.list(reply);
+      cursor = unquoted(page.get(1));
+      Replies.list(page.get(3)).stream()
+          .map(Replies::list)
+          .filter(key -> !key.get(9).toString().equals("nil"))
+          .forEach(key -> reasons.put(unquoted(key.get(0)), unquoted(key.get(9))));
+    }
+    return reasons;
   }
 
   /** Runs all pages of an undo, and returns the reply for each key. */

@@ -46,7 +46,8 @@ final class PartOracle {
     DELETIONS
   }
 
-  private record Effect(long revision, Origin origin, Change change, boolean isDeletion) {}
+  private record Effect(
+      long revision, Origin origin, Change change, boolean isDeletion, boolean createsKey) {}
 
   private final String type;
   private final IncidentServer server;
@@ -66,7 +67,10 @@ final class PartOracle {
   private boolean hasOldWrites;
   private boolean hasDeletion;
 
-  PartOracle(String type, long seed) {
+  private final int version;
+
+  PartOracle(String type, long seed, int version) {
+    this.version = version;
     this.type = type;
     random = new SplittableRandom(seed);
     hasOldWrites = seed % 4 == 0;
@@ -140,6 +144,7 @@ final class PartOracle {
     if (type.equals("json") && read().size() < FIELDS.size() && !effects.isEmpty()) {
       return; // The commands would fail.
     }
+    boolean createsKey = server.call("TYPE k").equals("none");
     server.connect(write.origin());
     server.runAtomically(
         "",
@@ -151,7 +156,9 @@ final class PartOracle {
     write
         .changes()
         .forEach(
-            change -> effects.add(new Effect(server.data.revision, write.origin(), change, false)));
+            change ->
+                effects.add(
+                    new Effect(server.data.revision, write.origin(), change, false, createsKey)));
   }
 
   private String lineOf(Change change) {
@@ -172,12 +179,13 @@ final class PartOracle {
       FIELDS.forEach(
           field ->
               effects.add(
-                  new Effect(revision, deletion.origin(), new Change(field, false, 0), true)));
+                  new Effect(
+                      revision, deletion.origin(), new Change(field, false, 0), true, false)));
     }
   }
 
   private void undo(Undo undo) {
-    server.upgrade();
+    server.upgradeTo(version);
     long to = revisions.get(Math.max(0, revisions.size() - 1 - undo.depth()));
     long until = server.data.revision;
     if (hasUndo && undo.who() == Who.ANYONE) {
@@ -188,7 +196,13 @@ final class PartOracle {
     }
     Set<Effect> taken = new HashSet<>();
     for (Effect effect : effects) {
-      if (effect.revision() > to && takes(undo, effect) && !undone.contains(effect)) {
+      // Without a selector, a plan of parts selects no write that has deleted or created the key.
+      boolean isOfKey =
+          (effect.isDeletion() || effect.createsKey())
+              && undo.who() == Who.ANYONE
+              && !undo.parts().isEmpty()
+              && version > 12;
+      if (effect.revision() > to && !isOfKey && takes(undo, effect) && !undone.contains(effect)) {
         taken.add(effect);
       }
     }

@@ -126,14 +126,15 @@ class PlanTest {
   }
 
   @Test
-  void earlierRewindIsNeverSubtractedAgain() {
-    incident.given("SET n 100", "SET m 100").bad("INCRBY n 5", "SET m 0");
-    incident.write(Origin.C1, "SET m 50").good("INCR n", "INCR m").untilNow();
-    incident.undo("BAD ONCONFLICT SUBTRACT KEY n");
-    incident.undo(Origin.C1.addressOption() + " ONCONFLICT SUBTRACT");
+  void undoOfVersion12IsNeverSubtractedAgain() {
+    UndoCase old = new UndoCase(12).given("SET n 100", "SET m 100").bad("INCRBY n 5", "SET m 0");
+    old.write(Origin.C1, "SET m 50").good("INCR n", "INCR m").untilNow();
+    old.undo("BAD ONCONFLICT SUBTRACT KEY n");
+    old.undo(Origin.C1.addressOption() + " ONCONFLICT SUBTRACT");
+    old.server.upgrade();
 
-    assertThat(plan("n", "BAD ONCONFLICT SUBTRACT").rows()).isEmpty();
-    assertThat(plan("m", "BAD ONCONFLICT SUBTRACT").reason()).isEqualTo("rewound");
+    assertThat(old.undo("BAD ONCONFLICT SUBTRACT")).isEqualTo(Map.of("m", "doubt"));
+    assertThat(old.read("MGET n m")).isEqualTo("[101, 1]");
   }
 
   /** In each history, the commands with a mark are bad. The replay without them differs. */

@@ -46,7 +46,13 @@ final class QueueOracle {
   /** Whether an undo was taken back after a worker had got one of its jobs. */
   private boolean isSpent;
 
-  QueueOracle(long seed) {
+  private final int version;
+  private final Origin good;
+
+  QueueOracle(long seed, int version) {
+    this.version = version;
+    // A plan removes the pushes that its selector matches. Version 12 undoes only the deletion.
+    good = version > 12 ? Origin.B1 : Origin.A2;
     random = new SplittableRandom(seed);
     pushesLeft = random.nextBoolean();
     server = new IncidentServer(seed % 3 == 0 ? 11 : 12);
@@ -79,7 +85,7 @@ final class QueueOracle {
 
   private void write(Step step) {
     boolean isBad = step == Step.DELETE || step == Step.FLUSH;
-    server.connect(isBad ? Origin.A1 : Origin.A2);
+    server.connect(isBad ? Origin.A1 : good);
     int count = step == Step.PUSH_MANY || step == Step.POP_MANY ? 1 + random.nextInt(60) : 1;
     if (isBad) {
       server.write("", step == Step.FLUSH ? "FLUSHALL" : "UNLINK q");
@@ -101,7 +107,7 @@ final class QueueOracle {
   }
 
   private void undo(long to) {
-    server.upgrade();
+    server.upgradeTo(version);
     long before = server.data.revision;
     String selector =
         List.of("", " ONLYDELETED", Origin.A1.addressOption(), Origin.A1.connectionOption())
@@ -154,7 +160,9 @@ final class QueueOracle {
                   "REWIND MATCH q " + options + " CURSOR " + cursor,
                   300,
                   () -> {
-                    if (random.nextInt(3) == 0) {
+                    // The model returns the jobs only after the last page.
+                    boolean isAsModelled = KeyValue.number(server.call("LLEN q")) == waiting.size();
+                    if (random.nextInt(3) == 0 && isAsModelled) {
                       write(random.nextBoolean() ? Step.PUSH : Step.POP);
                     }
                     return true;

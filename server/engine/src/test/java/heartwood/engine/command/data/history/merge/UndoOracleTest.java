@@ -114,7 +114,8 @@ class UndoOracleTest {
   @Tag("long")
   void undosOfPartsChangeOnlyThosePartsAndLeaveEachRightOrNamed(String type) {
     Map<String, Integer> outcomes =
-        OracleSeeds.run(PartOracle::draw, (steps, seed) -> new PartOracle(type, seed).check(steps));
+        OracleSeeds.run(
+            PartOracle::draw, (steps, seed) -> new PartOracle(type, seed, VERSION).check(steps));
 
     System.out.println(type + " keys by part: " + outcomes);
     assertThat(outcomes).containsKeys("right", "named");
@@ -123,7 +124,8 @@ class UndoOracleTest {
   @Test
   void requeuedJobsAreNeitherLostNorDoubled() {
     Map<String, Integer> outcomes =
-        OracleSeeds.run(QueueOracle::draw, (steps, seed) -> new QueueOracle(seed).check(steps));
+        OracleSeeds.run(
+            QueueOracle::draw, (steps, seed) -> new QueueOracle(seed, VERSION).check(steps));
 
     System.out.println("queues: " + outcomes);
     assertThat(outcomes).containsKeys("returned", "taken back");
@@ -164,7 +166,9 @@ class UndoOracleTest {
 
   private static String judge(NewDamage key) {
     if (VERSION != 8) {
-      assertThat(key.isRestored()).as("is restored: %s", key).isTrue();
+      // A plan repairs older damage too, and names the key if it has a doubt about that.
+      boolean hasOlderDoubt = VERSION > 12 && key.isNamed() && !key.wasRight();
+      assertThat(key.isRestored() || hasOlderDoubt).as("is restored: %s", key).isTrue();
       assertThat(key.wasRight() && key.isNamed()).as("is named needlessly: %s", key).isFalse();
     }
     return !key.isRestored() ? "not restored" : key.isNamed() ? "restored and named" : "restored";

@@ -1,6 +1,5 @@
-package heartwood.engine.history.plan;
+package heartwood.engine.history;
 
-import heartwood.engine.history.RevisionAuthors;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.author.Author;
@@ -18,20 +17,20 @@ import org.jspecify.annotations.Nullable;
  * <p>A search in the list of changes costs as much as 200 steps along it. So the finder keeps its
  * place, and steps on if the next revision is near, as those of a busy key are.
  */
-final class ChangeFinder implements AutoCloseable {
+public final class ChangeFinder implements AutoCloseable {
   private static final int NEAR_CHANGES = 128;
 
   /** One step of a search compares this many keys, which are all that most transactions have. */
   private static final int NEAR_KEYS = 8;
 
   /** The operation of a key that its revision does not list. */
-  static final int NOT_LISTED = 0;
+  public static final int NOT_LISTED = 0;
 
   /**
    * @param first the operation of the revision's first change. A flush or a swap is listed first
    * @param operation the key's own operation with its mark, or {@link #NOT_LISTED}
    */
-  record Found(@Nullable Author author, Sender sender, int first, int operation) {}
+  public record Found(@Nullable Author author, Sender sender, int first, int operation) {}
 
   private final Keyspace present;
   private final Past past;
@@ -40,7 +39,7 @@ final class ChangeFinder implements AutoCloseable {
   /** It stands on a change after the last revision that was asked for; null if there is none. */
   private Past.@Nullable Changes next;
 
-  ChangeFinder(Keyspace present) {
+  public ChangeFinder(Keyspace present) {
     this.present = present;
     past = present.history().past();
     authors = new RevisionAuthors(present);
@@ -50,7 +49,7 @@ final class ChangeFinder implements AutoCloseable {
    * @param rawKey the key of the metadata row. It is only needed if the revision has several
    *     changes
    */
-  Found find(long revision, Supplier<byte[]> rawKey) {
+  public Found find(long revision, Supplier<byte[]> rawKey) {
     Past.Changes changes = moveTo(revision);
     if (changes == null) {
       return new Found(null, Sender.UNKNOWN, NOT_LISTED, NOT_LISTED);

@@ -1,0 +1,162 @@
+package heartwood.engine.history.plan;
+
+import heartwood.engine.history.KeyHistory;
+import heartwood.engine.history.patch.KeyRecord;
+import heartwood.engine.history.patch.PatchRecord;
+import heartwood.engine.history.patch.PatchRecords;
+import heartwood.engine.history.patch.Runs;
+import heartwood.engine.history.patch.WriteDecision;
+import heartwood.engine.history.rewind.UndoScope;
+import heartwood.engine.keyspace.Keyspace;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What earlier undos have done to one key, from their records. The fold starts at the oldest write
+ * that they name, and obeys them. So repeating, widening and overlapping undos need no rules of
+ * their own. Confined to the thread of its keyspace, valid within one command.
+ *
+ * <pre>
+ *   an earlier patch that             its write           the writes in its record
+ *   this undo selects                 is left out         stand again
+ *   a later one has taken back        is left out         stand again
+ *   is ordinary, or lacks history     is like a REWIND    stand, and cannot be selected
+ *   is none of these: it is live      see Fold.rejoin     are left out or scaled again
+ * </pre>
+ */
+final class EarlierPatches {
+  private record Open(KeyRecord record, Runs.Reader decisions) {}
+
+  /** The fold reads the writes after this revision. */
+  final long start;
+
+  /** The patches that this undo takes back. */
+  final List<Long> withdrawn = new ArrayList<>();
+
+  /** The revisions of the live patches that the fold has not passed yet. */
+  private final NavigableSet<Long> livePatches = new TreeSet<>();
+
+  private final Map<Long, PatchRecord.Entry> entries = new HashMap<>();
+  private final Set<Long> takenBack = new HashSet<>();
+
+  /** The newest first. */
+  private final List<Open> live = new ArrayList<>();
+
+  private final List<Runs.Reader> ordinary = new ArrayList<>();
+
+  /** The last patch whose oldest write has left the history, or 0. */
+  private long cutRevision;
+
+  private boolean withdrawsBeforeLivePatch;
+
+  EarlierPatches(Keyspace present, PatchRecords records, Selection selection, byte[] key) {
+    long hash = PatchRecord.hashOf(key);
+    long oldest = selection.toRevision();
+    for (int i = 0; i < records.after(oldest).size(); i++) {
+      PatchRecord patch = records.after(oldest).get(i);
+      if (!patch.has(hash)) {
+        continue;
+      }
+      PatchRecord.Entry entry = patch.entryOf(present, hash);
+      KeyRecord record = entry.record();
+      present.meter().collect(record.runs().capacity());
+      entries.put(patch.revision, entry);
+      if (selection.takes(patch)) {
+        withdrawn.add(patch.revision);
+        withdrawsBeforeLivePatch |= !live.isEmpty();
+      } else if (!takenBack.contains(patch.revision)) {
+        takenBack.addAll(record.withdrawn());
+        if (!entry.elements().isEmpty() && selection.policy() != UndoScope.Policy.RESTORE) {
+          continue; // A ListFold follows these edits, so their writes may be selected again.
+        } else if (record.isOrdinary() || !entry.elements().isEmpty()) {
+          ordinary.addAll(record.isUnfinished() ? List.of() : List.of(record.decisions()));
+        } else if (record.oldestRevision() < new KeyHistory(present, key).horizon()) {
+          ordinary.add(record.decisions());
+          cutRevision = Math.max(cutRevision, patch.revision);
+        } else {
+          live.add(new Open(record, record.decisions()));
+          livePatches.add(patch.revision);
+          oldest = Math.min(oldest, record.oldestRevision());
+        }
+      }
+    }
+    start = oldest;
+  }
+
+  /** Null unless the revision is a patch of this key. */
+  PatchRecord.@Nullable Entry entryAt(long revision) {
+    return entries.get(revision);
+  }
+
+  /** Whether a revision is a patch that has edited a list, and that nobody takes back. */
+  boolean isStandingListEdit(long revision) {
+    PatchRecord.Entry entry = entries.get(revision);
+    return entry != null
+        && !entry.elements().isEmpty()
+        && !takenBack.contains(revision)
+        && !withdrawn.contains(revision);
+  }
+
+  boolean hasLivePatch() {
+    return !live.isEmpty();
+  }
+
+  /** Whether a patch that is taken back may have mattered to a later one, in any part. */
+  boolean withdrawsBeforeLivePatch() {
+    return withdrawsBeforeLivePatch;
+  }
+
+  boolean readsText() {
+    return live.stream().anyMatch(each -> each.record.readsText());
+  }
+
+  /**
+   * Whether the value at a write may hold damage that an undo has taken back, although its record
+   * cannot be obeyed.
+   */
+  boolean isBeforeCut(long revision) {
+    return revision < cutRevision;
+  }
+
+  /**
+   * Whether this undo may select a write. The following methods must be asked in ascending order.
+   */
+  boolean maySelect(long revision) {
+    return withdrawn.contains(revision)
+        || !(takenBack.contains(revision)
+            || livePatches.contains(revision)
+            || ordinary.stream().anyMatch(each -> each.at(revision) != null));
+  }
+
+  /**
+   * Passes the live patches before a revision, and returns whether there were any. Those have
+   * changed nothing in the key.
+   */
+  boolean passPatchesBefore(long revision) {
+    Set<Long> passed = livePatches.headSet(revision);
+    boolean hasAny = !passed.isEmpty();
+    passed.clear();
+    return hasAny;
+  }
+
+  /** Passes a write, and returns whether it is a live patch. */
+  boolean passPatchAt(long revision) {
+    return livePatches.remove(revision);
+  }
+
+  Obeyed obeyedAt(long revision) {
+    Obeyed obeyed = Obeyed.NOTHING;
+    for (Open each : live) {
+      WriteDecision decision = each.decisions.at(revision);
+      obeyed = decision == null ? obeyed : obeyed.thenOlder(each.record, decision);
+    }
+    return obeyed;
+  }
+}
