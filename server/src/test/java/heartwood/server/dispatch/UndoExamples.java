@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Cursor;
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 
 /** Lets a test do damage, undo it and list its conflicts, in a few words. */
 public abstract class UndoExamples {
+  protected static final String BY = "CLIENT bad*";
   protected static final String BAD = "CLIENT SETNAME bad-1|";
   private static final byte JOBS = 0x45;
 
@@ -40,6 +42,15 @@ public abstract class UndoExamples {
 
   protected String rewind(String keys, String options) {
     return call("REWIND " + keys + " TO " + to + " UNTIL " + until + " " + options);
+  }
+
+  /** Returns each key with its result and its number of conflicts. */
+  protected String undo(String keys) {
+    return rewind(keys, BY).replaceAll("(\\S+ \\w+) \\d+ \\S+ (\\d+) \\d+ \\d", "$1 $2");
+  }
+
+  protected static String each(int count, String template) {
+    return joined(count, "", i -> template.replace("#", "" + i));
   }
 
   protected String conflicts(String key, String options) {

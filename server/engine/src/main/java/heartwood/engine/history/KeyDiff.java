@@ -64,6 +64,9 @@ public final class KeyDiff {
 
   public static final long UNKNOWN = -1;
 
+  /** The cursor at which the second way begins, after pages of the first. */
+  public static final long ALL_KEYS = 1;
+
   private static final long INSIDE_REVISION = 1L << 61;
   private static final int REVISION_BITS = 38;
   private static final int MAX_HOT_KEYS = 10_000;
@@ -247,7 +250,7 @@ public final class KeyDiff {
       return next << 1;
     }
     if (next > secondRevision && skipsUntouched) {
-      return isOneNamespace ? 0 : 1;
+      return isOneNamespace ? 0 : ALL_KEYS;
     }
     if (next > secondRevision && next < firstHashPosition) {
       next = goneKeysPage(next, count);

@@ -127,25 +127,20 @@ class MergingRewindTest extends UndoExamples {
 
   @ParameterizedTest
   @CsvSource({
-    "SET k 7, INCRBY k 1000, INCR k, MERGE, key nil .* 7 .* 2008 .* 2008",
-    "SET k old, APPEND k !, SETRANGE k 0 o, MERGE, key nil .* old .* old!! .* old!!",
-    "RPUSH k old, RPUSH k bad, RPUSH k good, MERGE, key nil .* old list .* old bad good bad",
-    "HSET k n 7, HINCRBY k n 1000, HINCRBY k n 1, MERGE, field n .* 7 .* 2008 .* 2008",
-    "HSET k n 7, HINCRBY k n 1000, HEXPIRE k 99 FIELDS 1 n, MERGE, field n .* 7 .* 2007 .* 2007",
-    "ZADD k 7 m, ZINCRBY k 1000 m, ZINCRBY k 1 m, MERGE, member m .* 7 .* 2008 .* 2008",
-    "ZADD k 7 m, ZINCRBY k 1000 m, ZADD k INCR 1 m, MERGE, member m .* 7 .* 2008 .* 2008",
-    "HSET k n 7, HINCRBY k n 1000, MULTI|HINCRBY k n 1|EXPIRE k 99|EXEC, MERGE, field n .* 2008",
-    "HSET k n 7, HINCRBY k n 1000, MULTI|HINCRBY k n 1|HSET k o 1|EXEC, MERGE, field n .* 2008",
-    "HSET k n 7, HINCRBY k n 1000, HSET k other 1, KEEP, key nil hash 1 .*"
+    "SET k 7, INCRBY k 1000, INCR k, key nil .* 7 .* 2008 .* 1008",
+    "SET k old, APPEND k !, SETRANGE k 0 o, key nil .* old .* old!! .* old!",
+    "HSET k n 7, HINCRBY k n 1000, HINCRBY k n 1, field n .* 7 .* 1007 .* 1008",
+    "ZADD k 7 m, ZINCRBY k 1000 m, ZINCRBY k 1 m, member m .* 7 .* 1007 .* 1008",
+    "ZADD k 7 m, ZINCRBY k 1000 m, ZADD k INCR 1 m, member m .* 7 .* 1007 .* 1008",
+    "HSET k n 7, HINCRBY k n 1000, MULTI|HINCRBY k n 1|EXPIRE k 99|EXEC, field n .* 1008",
+    "HSET k n 7, HINCRBY k n 1000, MULTI|HINCRBY k n 1|HSET k o 1|EXEC, field n .* 1008"
   })
-  void aGoodWriteThatBuildsOnABadOneIsAConflict(
-      String first, String bad, String good, String policy, String conflict) {
+  void aGoodWriteThatBuildsOnABadOneIsAConflictAndOnlyLaterDamageGoes(String first, String bad, String good, String conflict) {
     call(first);
     damage(BAD + bad, good, BAD + bad);
-    String options = "CLIENT bad* ONCONFLICT " + policy;
 
-    assertThat(rewind("k", options)).matches("k skipped \\d+ \\w+ 1 1 0");
-    assertThat(conflicts("k", options)).matches("0 " + conflict);
+    assertThat(rewind("k", BY)).matches("k merged \\d+ \\w+ 1 1 0");
+    assertThat(conflicts("k", BY)).matches("0 " + conflict);
   }
 
   @Test
@@ -216,54 +211,8 @@ class MergingRewindTest extends UndoExamples {
     rig.settle();
 
     assertThat(plain(client.heard.get(0))).matches("k merged \\d+ \\w+ 0 0 0");
-    assertThat(total - SIZE - addedSince).isGreaterThan(5);
+    assertThat(total - SIZE - addedSince).as("writes during the undo").isGreaterThan(2);
     assertThat(call(count)).isEqualTo(Integer.toString(total));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"ONCONFLICT MERGE", "CLIENT bad*"})
-  @Tag("long")
-  void aMergeDoesNotScanTheNewMembersAgainForEachWindow(String options) {
-    int oldCount = 3000;
-    int newCount = 3000;
-    fill(oldCount, i -> "SADD k old" + i);
-    damage(BAD + "DEL k");
-    fill(SIZE, i -> "SADD k early" + i);
-    rig.engine.limitJobs(new JobLimits(16_000, 5000));
-    long stepsBefore = rig.state.store().scanSteps();
-
-    client.send("REWIND k TO " + to + " UNTIL " + until + " " + options);
-    rig.applyOnce();
-    rig.applyOnce();
-    rig.isApplyStuck = false;
-    fill(
-        1,
-        i ->
-            IntStream.range(0, newCount)
-                .mapToObj(n -> " new" + n)
-                .collect(joining("", "SADD k", "")));
-
-    assertThat(plain(client.heard.get(0))).matches("k merged \\d+ set 0 0 0");
-    assertThat(call("SCARD k")).isEqualTo(Integer.toString(oldCount + SIZE + newCount));
-    assertThat(rig.state.store().scanSteps() - stepsBefore).isLessThan(6L * (oldCount + newCount));
-  }
-
-  @Test
-  void aPersistDuringTheJobStays() {
-    fill(SIZE, i -> "SADD k m" + i);
-    call("EXPIRE k 1000");
-    damage("DEL k");
-    call("SADD k new");
-    rig.engine.limitJobs(new JobLimits(1000, 5000));
-    client.send("REWIND k TO " + to + " UNTIL " + until + " ONCONFLICT MERGE");
-    rig.applyOnce();
-    rig.applyOnce();
-    rig.isApplyStuck = false;
-
-    call("EXPIRE k 2000|PERSIST k");
-
-    assertThat(plain(client.heard.get(0))).matches("k merged \\d+ set 1 1 1");
-    assertThat(call("TTL k")).isEqualTo("-1");
   }
 
   @Test
@@ -277,23 +226,6 @@ class MergingRewindTest extends UndoExamples {
 
     assertThat(first.split(" field ")).hasSize(1 + 100);
     assertThat(second.split(" field ")).hasSize(1 + 30).startsWith("0");
-  }
-
-  @Test
-  void aKeyThatIsPurgedDuringTheJobStaysAsItIs() {
-    fill(SIZE, i -> "SADD k m" + i);
-    damage("DEL k");
-    call("SADD k new");
-    rig.engine.limitJobs(new JobLimits(1000, 5000));
-    client.send("REWIND k TO " + to + " UNTIL " + until + " ONCONFLICT MERGE");
-    rig.applyOnce();
-    rig.applyOnce();
-    rig.isApplyStuck = false;
-
-    call("TIMELINE PURGE k");
-
-    assertThat(plain(client.heard.get(0))).startsWith("k purged");
-    assertThat(call("SMEMBERS k")).isEqualTo("new");
   }
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   the patch                          holds if, since the plan
  *   always                             no other undo has acted on the key, and no purge has touched it
- *   replaces or deletes the key        nobody has written the key
+ *   replaces or deletes the key        nobody has written the key, except under RESTORE
  *   puts or removes a part or expiry   the key was not replaced, and the part is as it was
  *   corrects a number                  clients have only added to it
  *   edits a list                       clients have only pushed and popped, and left what it removes
@@ -84,7 +84,10 @@ public final class Guard {
   }
 
   private @Nullable KeyPatch checkChange(KeyPatch patch, Set<Long> ownRevisions) {
-    WritesSince writes = new WritesSince(keyspace, kinds, patch, ownRevisions);
+    if (patch.basis().dropsLaterWrites()) {
+ return areSourcesAlive(patch) ? patch : null;
+ }
+ WritesSince writes = new WritesSince(keyspace, kinds, patch, ownRevisions);
     boolean areAllowed = writes.read(versionsLeft);
     versionsLeft -= writes.versionCount();
     if (!areAllowed || !areSourcesAlive(patch)) {

@@ -36,6 +36,9 @@ public final class Conflicts {
   private final Clashes clashes;
   private final Version real;
 
+  /** Whether the key has a reason that replies count as a conflict. */
+  private final boolean isNamed;
+
   /** Whether the key counts as one part. */
   public final boolean isWhole;
 
@@ -47,8 +50,9 @@ public final class Conflicts {
     boolean merges =
         selection.policy() == UndoScope.Policy.MERGE
             || selection.policy() == UndoScope.Policy.SUBTRACT;
-    isWhole =
-        !merges
+    boolean isExpired = plan.reason() == Reason.EXPIRED || plan.reason() == Reason.NOT_RENEWED;
+    isNamed = plan.reasonOfKey() != null && (!isExpired || merges || selection.hasSelector());
+    isWhole = !merges
             || plan.isLeftAlone()
             || clashes.isOfKey
             || !(type instanceof UnitType
@@ -59,13 +63,15 @@ public final class Conflicts {
   public long count() {
     long ofParts = parts().count() + clashes.unlistedCount;
     boolean hasAny = ofParts > 0 || hasExpiry() || isOfKey();
-    return isWhole ? (hasAny ? 1 : 0) : ofParts + (hasExpiry() ? 1 : 0) + (isOfKey() ? 1 : 0);
+    long ofOthers = ofParts + (hasExpiry() ? 1 : 0);
+    // A doubt counts only if nothing else does.
+    boolean countsKey = isOfKey() && (ofOthers == 0 || plan.reasonOfKey() != Reason.DOUBT);
+    return isWhole ? (hasAny ? 1 : 0) : ofOthers + (countsKey ? 1 : 0);
   }
 
   /** Whether the key has a conflict apart from those of its parts and its expiry. */
   public boolean isOfKey() {
-    return plan.reasonOfKey() != null
-        || clashes.isOfKey
+    return isNamed || clashes.isOfKey
         || plan.named.containsKey(PartId.ROOT)
         || (isWhole && clashes.parts.containsKey(PartId.ROOT));
   }

@@ -1,4 +1,6 @@
 package heartwood.engine.history.plan;
+import heartwood.engine.history.patch.KeyPatch;
+import java.util.stream.LongStream;
 
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.patch.KeyRecord;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class EarlierPatches {
-  private record Open(KeyRecord record, Runs.Reader decisions) {}
+  private record Open(long revision, KeyRecord record, Runs.Reader decisions) {}
 
   /** The fold reads the writes after this revision. */
   final long start;
@@ -81,7 +83,7 @@ final class EarlierPatches {
           ordinary.add(record.decisions());
           cutRevision = Math.max(cutRevision, patch.revision);
         } else {
-          live.add(new Open(record, record.decisions()));
+          live.add(new Open(patch.revision, record, record.decisions()));
           livePatches.add(patch.revision);
           oldest = Math.min(oldest, record.oldestRevision());
         }
@@ -93,6 +95,11 @@ final class EarlierPatches {
   /** Null unless the revision is a patch of this key. */
   PatchRecord.@Nullable Entry entryAt(long revision) {
     return entries.get(revision);
+  }
+
+  /** The revisions whose whole value a patch has restored. */
+  LongStream restoredRevisions() {
+    return entries.values().stream().mapToLong(PatchRecord.Entry::base).filter(base -> base > KeyPatch.NOTHING);
   }
 
   /** Whether a revision is a patch that has edited a list, and that nobody takes back. */
@@ -111,6 +118,13 @@ final class EarlierPatches {
   /** Whether a patch that is taken back may have mattered to a later one, in any part. */
   boolean withdrawsBeforeLivePatch() {
     return withdrawsBeforeLivePatch;
+  }
+
+  /** Whether a live patch has taken a whole write back, and has named nothing. */
+  boolean hasTakenBack(long revision) {
+    return live.stream()
+        .map(Open::record)
+        .anyMatch(each -> !each.isUnfinished() && WriteDecision.WHOLE.equals(each.decisions().at(revision)));
   }
 
   boolean readsText() {
@@ -136,14 +150,19 @@ final class EarlierPatches {
   }
 
   /**
-   * Passes the live patches before a revision, and returns whether there were any. Those have
-   * changed nothing in the key.
+   * Passes the live patches before a revision, which have changed nothing in the key. Returns whether
+   * one of them {@link #isComplete}.
    */
   boolean passPatchesBefore(long revision) {
     Set<Long> passed = livePatches.headSet(revision);
-    boolean hasAny = !passed.isEmpty();
+    boolean isAnyComplete = !passed.isEmpty() && passed.stream().anyMatch(this::isComplete);
     passed.clear();
-    return hasAny;
+    return isAnyComplete;
+  }
+
+  /** Whether the real value after a live patch has the effect of all records on the writes so far. */
+  boolean isComplete(long patch) {
+    return live.stream().noneMatch(each -> each.revision > patch && each.record.oldestRevision() < patch);
   }
 
   /** Passes a write, and returns whether it is a live patch. */

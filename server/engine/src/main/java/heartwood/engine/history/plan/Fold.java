@@ -84,14 +84,16 @@ final class Fold {
    */
   Selection.Share take(Write write, boolean isMatch, Obeyed obeyed) {
     lifetime.pass(write::hasPassed);
+    if (dropsAllWrites && !isMatch && !rules.clashes.isOfKey && isBackAtLastRight(value.real())) {
+      value.reset(value.real()); // The selected writes have done no damage.
+      dropsAllWrites = false;
+    }
     if (write.isSweep()) {
       value.follow(write.newer, Map.of());
       return Selection.Share.NONE;
     } else if (dropsAllWrites
         && write.isRewind()
-        && lastRight != null
-        && write.newer.hasValueOf(lastRight)
-        && !rules.clashes.isOfKey) {
+        && !rules.clashes.isOfKey && isBackAtLastRight(write.newer)) {
       startAfresh(write.newer);
       return Selection.Share.NONE;
     } else if (dropsAllWrites
@@ -158,6 +160,10 @@ final class Fold {
     lastRight = null;
   }
 
+  private boolean isBackAtLastRight(Version real) {
+    return lastRight != null && real.hasValueOf(lastRight);
+  }
+
   private void onSelected(Write write) {
     hasSelected = true;
     rules.clashes.onSelected(write, isSettled());
@@ -168,9 +174,8 @@ final class Fold {
 
   /** Takes a version that is known to be right. */
   private void startAfresh(Version version) {
-    List.copyOf(unproven.parts().keySet()).forEach(unproven::remove);
-    unproven.removeKey();
-    rules.clashes.clear();
+    unproven.clear();
+ rules.clashes.clear();
     decisions.clear();
     lifetime.onReplaced();
     value.reset(version);
@@ -190,18 +195,22 @@ final class Fold {
     return isRight;
   }
 
-  /** Takes the write of a live patch. The fold has its effect already, from its record. */
-  void takePatch(Write write) {
+  /**
+   * Takes the write of a live patch. The fold has its effect already, from its record.
+   *
+   * @param isComplete false if the real value still has a write that a later patch takes back
+   */
+  void takePatch(Write write, boolean isComplete) {
     lifetime.pass(write::hasPassed);
     decisions.onOther(write, Set.of());
-    if (hasSelected && affected.parts() == null) {
-      skip(write);
-    }
+    if (!isComplete || (hasSelected && affected.parts() == null)) {
+ skip(write);
+ }
     if (dropsAllWrites) {
       rules.clashes.isOfKey |=
           value.mayDiffer() && lastRight != null && !write.newer.hasValueOf(lastRight);
-    } else {
-      rejoin(write.newer, write::hasPassed);
+ } else if (isComplete) {
+ rejoin(write.newer, write::hasPassed);
     }
   }
 
@@ -289,7 +298,7 @@ final class Fold {
     Set<PartId> picked = picks.contents.keySet();
 
     lastRight = null;
-    lifetime.onApplied(write);
+    lifetime.onApplied(write, picks.isEmpty(), unproven.ofKey() == null && !unproven.has(PartId.EXPIRY));
     boolean mayBeByChance =
         write.isRewind()
             && write.mark().replacesKey()
@@ -414,6 +423,13 @@ final class Fold {
     LongPredicate hasPassed = value.real().present.clock()::isDue;
     renewals.finish(hasPassed);
     lifetime.pass(hasPassed);
+    if (lifetime.hasCertainlyEnded(hasPassed)) {
+      unproven.clear();
+    }
+    boolean isGoneAnyway = lifetime.hasCertainlyEnded(hasPassed) || (lifetime.hasOldValueExpired() && !value.real().exists() && value.type() == null);
+    if (isGoneAnyway && unproven.isEmpty()) {
+      rules.clashes.clear();
+    }
     Plan plan = new Plan(value, unproven.parts(), unproven.ofKey(), rules.clashes);
     plan.trace =
         new Plan.Trace(
@@ -421,6 +437,7 @@ final class Fold {
             lastRight,
             renewals.hasRenewed() || withdrawsInPart,
             lifetime.hasOldValueExpired());
+    
     OnExpired onExpired = selection.onExpired();
     if (lifetime.isOutlived() && onExpired != OnExpired.DELETE && plan.changesKey()) {
       plan.leaveKey(onExpired == OnExpired.RENEW ? Reason.NOT_RENEWED : Reason.EXPIRED);

@@ -1,4 +1,5 @@
 package heartwood.engine.history.plan;
+import java.util.function.LongPredicate;
 
 import static java.util.Objects.requireNonNull;
 
@@ -49,6 +50,9 @@ final class KeyFold {
   private boolean isDeleted;
   private boolean isSelectedBeforeCut;
 
+  /** Whether the selection has a write that an earlier undo keeps from being selected again. */
+  private boolean hasSettledWrite;
+
   /**
    * @throws BelowFloorException if the key's history does not reach back to the interval
    */
@@ -82,13 +86,14 @@ final class KeyFold {
 
   private void take(Write write) {
     passPatchesBefore(write.revision);
-    boolean isMatch =
-        selection.matches(write) && earlier.maySelect(write.revision) && !write.isSweep();
+    boolean isInSelection = selection.matches(write) && !write.isSweep();
+    boolean isMatch = isInSelection && earlier.maySelect(write.revision);
+    hasSettledWrite |= isInSelection && !isMatch && !write.isRewind();
     write.isWithdrawn = earlier.withdrawn.contains(write.revision);
     Obeyed obeyed = earlier.obeyedAt(write.revision);
     if (earlier.passPatchAt(write.revision)) {
       if (fold != null) {
-        fold.takePatch(write);
+        fold.takePatch(write, earlier.isComplete(write.revision));
       }
       if (list != null) {
         list.take(write, false, earlier.entryAt(write.revision));
@@ -110,7 +115,7 @@ final class KeyFold {
     boolean isOfList =
         write.stored.type() instanceof QueueType || write.newer.type() instanceof QueueType;
     if (list == null && isMatch && isOfList && selection.takesAllOf(write) && started.isSettled()) {
-      list = new ListFold(selection, write.older());
+      list = new ListFold(selection, write.older(), earlier.restoredRevisions());
     }
     long unprovenCount = started.unprovenCount();
     Selection.Share share = started.take(write, isMatch, obeyed);
@@ -165,7 +170,7 @@ final class KeyFold {
     Plan plan = fold != null && hasSelected() ? fold.finish() : Plan.unchanged(now(), selection);
     plan.reading =
         new Plan.Reading(
-            earlier.start, readsText, earlier.withdrawn, hasSelected(), isCreatedAgain);
+            earlier.start, readsText, earlier.withdrawn, hasSelected() || hasSettledWrite, isCreatedAgain);
     ListFold elements = list;
     if (elements != null) {
       elements.improve(plan, now(), () -> obstacle.apply(elements.losses()));
@@ -176,12 +181,11 @@ final class KeyFold {
     return plan;
   }
 
-  /** The selected moves whose data this key's plan gets back, unless a later write replaced it. */
-  Set<Long> returnedMoves(Plan plan) {
-    if (!plan.keepsFoldedData()) {
-      return Set.of();
-    }
-    return plan.reason() == null ? movesOut : movesOut.tailSet(givenUpRevision, false);
+  /** Tests whether this key gets or has the data of a move back, unless a later write replaced it. */
+  LongPredicate returnedMoves(Plan plan) {
+    Set<Long> moves = plan.reason() == null ? movesOut : movesOut.tailSet(givenUpRevision, false);
+    boolean keepsData = plan.keepsFoldedData();
+    return move -> (keepsData && moves.contains(move)) || earlier.hasTakenBack(move);
   }
 
   private Version now() {

@@ -1,4 +1,5 @@
 package heartwood.engine.history.plan;
+import heartwood.engine.keyspace.KeyEntry;
 
 import java.util.function.LongPredicate;
 
@@ -18,6 +19,9 @@ final class Lifetime {
   /** Whether a write that stands has set a field's expiry. Its end is then not the old value's. */
   private boolean hasNewFieldExpiry;
 
+  /** When the key is gone at the latest, if the last write that stands has set its expiry. */
+  private long certainEnd = KeyEntry.NO_EXPIRY;
+
   Lifetime(FoldedValue value, Renewals renewals) {
     this.value = value;
     this.renewals = renewals;
@@ -29,8 +33,10 @@ final class Lifetime {
     boolean hasRealExpired = hasPassed.test(real.event.goneAt());
     if (!value.mayDiffer() && renewals.isEmpty()) {
       boolean isAbsent = hasOldValueExpired && !real.exists();
-      value.reset(hasRealExpired ? real.absent() : real);
-      onReplaced();
+      long end = certainEnd;
+ value.reset(hasRealExpired ? real.absent() : real);
+ onReplaced();
+ certainEnd = end;
       hasOldValueExpired = isAbsent;
       return;
     } else if (hasRealExpired) {
@@ -46,12 +52,30 @@ final class Lifetime {
     }
   }
 
-  void onApplied(Write write) {
+  /**
+ * @param standsWholly false if the write is selected for some parts
+ * @param isExpiryProven whether the folded expiry before the write is certain
+ */
+ void onApplied(Write write, boolean standsWholly, boolean isExpiryProven) {
     hasNewFieldExpiry |= write.hasVerb(Verb.EXPIRE_FIELDS);
+    long expiry = standsWholly ? write.newer.event.expiry() : KeyEntry.NO_EXPIRY;
+    if (expiry != KeyEntry.NO_EXPIRY && write.mark().setsExpiry()) {
+      certainEnd = expiry;
+    } else if (expiry != KeyEntry.NO_EXPIRY && isExpiryProven && value.expiry() != KeyEntry.NO_EXPIRY && write.isOfExpiry()) {
+      certainEnd = Math.max(expiry, value.expiry()); // Its condition chooses one of the two.
+    } else {
+      certainEnd = KeyEntry.NO_EXPIRY;
+    }
+  }
+
+  /** Whether the key has expired, and would have without the selected writes, whatever it held. */
+  boolean hasCertainlyEnded(LongPredicate hasPassed) {
+    return !value.real().exists() && value.type() == null && hasPassed.test(certainEnd);
   }
 
   /** Forgets the old value, because the key no longer depends on it. */
   void onReplaced() {
+    certainEnd = KeyEntry.NO_EXPIRY;
     isOutlived = false;
     hasOldValueExpired = false;
     hasNewFieldExpiry = false;

@@ -1,4 +1,7 @@
 package heartwood.engine.history.plan;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
@@ -68,7 +71,13 @@ final class ListFold {
    */
   record Loss(Version version, long lastRevision, long first, long count, @Nullable End end) {}
 
+  /** The elements of an earlier version. */
+  private record State(List<Run> runs, List<Loss> losses, long length, boolean hasWrongPop) {}
+
   private final Selection selection;
+
+  /** The revisions whose whole value a patch has restored, each with its state once that is known. */
+  private final NavigableMap<Long, @Nullable State> restored = new TreeMap<>();
 
   /** Invariant: the counts add up to the length of the real list. */
   private final Deque<Run> runs = new ArrayDeque<>();
@@ -96,7 +105,8 @@ final class ListFold {
 
   private @Nullable KeyType type;
 
-  ListFold(Selection selection, Version first) {
+  ListFold(Selection selection, Version first, LongStream restoredRevisions) {
+ restoredRevisions.forEach(revision -> restored.put(revision, null));
     this.selection = selection;
     hasGivenUp = !isListOrAbsent(first);
     startRevision = first.revision;
@@ -113,6 +123,9 @@ final class ListFold {
    * @param patch null unless the write is one
    */
   void take(Write write, boolean isSelected, PatchRecord.@Nullable Entry patch) {
+    restored
+        .subMap(Math.min(write.stored.event.revision(), write.revision), write.revision)
+        .replaceAll((revision, none) -> new State(List.copyOf(runs), List.copyOf(losses), length, hasWrongPop));
     lastRevision = write.revision;
     hasPassedPatch |= patch != null && !patch.elements().isEmpty();
     isTargetOfMoves |= !isSelected && write.mark().isTarget() && !write.mark().writesAll();
@@ -138,6 +151,11 @@ final class ListFold {
 
   /** A patch moves elements between the list and its losses. */
   private boolean tryTakePatch(Write write, boolean isWithdrawn, PatchRecord.Entry patch) {
+    State old = isWithdrawn || !patch.elements().isEmpty() ? null : restored.get(patch.base());
+    if (old != null) {
+      goBackTo(old);
+      return length == write.newer.event.size();
+    }
     List<ListEdit> edits = new ArrayList<>(patch.elements());
     if (patch.base() != KeyPatch.PRESENT) {
       edits.add(new ListEdit(0, 0, length, false));
@@ -166,6 +184,16 @@ final class ListFold {
       }
     }
     return length == write.newer.event.size();
+  }
+
+  private void goBackTo(State old) {
+    runs.clear();
+    runs.addAll(old.runs);
+    losses.clear();
+    losses.addAll(old.losses);
+    length = old.length;
+    hasWrongPop = old.hasWrongPop;
+    hasOtherWrite = true;
   }
 
   /** Whether the elements that an edit returns are among the losses. They then leave those. */

@@ -118,6 +118,8 @@ final class PartRules {
         && write.isOfFieldExpiry()
         && (folded.expiry() == was.expiry() || renewals.follows(part))) {
       return folded.withExpiry(is.expiry()); // Its only input was the field's expiry.
+    } else if (part.isExpiry() && write.isOfExpiry() && renewals.follows(part)) {
+      return is;
     }
     return write.newer.ignoresDifference(part, folded, was, write)
         ? is

@@ -127,7 +127,7 @@ public final class Plan {
    * write has followed them.
    */
   public boolean restoresOldValue() {
-    return !isLeftAlone && listEdits.isEmpty() && requireNonNull(trace).lastRight != null;
+    return reason() == null && listEdits.isEmpty() && requireNonNull(trace).lastRight != null;
   }
 
   /** A revision at which the key had that value. */

@@ -130,7 +130,7 @@ public final class Planner {
 
   /** Whether each key from which moved data came gets it back, through any chain of moves. */
   private boolean doSourcesReturn(byte[] key, KeyFold first, Plan firstPlan) {
-    Map<ByteBuffer, Set<Long>> returned = new HashMap<>();
+    Map<ByteBuffer, LongPredicate> returned = new HashMap<>();
     returned.put(ByteBuffer.wrap(key), first.returnedMoves(firstPlan));
     Set<Long> seen = new HashSet<>();
     Deque<Long> open = new ArrayDeque<>(first.movesIn);
@@ -150,7 +150,7 @@ public final class Planner {
           returned.put(name, fold.returnedMoves(finish(fold, source)));
           open.addAll(fold.movesIn);
         }
-        if (!requireNonNull(returned.get(name)).contains(move)) {
+        if (!requireNonNull(returned.get(name)).test(move)) {
           return false;
         }
       }
@@ -164,8 +164,7 @@ public final class Planner {
     try (ChangeScan change = new ChangeScan(present, new ChangeId(revision, 0), revision)) {
       while (change.next()) {
         present.budget().onRow();
-        WriteMark mark = change.isReset() ? null : WriteMark.in(change.markedOperation());
-        if (mark != null && mark.isSource()) {
+        if (!change.isReset() && verbs.markIn(change.markedOperation()).isSource()) {
           boolean isFlushed = change.database() == Namespaces.NO_DATABASE;
           if ((!isFlushed && change.database() != present.databases().selected())
               || change.isTruncated()

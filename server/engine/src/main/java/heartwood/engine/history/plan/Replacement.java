@@ -78,13 +78,12 @@ final class Replacement {
     }
   }
 
-  /** A wrong value that a move or a swap takes away may come back with the next one. */
+  /** A wrong value that a move or a swap takes away lives on elsewhere, and may come back. */
   private void judgeKey() {
-    if (write.hasVerb(Verb.SWAP)) {
-      if (!unproven.isValueRight(write) || !unproven.isExpiryRight()) {
-        unproven.addKey(Reason.AMENDED);
-      }
-    } else if (write.mark().replacesKey() && !write.mark().isTarget()) {
+    boolean takesAway = write.hasVerb(Verb.SWAP) || write.mark().isSource();
+    if (takesAway && !(unproven.isValueRight(write) && unproven.isExpiryRight())) {
+      unproven.addKey(Reason.AMENDED);
+    } else if (!write.hasVerb(Verb.SWAP) && write.mark().replacesKey() && !write.mark().isTarget()) {
       unproven.removeKey();
     }
   }

@@ -188,10 +188,7 @@ sealed class UnitVersion extends Version permits StreamVersion {
     return parts;
   }
 
-  private @Nullable List<byte[]> footprint() {
-    Row row = view().reads().get(view().rowKey(present.databases().selected(), key));
-    return row == null || row.born() != revision ? null : Footprints.read(present, row);
-  }
+  
 
   /** The parts of both versions whose ids begin with a mark, or that a trim has unlinked. */
   private @Nullable Set<PartId> marked(List<byte[]> marks, UnitVersion older, int maxCount) {

@@ -46,7 +46,13 @@ final class Unproven {
     ofKey = null;
   }
 
-  boolean has(PartId part) {
+  void clear() {
+ parts.clear();
+ heapBytes = 0;
+ ofKey = null;
+ }
+
+ boolean has(PartId part) {
     return parts.containsKey(part);
   }
 

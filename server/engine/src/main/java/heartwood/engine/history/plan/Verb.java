@@ -40,6 +40,12 @@ public enum Verb {
 
     /** Whether this command alone can have left the mark. */
     boolean mayLeave(int command, WriteMark mark);
+
+    /**
+     * The mark in an operation. A write from before history had marks counts as having read the whole
+     * key, and a move among those as being on both of its sides.
+     */
+    WriteMark markIn(int operation);
   }
 
   boolean adds() {

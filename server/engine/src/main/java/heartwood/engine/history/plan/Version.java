@@ -1,4 +1,6 @@
 package heartwood.engine.history.plan;
+import heartwood.engine.keyspace.Footprints;
+import heartwood.storage.Row;
 
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.TreeType;
@@ -70,6 +72,22 @@ abstract sealed class Version permits WholeVersion, UnitVersion, TreeVersion {
         && (!exists() || ValueComparison.isSame(view(), entry(), other.view(), other.entry()));
   }
 
+  /** False if this version's revision has certainly written only the expiry, or deleted the key. */
+  final boolean mayHaveOtherValueThan(Version older) {
+    return exists()
+        && (type() != older.type()
+            || event.objectId() != older.event.objectId()
+            || event.size() != older.event.size()
+            || !entry().payload().equals(older.entry().payload())
+            || (entry().hasElementRows() && !List.of().equals(footprint())));
+  }
+
+  /** Where this version's revision has written rows; null if that is unknown. */
+  final @Nullable List<byte[]> footprint() {
+    Row row = view().reads().get(view().rowKey(present.databases().selected(), key));
+    return row == null || row.born() != revision ? null : Footprints.read(present, row);
+  }
+
   /** A part's content, even if it has expired. */
   final @Nullable Content get(PartId part) {
     if (!part.isExpiry()) {
@@ -102,6 +120,11 @@ abstract sealed class Version permits WholeVersion, UnitVersion, TreeVersion {
    * comparison of more than {@code maxCount} parts.
    */
   @Nullable Set<PartId> writtenSince(Version older, int maxCount) {
+    return partsWith(older, maxCount);
+  }
+
+  /** The parts of both versions, without the expiry. Null if they are more than {@code maxCount}. */
+  final @Nullable Set<PartId> partsWith(Version older, int maxCount) {
     Set<PartId> parts = new TreeSet<>(parts(PartId.ROOT, maxCount + 1));
     parts.addAll(older.parts(PartId.ROOT, maxCount + 1));
     return parts.size() > maxCount ? null : parts;

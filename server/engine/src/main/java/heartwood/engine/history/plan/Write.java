@@ -1,4 +1,5 @@
 package heartwood.engine.history.plan;
+import heartwood.engine.keyspace.collection.MemberType;
 
 import heartwood.engine.history.ChangeFinder;
 import heartwood.engine.history.CommandRecords;
@@ -107,14 +108,9 @@ final class Write implements WriteSelector.Write {
     return stampMillis;
   }
 
-  /** A write from before history had marks counts as having read the whole key. */
   WriteMark mark() {
     if (mark == null) {
-      WriteMark recorded = WriteMark.in(change().operation());
-      mark =
-          isReset
-              ? WriteMark.of(Reach.REPLACES_KEY)
-              : Objects.requireNonNullElse(recorded, WriteMark.of(Reach.READS_KEY));
+      mark = isReset ? WriteMark.of(Reach.REPLACES_KEY) : table.markIn(change().operation());
     }
     return mark;
   }
@@ -128,7 +124,19 @@ final class Write implements WriteSelector.Write {
   /** The written parts, without the expiry. Null if there may be more than {@code maxCount}. */
   @Nullable Set<PartId> parts(int maxCount) {
     Version older = older();
-    return isOfExpiry() ? new TreeSet<>() : newer.writtenSince(older, maxCount);
+    if (isOfExpiry()) {
+      return new TreeSet<>();
+    }
+    return refills(older) ? newer.partsWith(older, maxCount) : newer.writtenSince(older, maxCount);
+  }
+
+  /** Whether its commands have removed the last member, and then written each one that is there. */
+  private boolean refills(Version older) {
+    return newer.type() instanceof MemberType
+        && older.type() == newer.type()
+        && older.event.objectId() != newer.event.objectId()
+        && !mark().writesAll()
+        && !isRewind();
   }
 
   /** Whether it has left a part with the content that it had. An object has no content to save. */
@@ -248,7 +256,8 @@ final class Write implements WriteSelector.Write {
 
   /** Whether it must have run commands that history lacks, as before cluster version 12. */
   boolean hidesCommands() {
-    return !isReset && !hasRecord() && !table.mayLeave(command(), mark());
+    return !isReset && !hasRecord()
+        && (!table.mayLeave(command(), mark()) || (verbOf(command()) == Verb.EXPIRE && newer.mayHaveOtherValueThan(stored)));
   }
 
   @Override

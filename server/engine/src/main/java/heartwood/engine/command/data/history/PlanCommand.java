@@ -1,4 +1,5 @@
 package heartwood.engine.command.data.history;
+import heartwood.engine.history.plan.PatchMaker;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
@@ -63,7 +64,8 @@ final class PlanCommand {
         PlanSelection.of(scope, options, key -> keys.matches(key, keyspace) && options.hasKey(key));
     Plan plan =
         PlanSelection.plannerOf(args, keyspace, verbs, scope, selection).plan(args.bytes(2));
-    replyPage(plan, plan.rows(cursor, count + 1), count, reply);
+    var unused = plan.isSelected() ? PatchMaker.make(plan, selection, false) : null; // It may name the key.
+ replyPage(plan, plan.rows(cursor, count + 1), count, reply);
   }
 
   private static void replyPage(Plan plan, List<Plan.Row> rows, int count, ReplySink reply) {

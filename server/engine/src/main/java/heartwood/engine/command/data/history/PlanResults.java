@@ -1,4 +1,7 @@
 package heartwood.engine.command.data.history;
+import heartwood.engine.history.rewind.OnExpired;
+import heartwood.engine.history.patch.ListEdit;
+import java.util.stream.Stream;
 
 import heartwood.engine.history.patch.KeyPatch;
 import heartwood.engine.history.plan.Conflicts;
@@ -33,14 +36,12 @@ final class PlanResults {
     KeyPatch patch = steps == null || !steps.patch().changesKey() ? null : steps.patch();
     Conflicts conflicts = new Conflicts(plan, selection);
     boolean isExpired = reason == Reason.EXPIRED || reason == Reason.NOT_RENEWED;
-    long count = isExpired ? 0 : conflicts.count();
+    long count = conflicts.count();
     Outcome outcome;
     if (patch != null) {
-      outcome =
-          plan.type() == null
-              ? Outcome.DELETED
-              : plan.restoresOldValue() ? Outcome.RESTORED : Outcome.MERGED;
-    } else if (isExpired || (count == 0 && plan.hasExpiredAnyway())) {
+      boolean isOld = plan.restoresOldValue() || (count == 0 && patch.base() > KeyPatch.NOTHING && patch.parts().isEmpty());
+      outcome = plan.type() == null ? Outcome.DELETED : isOld ? Outcome.RESTORED : Outcome.MERGED;
+    } else if (isExpired || (count == 0 && plan.hasExpiredAnyway() && selection.onExpired() != OnExpired.DELETE)) {
       outcome = Outcome.EXPIRED;
     } else {
       outcome = count > 0 ? Outcome.SKIPPED : Outcome.UNCHANGED;
@@ -64,11 +65,18 @@ final class PlanResults {
                         ? Reason.INCREMENTED
                         : reason),
             patch != null && (plan.presentType() == null || plan.isRecreated()));
-    List<Long> sources =
-        patch == null || patch.base() <= KeyPatch.NOTHING ? List.of() : List.of(patch.base());
+    List<Long> sources = patch == null ? List.of() : copiedRevisionsOf(patch);
     return new RewindEnding.Key(
         new KeyResult(key, result, sources.isEmpty() && plan.presentType() != null, sources),
         reason == null ? null : reason.word());
+  }
+
+  /** The versions from which a patch copies a whole value, or elements of a list. */
+  private static List<Long> copiedRevisionsOf(KeyPatch patch) {
+    return Stream.concat(Stream.of(patch.base()), patch.elements().stream().map(ListEdit::source))
+        .filter(revision -> revision > KeyPatch.NOTHING)
+        .distinct()
+        .toList();
   }
 
   /** For a key that has no plan, or whose plan could not be carried out. */

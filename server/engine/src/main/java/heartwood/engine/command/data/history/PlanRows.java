@@ -182,8 +182,8 @@ final class PlanRows {
     boolean isWhole =
         type == null
             || plan.restoresOldValue()
-            || (change.base() > KeyPatch.NOTHING && change.parts().isEmpty());
-    boolean isOnlyExpiry =
+            || (change.base() > KeyPatch.NOTHING && change.parts().isEmpty() && plan.reason() == null);
+ boolean isOnlyExpiry =
         change.base() == KeyPatch.PRESENT
             && change.parts().isEmpty()
             && change.elements().isEmpty();

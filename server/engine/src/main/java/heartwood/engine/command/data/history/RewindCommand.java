@@ -473,23 +473,19 @@ public final class RewindCommand {
       // because DBSIZE leaves out the missing keys.
       boolean isEmpty =
           options.listsMissing && !hasTransientKeys && options.page.cursor == 0 && diff.isEmpty();
-      long next =
-          isEmpty
-              ? 0
-              : diff.page(
-                  options.page.cursor,
-                  options.page.count,
-                  (key, change, type, revision, laterRevision) -> {
-                    if (options.page.matches(key, keyspace)
-                        && (!options.isOnlyRewound
-                            || hasAuthor
-                            || isRewind(laterRevision)
-                            || isRewind(
-                                LaterWrites.last(keyspace, key, point.revision(), endRevision)))) {
-                      add(key, then);
-                    }
-                    return hasRoom();
-                  });
+      KeyDiff.Visitor visitor =
+          (key, change, type, revision, laterRevision) -> {
+            if (options.page.matches(key, keyspace)
+                && (!options.isOnlyRewound || hasAuthor || isRewind(laterRevision) || isRewind(LaterWrites.last(keyspace, key, point.revision(), endRevision)))) {
+              add(key, then);
+            }
+            return hasRoom();
+          };
+      long next = isEmpty ? 0 : diff.page(options.page.cursor, options.page.count, visitor);
+      if (isPlanned && next == KeyDiff.ALL_KEYS && keys.size() < options.page.count && hasRoom()) {
+        // The search for transient keys must not cost a small undo a page of its own.
+        next = diff.page(next, options.page.count - keys.size(), visitor);
+      }
       boolean undoesAll =
           hasAllKeys && options.page.excluded.isEmpty() && !options.isOnlyRewound && !hasAuthor;
       boolean isFirstOfAll = options.page.cursor == 0 && hasAllKeys && !options.isDryRun;

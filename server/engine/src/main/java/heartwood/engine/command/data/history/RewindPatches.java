@@ -1,4 +1,6 @@
 package heartwood.engine.command.data.history;
+import heartwood.engine.command.CommandSpec;
+import java.util.Objects;
 
 import static java.util.Objects.requireNonNull;
 
@@ -45,7 +47,7 @@ final class RewindPatches {
     Function<String, Set<Integer>> ids =
         names ->
             Stream.of(names.split(" ", -1))
-                .map(name -> requireNonNull(table.named(name)).id())
+                .map(table::named).filter(Objects::nonNull).map(CommandSpec::id)
                 .collect(Collectors.toUnmodifiableSet());
     return new CommandKinds(
         SlicedRewind.REWIND,

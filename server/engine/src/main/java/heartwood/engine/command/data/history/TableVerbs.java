@@ -1,4 +1,5 @@
 package heartwood.engine.command.data.history;
+import heartwood.engine.keyspace.author.AmendingMark;
 
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.RevisionCauses;
@@ -52,6 +53,16 @@ final class TableVerbs implements Verb.Table {
       case "swapdb" -> Verb.SWAP;
       default -> Verb.OTHER;
     };
+  }
+
+  @Override
+  public WriteMark markIn(int operation) {
+    WriteMark recorded = WriteMark.in(operation);
+    if (recorded != null) {
+      return recorded;
+    }
+    boolean isMove = WriteKinds.isMove(RevisionCauses.name(AmendingMark.removeFrom(operation), table));
+    return new WriteMark(WriteMark.Reach.READS_KEY, false, isMove, isMove);
   }
 
   @Override

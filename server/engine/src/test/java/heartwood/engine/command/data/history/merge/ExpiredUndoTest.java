@@ -55,6 +55,40 @@ class ExpiredUndoTest {
           APPEND k 2; PEXPIRE k 5000 | ONEXPIRED RENEW                       | skipped 1 1 amended      | BAD2 | 4000
           SET k new            | ONEXPIRED RENEW ONCONFLICT RESTORE          | restored 1 0 overwritten | good | 100
           """)
+  void stringWhoseOldValueHasExpiredInVersion12(
+      @Nullable String later, String options, String result, String value, long ttl) {
+    server = new IncidentServer(12);
+    stringWhoseOldValueHasExpired(later, options, result, value, ttl);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # later good write   | options                                     | result, conflicts, loss, cause | value | TTL
+                               | CLIENT bad                                  | expired 1 1 none         | BAD  | -1
+                               | ONCONFLICT KEEP                             | expired 0 1 none         | BAD  | -1
+                               | CLIENT bad ONEXPIRED DELETE                 | deleted 0 0 none         | nil  | -2
+                               | ONEXPIRED DELETE                            | deleted 0 0 none         | nil  | -2
+                               | CLIENT bad ONEXPIRED RENEW                  | restored 0 0 none        | good | 99
+                               | ONEXPIRED RENEW                             | restored 0 0 none        | good | 99
+                               | ONEXPIRED RENEW DRYRUN                      | restored 0 0 none        | BAD  | -1
+                               | ONEXPIRED DELETE DRYRUN                     | deleted 0 0 none         | BAD  | -1
+          PEXPIRE k 5000       | CLIENT bad ONEXPIRED RENEW                  | restored 0 0 none        | good | 4000
+          PEXPIRE k 5000 NX    | ONEXPIRED RENEW                             | restored 0 0 none        | good | 4000
+          GETEX k PX 5000      | ONEXPIRED RENEW                             | restored 0 0 none        | good | 4000
+          PEXPIRE k 5000       | CLIENT bad ONEXPIRED DELETE                 | merged 1 1 overwritten   | good | 4000
+          PEXPIRE k 5000       | ONEXPIRED DELETE ONCONFLICT RESTORE         | deleted 1 0 overwritten  | nil  | -2
+          PEXPIRE k 500        | CLIENT bad ONEXPIRED RENEW                  | expired 0 0 none         | nil  | -2
+          DEL k                | CLIENT bad ONEXPIRED RENEW                  | skipped 1 1 overwritten  | nil  | -2
+          DEL k                | ONEXPIRED RENEW ONCONFLICT RESTORE          | expired 0 0 none         | nil  | -2
+          DEL k                | CLIENT bad ONEXPIRED DELETE                 | skipped 1 1 overwritten  | nil  | -2
+          SET k new            | CLIENT bad                                  | skipped 1 1 overwritten  | new  | -1
+          SET k new            | CLIENT bad ONEXPIRED RENEW                  | skipped 1 1 overwritten  | new  | -1
+          APPEND k 2; PEXPIRE k 5000 | ONEXPIRED RENEW                       | skipped 1 1 doubt        | BAD2 | 4000
+          SET k new            | ONEXPIRED RENEW ONCONFLICT RESTORE          | restored 1 0 overwritten | good | 99
+          """)
   void stringWhoseOldValueHasExpired(
       @Nullable String later, String options, String result, String value, long ttl) {
     damage("SET k good PX 100", "SET k BAD");
@@ -198,6 +232,7 @@ class ExpiredUndoTest {
     "DEL k, expired, nil"
   })
   void writeBetweenTheSlicesCounts(String write, String result, String value) {
+    server = new IncidentServer(12);
     damage("HSET k f good" + FIELDS + "; PEXPIRE k 100", "HSET k f BAD; PEXPIRE k 2000");
     server.write("good", "PEXPIRE k 3000");
     pass(1000);

@@ -12,7 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An undo can be repeated and widened, subtracts increments, and says what needs a person. */
+/** An undo can be repeated and widened, subtracts increments, and says what needs a person.
+ * The tests at cluster version 12 show doubts that only an undo without a plan has.
+ */
 class FinishedUndoTest {
   private static final String BAD = "CLIENT bad";
   private static final String SUBTRACT = "CLIENT bad ONCONFLICT SUBTRACT";
@@ -66,6 +68,21 @@ class FinishedUndoTest {
   }
 
   @Test
+  void undoThatReachesOverTwoEarlierOnesBringsNoDamageBack() {
+    long to = server.write("good", "SET n 0");
+    long first = server.write("bad", "INCRBY n 1");
+    server.write("bad", "INCRBY n 20");
+    undo(to, first, SUBTRACT);
+    long third = server.write("bad", "INCRBY n 300");
+    long until = server.write("bad", "INCRBY n 4000");
+    undo(first, third, SUBTRACT);
+
+    assertThat(undo(to, until, SUBTRACT)).isEmpty();
+
+    assertThat(read("GET n")).isEqualTo("0");
+  }
+
+  @Test
   void writeThatDependedOnTheDamageIsNotCalledOverwritten() {
     long to = server.write("good", "MSET balance 70 session ada");
     long until = server.write("bad", "DEL balance; EXPIRE session 900");
@@ -77,6 +94,7 @@ class FinishedUndoTest {
 
   @Test
   void aGoodExpiryThatANarrowUndoDroppedPutsTheKeyInDoubt() {
+    server = new IncidentServer(12);
     long early = server.write("good", "SADD k right");
     long late = server.write("bad", "SREM k right");
     long until = server.write("bad", "SADD k wrong");
@@ -88,6 +106,7 @@ class FinishedUndoTest {
 
   @Test
   void undosThatWereTakenBackWithoutAWriteSettleNothing() {
+    server = new IncidentServer(12);
     long early = server.write("good", "SET other 1");
     long late = server.write("bad", "HSET k a 2");
     long until = server.write("bad", "PEXPIRE k 10");
@@ -101,6 +120,7 @@ class FinishedUndoTest {
 
   @Test
   void aStreamThatOnlyANarrowUndoBroughtBackIsInDoubt() {
+    server = new IncidentServer(12);
     long early = server.write("good", "SET other 1");
     long late = server.write("bad", "XADD k 1-1 f 1");
     long until = server.write("bad", "DEL k");
@@ -125,6 +145,7 @@ class FinishedUndoTest {
   @ParameterizedTest
   @ValueSource(strings = {SUBTRACT, "ONCONFLICT SUBTRACT"})
   void aRepeatThatStartsBetweenWritesThatCancelNamesTheKeyAndLeavesIt(String options) {
+    server = new IncidentServer(12);
     long early = server.write("good", "MSET stock 100 price 450");
     long late = server.write("bad", "DECRBY stock 5; SET price 0");
     long until = server.write("bad", "INCRBY stock 5; SET price 450");
@@ -140,6 +161,7 @@ class FinishedUndoTest {
   @ParameterizedTest
   @ValueSource(strings = {"ONCONFLICT SUBTRACT", "ONCONFLICT KEEP", BAD})
   void aWriteThatWasUndoneWithoutAChangeSettlesNoConflict(String options) {
+    server = new IncidentServer(12);
     long to = server.write("good", "SET other 1");
     long until = server.write("bad", "DECR k");
     server.write("worse", "DEL k");
@@ -168,6 +190,7 @@ class FinishedUndoTest {
 
   @Test
   void anIncrementThatWasUndoneBeforeTheIntervalDoesNotKeepACounterAlive() {
+    server = new IncidentServer(12);
     long early = server.write("good", "HSET k other 1");
     undo(early, server.write("third", "HINCRBY k n 7"), "CLIENT third");
     long to = server.write("worse", "HINCRBY k n 1");
@@ -179,6 +202,7 @@ class FinishedUndoTest {
 
   @Test
   void undoneIncrementsThatCancelDoNotKeepACounterAlive() {
+    server = new IncidentServer(12);
     long to = server.write("good", "SET other 1");
     server.write("bad", "INCR k");
     server.write("worse", "INCR k");
@@ -215,6 +239,7 @@ class FinishedUndoTest {
 
   @Test
   void anEmptyStreamThatLostItsLastIdIsInDoubt() {
+    server = new IncidentServer(12);
     long to = server.write("good", "XADD k MAXLEN 0 7-1 f 1");
     long until = server.write("bad", "DEL k");
     server.write("good", "XGROUP CREATE k g 0 MKSTREAM");
@@ -224,6 +249,7 @@ class FinishedUndoTest {
 
   @Test
   void anExpiryThatOnlyFoundABadFieldIsInDoubt() {
+    server = new IncidentServer(12);
     long to = server.write("good", "HSET k a 1; HPEXPIRE k 50 FIELDS 1 a");
     long until = server.write("bad", "HSET k a 2");
     server.data.stampMillis += 100;
@@ -317,6 +343,7 @@ class FinishedUndoTest {
         "INCRBY n 9223372036854775800"
       })
   void nothingIsSubtractedAfterAnotherKindOfWrite(String good) {
+    server = new IncidentServer(12);
     long to = server.write("good", "SET n 100");
     long until = server.write("bad", "DECRBY n 99");
     server.write("good", good);

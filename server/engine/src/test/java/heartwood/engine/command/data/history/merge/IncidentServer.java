@@ -58,6 +58,16 @@ final class IncidentServer {
     }
   }
 
+  void raiseHorizon(long revision) {
+    store.raiseHorizon(revision);
+    data.endEntry();
+  }
+
+  void purge(String key) {
+    assertThat(call("TIMELINE PURGE " + key).toString()).doesNotStartWith("-");
+    data.endEntry();
+  }
+
   /** Chooses the connection of the next commands. An old leader logs none. */
   void connect(Origin origin) {
     data.sender = Feature.SENDERS.isIn(store.rules()) ? origin.sender() : Sender.UNKNOWN;

@@ -1,5 +1,12 @@
 package heartwood.engine.command.data.history.merge;
 
+import static heartwood.engine.command.data.history.merge.ModelWrites.KEYS;
+import static heartwood.engine.command.data.history.merge.ModelWrites.choose;
+import static heartwood.engine.command.data.history.merge.ModelWrites.numbersOf;
+import static heartwood.engine.command.data.history.merge.ModelWrites.send;
+import heartwood.engine.command.data.history.merge.ModelWrites.Choice;
+import heartwood.engine.command.data.history.merge.ModelWrites.Step;
+import heartwood.engine.command.data.history.merge.ModelWrites.Write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.commands.Incident;
@@ -25,146 +32,26 @@ import org.junit.jupiter.api.Test;
  */
 @NullMarked
 class PlanModelTest {
-  private static final List<String> KEYS = List.of("hash", "zset", "json", "string");
-  private static final List<String> FIELDS = List.of("a", "b", "c", "whole");
-
-  /** A command on one key. The field is empty if it writes no single field. */
-  private record Step(String key, String field, String line) {
-    String name() {
-      return line.split(" ", -1)[0];
-    }
-  }
-
-  /** One revision. */
-  private record Write(Origin origin, List<Step> steps) {}
-
-  /** Empty values select everything. The scale 0 leaves the selected commands out. */
-  private record Choice(@Nullable Origin origin, Set<String> commands, String field, int scale) {
-    boolean takes(Write write, Step step) {
-      return (origin == null || origin.address.equals(write.origin.address))
-          && (commands.isEmpty() || commands.contains(step.name()))
-          && (field.isEmpty() || field.equals(step.field));
-    }
-
-    /** The command as it was meant, with its last number multiplied. */
-    Stream<Step> corrected(Step step) {
-      Matcher number = Pattern.compile(" ([0-9.]+)( [a-z]+)?$").matcher(step.line);
-      if (scale == 0 || !number.find()) {
-        return Stream.of();
-      }
-      String scaled =
-          new BigDecimal(number.group(1))
-              .multiply(BigDecimal.valueOf(scale))
-              .stripTrailingZeros()
-              .toPlainString();
-      String line =
-          step.line.substring(0, number.start(1)) + scaled + step.line.substring(number.end(1));
-      return Stream.of(new Step(step.key, step.field, line));
-    }
-
-    String options() {
-      return (scale == 0 ? "" : " SCALE " + scale)
-          + (origin == null ? "" : origin.addressOption())
-          + commands.stream().map(each -> " COMMAND " + each).collect(Collectors.joining())
-          + (field.isEmpty() ? "" : " FIELD " + field + " PATH $." + field);
-    }
-  }
-
   @Test
   void eachKeyEqualsTheReplayWithoutTheSelectedCommands() {
-    Map<String, Integer> outcomes = OracleSeeds.run(PlanModelTest::draw, PlanModelTest::check);
+    Map<String, Integer> outcomes = OracleSeeds.run(seed -> ModelWrites.draw(seed, choose(seed).field().isEmpty()), PlanModelTest::check);
 
     System.out.println("keys in the model of plans: " + outcomes);
     assertThat(outcomes).containsKeys("restored", "overwritten", "unchanged");
-  }
-
-  private static List<Write> draw(long seed) {
-    SplittableRandom random = new SplittableRandom(seed);
-    boolean deletes = choose(seed).field.isEmpty();
-    List<Write> writes = new ArrayList<>();
-    for (int i = 5 + random.nextInt(40); i > 0; i--) {
-      // A transaction writes each part once. Otherwise history could not tell its steps apart.
-      Map<String, Step> steps = new LinkedHashMap<>();
-      do {
-        Step step = drawStep(random, pick(random, KEYS));
-        steps.put(step.key + step.field + step.name().equals("PEXPIREAT"), step);
-        // Nor does it say which field a HINCRBYFLOAT beside a HSET wrote.
-        if (steps.values().stream().anyMatch(each -> each.name().equals("HINCRBYFLOAT"))) {
-          steps.values().removeIf(each -> each.name().equals("HSET"));
-        }
-      } while (random.nextInt(3) == 0);
-      String key = pick(random, List.of("hash", "zset", "string"));
-      writes.add(
-          new Write(
-              pick(random, List.of(Origin.A1, Origin.A2, Origin.B1, Origin.C1)),
-              deletes && random.nextInt(12) == 0
-                  ? List.of(new Step(key, "", "DEL " + key))
-                  : steps.values().stream()
-                      .sorted(Comparator.comparing(step -> step.name().equals("PEXPIREAT")))
-                      .toList()));
-    }
-    return writes;
-  }
-
-  private static Step drawStep(SplittableRandom random, String key) {
-    String field = key.equals("string") ? "" : pick(random, FIELDS);
-    long whole = random.nextLong(1, 1L << 40);
-    // Quarters are exact in every type's arithmetic.
-    String number = field.equals("whole") ? "" + whole : whole + pick(random, List.of(".25", ".5"));
-    String hashAddition = field.equals("whole") ? "HINCRBY" : "HINCRBYFLOAT";
-    boolean adds = random.nextInt(3) > 0;
-    String format =
-        switch (random.nextInt(10) == 0 ? "expiry" : key) {
-          case "expiry" -> "PEXPIREAT %1$s " + (Incident.END_MILLIS + 1_000_000 + whole);
-          case "hash" -> (adds ? hashAddition : "HSET") + " %s %s %s";
-          case "zset" -> (adds ? "ZINCRBY" : "ZADD") + " %1$s %3$s %2$s";
-          case "json" -> (adds ? "JSON.NUMINCRBY" : "JSON.SET") + " %s $.%s %s";
-          default -> (adds ? "INCRBY" : "SETEX") + " %1$s " + (adds ? "" : whole + " ") + whole;
-        };
-    return new Step(
-        key, format.startsWith("PEXPIREAT") ? "" : field, format.formatted(key, field, number));
-  }
-
-  private static Choice choose(long seed) {
-    SplittableRandom random = new SplittableRandom(~seed);
-    List<Set<String>> commands =
-        List.of(
-            Set.of(),
-            Set.of(),
-            Set.of("DEL"),
-            Set.of("ZINCRBY", "JSON.NUMINCRBY"),
-            Set.of("ZADD", "JSON.SET", "DEL"),
-            Set.of("PEXPIREAT"));
-    Set<String> scalable = Set.of("ZADD", "ZINCRBY", "JSON.SET", "JSON.NUMINCRBY", "INCRBY");
-    boolean scales = random.nextInt(4) == 0;
-    return new Choice(
-        random.nextInt(4) == 0 ? null : Origin.A1,
-        scales ? scalable : pick(random, commands),
-        random.nextInt(3) == 0 ? pick(random, FIELDS) : "",
-        scales ? 3 : 0);
   }
 
   private static List<String> check(List<Write> writes, long seed) {
     Choice choice = choose(seed);
     IncidentServer damaged = new IncidentServer();
     IncidentServer replay = new IncidentServer();
-    int padding = seed % 2 == 0 ? 0 : 200; // With many members, a value has rows.
-    long to = 0;
-    for (IncidentServer server : List.of(replay, damaged)) {
-      server.write("", "HSET hash pad 1" + UndoCase.many(padding, " pad%d 1"));
-      server.write("", "ZADD zset 1 pad" + UndoCase.many(padding, " 1 pad%d"));
-      to = server.write("", "JSON.SET json $ {\"a\":1,\"b\":2,\"c\":3,\"whole\":4}");
-    }
-    long until = to;
+    ModelWrites.fill(replay, seed);
+ long to = ModelWrites.fill(damaged, seed);
+ long until = to;
     for (int i = 0; i < writes.size(); i++) {
       Write write = writes.get(i);
       boolean isInside = i < writes.size() * 3 / 4;
-      // History has no trace of a command that found no key, so those are left out.
-      List<Step> steps =
-          write.steps.stream()
-              .filter(step -> !step.name().matches("DEL|PEXPIREAT") || exists(damaged, step.key))
-              .toList();
-      damaged.connect(write.origin);
+      List<Step> steps = ModelWrites.effectiveSteps(write, damaged);
+ damaged.connect(write.origin());
       long revision = send(damaged, steps.stream());
       until = isInside ? revision : until;
       replay.data.stampMillis = damaged.data.stampMillis - 1;
@@ -189,23 +76,5 @@ class PlanModelTest {
           .isEqualTo(numbersOf(replay, key));
     }
     return outcomes;
-  }
-
-  /** A document shows a sum of decimals as 2.0, and a sum of integers as 2. */
-  private static String numbersOf(IncidentServer server, String key) {
-    return server.read(key).toString().replaceAll("\\.0\\b", "");
-  }
-
-  private static boolean exists(IncidentServer server, String key) {
-    return !server.call("TYPE " + key).equals("none");
-  }
-
-  private static long send(IncidentServer server, Stream<Step> steps) {
-    String lines = steps.map(Step::line).collect(Collectors.joining("; "));
-    return lines.isEmpty() ? server.data.revision : server.write("", lines);
-  }
-
-  private static <T> T pick(SplittableRandom random, List<T> choices) {
-    return choices.get(random.nextInt(choices.size()));
   }
 }

@@ -9,10 +9,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A large value leaves its key and comes back. The good writes in between must still count. */
 class ReturningValueTest {
-  private final IncidentServer server = new IncidentServer();
+  private IncidentServer server = new IncidentServer();
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 64})
+  @ValueSource(ints = {1, 64, 65})
   void anIncrementBetweenTwoRenamesIsKept(int laterReplacementCount) {
     assertThat(undoWith(laterReplacementCount)).isEmpty();
 
@@ -20,7 +20,8 @@ class ReturningValueTest {
   }
 
   @Test
-  void afterTooManyReplacementsTheKeyIsInDoubt() {
+  void afterTooManyReplacementsTheKeyIsInDoubtInVersion12() {
+    server = new IncidentServer(12);
     assertThat(undoWith(65)).isEqualTo(Map.of("k", "doubt"));
   }
 

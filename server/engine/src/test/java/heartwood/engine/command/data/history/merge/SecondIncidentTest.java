@@ -81,6 +81,8 @@ class SecondIncidentTest {
   })
   void oldConflictStaysNamedAndTheNewDamageIsUndone(
       String create, String add, String get, String expected) {
+    server = new IncidentServer(12);
+    server.write("good", "SET other 1");
     server.write("good", create);
     server.write("bad", add.replace("#", "10"));
     server.write("good", add.replace("#", "100"));
@@ -93,6 +95,40 @@ class SecondIncidentTest {
 
     assertThat(read(get)).isEqualTo(expected);
     assertThat(preview).containsAnyOf("111]]", "111}]]", "[1, 10, 100]]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SET k 1, INCRBY k #, GET k",
+    "HSET k n 1, HINCRBY k n #, HGET k n",
+    "JSON.SET k $ {}; JSON.SET k .n 1, JSON.NUMINCRBY k .n #, JSON.GET k .n"
+  })
+  void planNamesTheOldConflictAndUndoesTheNewDamage(String create, String add, String get) {
+    server.write("good", create);
+    server.write("bad", add.replace("#", "10"));
+    server.write("good", add.replace("#", "100"));
+    undo("bad", "MERGE");
+    long until = server.write("bad", add.replace("#", "1000"));
+    String preview = read("TIMELINE CONFLICTS k @1 @" + until + " CLIENT bad PREVIEW");
+
+    assertThat(undo("bad", "MERGE")).containsKey("k");
+    assertThat(undo("bad", "MERGE")).as("the repeat").containsKey("k");
+
+    assertThat(read(get)).isEqualTo("111");
+    assertThat(preview).containsAnyOf("[111]]", ":111}]]");
+  }
+
+  @Test
+  void pushIsRemovedAfterAnotherUndoHasRestoredTheWholeList() {
+    server.write("good", "RPUSH jobs a");
+    server.write("bad", "RPUSH jobs bad");
+    server.write("good", "RPUSH jobs b");
+    server.write("worse", "RPUSH jobs worse");
+    undo("worse", "MERGE");
+
+    assertThat(undo("bad", "MERGE")).isEmpty();
+
+    assertThat(read("LRANGE jobs 0 -1")).isEqualTo("[a, b]");
   }
 
   @Test
@@ -126,6 +162,8 @@ class SecondIncidentTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 5, 8})
   void writeDuringTheUndoOfAKeyWithAnOldConflictStays(int slice) {
+    server = new IncidentServer(12);
+    server.write("good", "SET other 1");
     server.write("good", "RPUSH k " + "x".repeat(9000) + " " + "y".repeat(9000));
     server.write("bad", "RPUSH k first");
     server.write("good", "RPUSH k a");
@@ -143,6 +181,7 @@ class SecondIncidentTest {
 
   @Test
   void onlyALoggedCommandStillJoinsTwoSeparateIntervals() {
+    server = new IncidentServer(12);
     long start = server.write("good", "SET k 100");
     long first = server.write("admin", "FLUSHALL");
     long between = server.write("good", "INCR k");

@@ -43,12 +43,26 @@ class SelectorUndoTest {
 
   @Test
   void movedElementStaysIfALaterCommandHidesTheMoveInItsSource() {
+    server = new IncidentServer(12);
     begin("RPUSH jobs one two");
     write(Origin.A1, "LMOVE jobs active LEFT RIGHT; EXPIRE jobs 1000");
 
     assertThat(server.undo(interval() + " COMMAND lmove", 300)).containsEntry("active", "move");
 
     assertThat(text("LRANGE active 0 -1")).isEqualTo("[one]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"11 | [two][one]", "12 | [one, two][]"})
+  void planTakesAMoveBackOnlyIfHistoryShowsItInTheSource(int versionOfTheWrites, String lists) {
+    server = new IncidentServer(versionOfTheWrites);
+    begin("RPUSH jobs one two");
+    write(Origin.A1, "LMOVE jobs active LEFT RIGHT; EXPIRE jobs 1000");
+    server.upgrade();
+
+    undo("COMMAND lmove");
+
+    assertThat(text("LRANGE jobs 0 -1") + text("LRANGE active 0 -1")).isEqualTo(lists);
   }
 
   @Test

@@ -80,8 +80,13 @@ class SlicedMergeTest {
 
   /** A failure lists the commands of its seed. */
   private static void check(String type, long firstSeed, int count) {
+    check(type, firstSeed, count, 12);
+    check(type, firstSeed, count, VersionedStore.LAST_RULES);
+  }
+
+  private static void check(String type, long firstSeed, int count, int clusterVersion) {
     for (long seed = firstSeed; seed < firstSeed + count; seed++) {
-      MergeRun run = new MergeRun(type, seed, VersionedStore.LAST_RULES);
+      MergeRun run = new MergeRun(type, seed, clusterVersion);
       try {
         run.check();
       } catch (AssertionError | RuntimeException e) {

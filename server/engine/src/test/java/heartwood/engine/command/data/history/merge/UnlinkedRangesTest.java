@@ -30,8 +30,8 @@ class UnlinkedRangesTest {
   private static final int STEPS = 120;
 
   private final MergeServer deleting = new MergeServer(6);
-  private final MergeServer unlinking = new MergeServer(VersionedStore.LAST_RULES);
-  private final MergeServer checkpointing = new MergeServer(VersionedStore.LAST_RULES);
+  private final MergeServer unlinking = new MergeServer(12);
+  private final MergeServer checkpointing = new MergeServer(12);
   private final List<MergeServer> nodes = List.of(deleting, unlinking, checkpointing);
 
   /** The ends of the entries that all nodes can still read. */
