@@ -47,7 +47,7 @@ public interface KeyIndexes extends RevisionParticipant {
   }
 
   /** About how many bytes the indexes read and write to give a key its value of a moment. */
-  default long bytesToRewind(Keyspace then, KeyEntry was) {
+  default long bytesToRewind(Keyspace present, Keyspace then, KeyEntry was) {
     return 0;
   }
 
@@ -58,7 +58,7 @@ public interface KeyIndexes extends RevisionParticipant {
   default void restore(Keyspace then, Keyspace until) {}
 
   /** The names of the indexes that {@link #restore} would bring back. */
-  default List<byte[]> lost(Keyspace then, Keyspace until) {
+  default List<byte[]> lost(Keyspace present, Keyspace then, Keyspace until) {
     return List.of();
   }
 

@@ -120,11 +120,11 @@ final class EarlierPatches {
     return withdrawsBeforeLivePatch;
   }
 
-  /** Whether a live patch has taken a whole write back, and has named nothing. */
+  /** Whether a live patch has taken a whole write back, without any conflict. */
   boolean hasTakenBack(long revision) {
     return live.stream()
         .map(Open::record)
-        .anyMatch(each -> !each.isUnfinished() && WriteDecision.WHOLE.equals(each.decisions().at(revision)));
+        .anyMatch(each -> !each.isUnfinished() && !each.hasConflict() && WriteDecision.WHOLE.equals(each.decisions().at(revision)));
   }
 
   boolean readsText() {

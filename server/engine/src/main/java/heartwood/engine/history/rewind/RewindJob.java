@@ -449,7 +449,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     return keyspace
         .participants()
         .indexes()
-        .lost(keyspace.at(scope.toRevision(), 0), keyspace.at(scope.untilRevision(), 0))
+        .lost(keyspace, keyspace.at(scope.toRevision(), 0), keyspace.at(scope.untilRevision(), 0))
         .stream()
         .map(name -> new KeyResult(name, new Result(outcome, 0)))
         .toList();

@@ -181,35 +181,9 @@ public final class Indexer implements KeyIndexes {
   }
 
   @Override
-  public long bytesToRewind(Keyspace then, KeyEntry was) {
-    long bytes = 0;
-    for (Index index : in(keyspace.databases().counts().namespace)) {
-      if (index.definition().covers(was.key)) {
-        bytes += bytesOf(index, then, was) + bytesOf(index, keyspace, keyspace.find(was.key));
-      }
-    }
-    return bytes;
-  }
-
-  private static long bytesOf(Index index, Keyspace moment, KeyEntry entry) {
-    RowMeter reading = new RowMeter(moment);
-    Document document = Documents.extract(index.definition(), moment, entry);
-    if (document == null) {
-      return 0;
-    }
-    long bytes = (2 + reading.rows()) * ROW_BYTES + 2L * entry.key.length;
-    if (document.failure() == null) {
-      bytes += DocumentCodec.encode(index.definition(), document).length;
-      for (Map.Entry<byte[], byte[]> row :
-          new Postings(moment, index, 0).wanted(document, index.definition().fields()).entrySet()) {
-        bytes += ROW_BYTES + row.getKey().length + row.getValue().length;
-      }
-      for (Field field : index.definition().fields()) {
-        bytes += document.vectors(field).stream().mapToLong(vector -> vector.length).sum();
-      }
-    }
-    return bytes;
-  }
+  public long bytesToRewind(Keyspace present, Keyspace then, KeyEntry was) {
+ return RewindEffects.bytesOf(in(present.databases().counts().namespace), present, then, was);
+ }
 
   @Override
   public void restore(Keyspace then, Keyspace until) {
@@ -217,13 +191,9 @@ public final class Indexer implements KeyIndexes {
   }
 
   @Override
-  public List<byte[]> lost(Keyspace then, Keyspace until) {
-    return Catalog.of(then).all().stream()
-        .map(Index::name)
-        .filter(name -> !Catalog.of(until).isTaken(name) && !Catalog.of(keyspace).isTaken(name))
-        .map(name -> name.getBytes(StandardCharsets.ISO_8859_1))
-        .toList();
-  }
+  public List<byte[]> lost(Keyspace present, Keyspace then, Keyspace until) {
+ return RewindEffects.lost(present, then, until);
+ }
 
   @Override
   public void dropChangedSince(Keyspace then) {

@@ -1,4 +1,8 @@
 package heartwood.engine.search.vector;
+import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.search.index.Catalog;
+import heartwood.engine.search.index.RewindEffects;
 
 import heartwood.engine.keyspace.KeyIndexes;
 import java.lang.ref.SoftReference;
@@ -176,6 +180,16 @@ public final class VectorCopy {
     /** Begins a search. */
     public Reader open(FieldId field, Points points) {
       return copy.open(field, version, points);
+    }
+
+    @Override
+    public long bytesToRewind(Keyspace present, Keyspace then, KeyEntry was) {
+      return RewindEffects.bytesOf(Catalog.of(present).all(), present, then, was);
+    }
+
+    @Override
+    public List<byte[]> lost(Keyspace present, Keyspace then, Keyspace until) {
+      return RewindEffects.lost(present, then, until);
     }
   }
 

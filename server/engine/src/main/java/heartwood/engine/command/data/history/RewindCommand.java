@@ -615,7 +615,7 @@ public final class RewindCommand {
       keys.add(key);
       pageRows += rowsOf(was) + (options.undo.isEmpty() ? 0 : UNDO_ROWS);
       pageBytes += ValueRestorer.keyBytes(was) + (options.undo.isEmpty() ? 0 : UNDO_BYTES);
-      long indexBytes = keyspace.participants().indexes().bytesToRewind(then, was);
+      long indexBytes = keyspace.participants().indexes().bytesToRewind(keyspace, then, was);
       pageRows += indexBytes / KeyIndexes.ROW_BYTES;
       pageBytes += indexBytes;
       return hasRoom();

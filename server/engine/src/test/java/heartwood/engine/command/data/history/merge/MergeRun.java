@@ -1,4 +1,5 @@
 package heartwood.engine.command.data.history.merge;
+import heartwood.engine.version.Feature;
 
 import static heartwood.engine.command.Replies.list;
 import static heartwood.engine.command.data.history.merge.KeyValue.number;
@@ -35,6 +36,7 @@ final class MergeRun {
   private final String options;
   private final long to;
   private final long until;
+ private final boolean isPlanned;
 
   /** Writes during the job that may have replaced an object. After three, a merge may give up. */
   private int replacementCount;
@@ -43,6 +45,7 @@ final class MergeRun {
   MergeRun(String type, long seed, int clusterVersion) {
     sliced = new MergeServer(clusterVersion);
     whole = new MergeServer(clusterVersion);
+ isPlanned = Feature.PATCHES.isIn(clusterVersion);
     random = new SplittableRandom(seed);
     Form form = seed % 20 == 0 ? Form.LARGE : seed % 4 == 1 ? Form.PACKED : Form.ROWS;
     if (type.equals("stream") && clusterVersion >= 7 && form == Form.ROWS) {
@@ -105,7 +108,10 @@ final class MergeRun {
         sliceBytes,
         () -> {
           maybeReload();
-          write(random.nextInt(3) / 2, 24);
+          // Patches change one key after another, so a later write would find other values.
+          if (!isPlanned || KEYS.stream().allMatch(key -> sliced.read(key).equals(whole.read(key)))) {
+            write(isPlanned ? random.nextInt(3) : random.nextInt(3) / 2, 24);
+          }
         });
   }
 
