@@ -3,10 +3,17 @@
  * interfaces such as {@code UnitType}. Confined to the thread of the keyspace.
  *
  * <p>A <i>restore</i> copies the values of a past moment: see {@code RestoreJob} and {@code
- * ValueRestorer}. An <i>undo</i> takes back only some writes. Its goal is the data that the other
- * writes alone would have left. Where history cannot prove that value, the undo changes nothing and
- * reports a <i>conflict</i>. Read {@code docs/reference/undo-rules.md} first, then {@code
- * UndoScope}, and then follow this example.
+ * ValueRestorer}. An <i>undo</i> takes back only some writes. From cluster version 13 on, {@code
+ * history.plan} computes it, and {@code history.patch} writes it. They share this package's {@code
+ * UndoScope}, its selectors and the types of its reports.
+ *
+ * <p>The rest of this page describes the older undo, which decides inside the state machine. It
+ * serves only entries of version 12 or older, the jobs that those began, and a cluster that is held
+ * at 12. Old logs must replay to the same state, so do not change its rules.
+ *
+ * <p>Its goal is the data that the other writes alone would have left. Where history cannot prove
+ * that value, it changes nothing and reports a <i>conflict</i>. Read {@code UndoScope} first, and
+ * then follow this example.
  *
  * <h2>An example</h2>
  *
