@@ -309,9 +309,8 @@ final class Fold {
       if (hasSelected && replacement.overwritesDamage()) {
         rules.clashes.clear();
         // The elements of a deleted list are simply gone.
-        rules.clashes.isOfKey =
-            write.newer.exists()
-                || !(write.stored.type() instanceof QueueType || value.type() instanceof QueueType);
+        boolean isOfList = write.stored.type() instanceof QueueType || value.type() instanceof QueueType;
+        rules.clashes.isOfKey = write.newer.exists() || !(isOfList || (value.type() == null && !write.older().exists()));
       }
       replacement.apply(rules);
       lifetime.onReplaced();

@@ -152,7 +152,7 @@ final class ListFold {
   /** A patch moves elements between the list and its losses. */
   private boolean tryTakePatch(Write write, boolean isWithdrawn, PatchRecord.Entry patch) {
     State old = isWithdrawn || !patch.elements().isEmpty() ? null : restored.get(patch.base());
-    if (old != null) {
+ if (old != null && patch.base() > startRevision && old.losses.size() == losses.size()) {
       goBackTo(old);
       return length == write.newer.event.size();
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The oracle of REWIND judges the plans of TIMELINE PLAN, beside its results. */
+/** One oracle judges the plans, and beside them the undos of cluster version 12. */
 @NullMarked
 class PlanOracleTest {
   /** The outcomes of a key that differs from the replay. */
@@ -20,11 +20,11 @@ class PlanOracleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"string", "list", "hash", "set", "zset", "stream", "json"})
-  void eachKeyEqualsTheReplayOrIsNamedAndNoFewerAreRightThanAfterRewind(String type) {
+  void eachKeyEqualsTheReplayOrIsNamedAndNoFewerAreRightThanInVersion12(String type) {
     Map<String, Integer> plans = outcomes(type, true);
     Map<String, Integer> rewinds = outcomes(type, false);
 
-    System.out.println(type + " keys in plans: " + plans + "\n  after REWIND: " + rewinds);
+    System.out.println(type + " keys in plans: " + plans + "\n  in version 12:  " + rewinds);
     assertThat(plans.keySet()).contains("restored").anyMatch(each -> each.startsWith("named"));
     assertThat(wrongCount(plans)).isLessThanOrEqualTo(wrongCount(rewinds));
   }

@@ -36,7 +36,7 @@ final class ReplayOracle {
 
   private final BadWriter writer;
   private final long upgradeMillis;
-  private final IncidentServer damaged;
+  private IncidentServer damaged;
   private final IncidentServer replay = new IncidentServer();
 
   /** Gets all commands one by one, to show what each did inside its transaction. */
@@ -54,6 +54,7 @@ final class ReplayOracle {
   private final Map<String, String> named = new HashMap<>();
   private boolean hasPrelude = true;
   private boolean judgesPlans;
+ private int lastVersion = VersionedStore.LAST_RULES;
 
   ReplayOracle() {
     this(BadWriter.NAME, 0);
@@ -68,10 +69,16 @@ final class ReplayOracle {
     damaged = upgradeMillis == 0 ? new IncidentServer() : new IncidentServer(10);
   }
 
-  /** Judges only one undo: that of REWIND, or the plan of TIMELINE PLAN in its place. */
+  /** Judges only one undo: a planned one, or that of cluster version 12 in its place. */
   ReplayOracle withoutPrelude(boolean isPlan) {
     hasPrelude = false;
     judgesPlans = isPlan;
+    return isPlan ? this : heldAtVersion12();
+  }
+
+  ReplayOracle heldAtVersion12() {
+    lastVersion = 12;
+    damaged = upgradeMillis == 0 ? new IncidentServer(lastVersion) : damaged;
     return this;
   }
 
@@ -92,7 +99,7 @@ final class ReplayOracle {
     Set<Object> jobs = jobsOf(damaged);
     jobs.retainAll(jobsOf(replay));
 
-    damaged.upgrade();
+    damaged.upgradeTo(lastVersion);
     damaged.connect(Origin.A1); // The operator uses a connection of the bad writer.
     undo(to, until, writer.options(writes), seed);
 
@@ -105,7 +112,7 @@ final class ReplayOracle {
     damaged.data.stampMillis = write.millis();
     Set<String> unchanged = absentKeys(damaged, write);
     if (write.millis() > upgradeMillis) {
-      damaged.upgrade();
+      damaged.upgradeTo(lastVersion);
     }
     damaged.connect(writer.originOf(write));
     damaged.runAtomically(writer.clientOf(write), write);
