@@ -40,6 +40,8 @@ final class HelpCommands {
           "    ONLYDELETED undoes only the writes that deleted a key.",
           "    FIELD and PATH undo only some fields or members, and change no other part of a key.",
           "    REQUEUE gives a deleted list its old elements back, beside the new ones.",
+          "    CHANGE selects writes by what they did, such as factor:100, value:0, ttl:60000 or removed.",
+          "    SCALE multiplies the selected amounts, numbers or TTLs in place of taking them back.",
           "MATCH and DB do one page. They reply with the number of changed keys, the next cursor,"
               + " and their revision.",
           "    Repeat the command with CURSOR until the cursor is 0, or let 'heartwood rewind' do"
@@ -48,7 +50,8 @@ final class HelpCommands {
               + " last.",
           "    WITHMISSING also adds the keys whose history was trimmed, purged or excluded.",
           "    WITHCAUSES adds the cause of each conflict, and the indexes that were dropped.",
-          "    SPACE adds to a DRYRUN the bytes that the undo needs, and a warning if they do not fit.",
+          "    WITHPLAN adds the net totals, and with WITHCAUSES the reason of each key to check.",
+ "    SPACE adds to a DRYRUN the bytes that the undo needs, and a warning if they do not fit.",
           "    EXCLUDE leaves out the keys that match a pattern. KEY takes only the keys that it names.",
           "    DB needs UNTIL, DRYRUN, or CONFIRM with the last revision that you have seen.");
 

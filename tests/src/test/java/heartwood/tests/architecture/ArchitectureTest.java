@@ -59,6 +59,7 @@ import picocli.CommandLine;
 @Tag("long")
 class ArchitectureTest {
   private static final String PLANNER = "heartwood.engine.history.plan..";
+  private static final String FROZEN = "heartwood.engine.history.frozen..";
 
   /** What the rules check. {@link PlantedViolationsTest} gives them other classes. */
   JavaClasses classes;
@@ -331,10 +332,18 @@ class ArchitectureTest {
         .that()
         .resideOutsideOfPackage(PLANNER)
         .and()
-        .haveNameNotMatching(".*\\.data\\.history\\.(PlanCommand|TableVerbs)")
+        .haveNameNotMatching(".*\\.data\\.history\\.(Plan.*|TableVerbs)")
         .should()
         .dependOnClassesThat()
         .resideInAPackage(PLANNER)
+        .check(classes);
+    // These classes run in log entries. RewindCommand only registers TIMELINE PLAN.
+    noClasses()
+        .that()
+        .haveNameMatching(".*\\.data\\.history\\.Rewind.*")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(".*\\.data\\.history\\.(Plan(?!Command$).*|TableVerbs)")
         .check(classes);
     CommandTable table = new CommandTable();
     DataCommands.register(table);
@@ -353,6 +362,26 @@ class ArchitectureTest {
         .haveNameMatching(
             "heartwood\\.engine\\.(version\\..*|history\\.rewind\\."
                 + "(?!(WriteSelector.*|Parts|Removal|OnExpired|UndoScope\\$Policy)$).*)")
+        .check(classes);
+  }
+
+  @Test
+  void frozenUndoHasOneEntranceWhichOnlyCommandsUse() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(FROZEN)
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(".*\\.history\\.frozen\\.(?!FrozenUndos$).*")
+        .check(classes);
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(FROZEN)
+        .and()
+        .haveNameNotMatching(".*\\.data\\.history\\.(Rewind(As|Command|Slices).*|UndoReports)")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(FROZEN)
         .check(classes);
   }
 

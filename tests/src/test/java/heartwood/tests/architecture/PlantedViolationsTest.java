@@ -44,8 +44,9 @@ class PlantedViolationsTest {
       commandsDoNotDependOnRaftNettyOrLmdb | engine.command | heartwood.raft.core.RaftCore used;
       readsLeavePublishingToItsOwnPackage | server.replication.read | heartwood.engine.pubsub.PubSubRequest used;
       coreOfTheEngineNamesNoType | engine.history | heartwood.engine.types.hash.HashValue used;
-      onlyAReadRunsThePlanner | engine.history.rewind | heartwood.engine.history.plan.Planner used;
+      onlyAReadRunsThePlanner | engine.history.patch | heartwood.engine.history.plan.Planner used;
       plannerAsksForNoVersionAndSharesOnlyTheSelectionWithRewind | engine.history.plan | heartwood.engine.history.rewind.UndoRules used;
+      frozenUndoHasOneEntranceWhichOnlyCommandsUse | engine.history.plan | heartwood.engine.history.frozen.FrozenUndos used;
       noTypeUsesAnother | engine.types.list | heartwood.engine.types.hash.Target used;
       typesUseOnlyTheRowApi | engine.types.set | Object past(heartwood.engine.keyspace.Keyspace now) { return now.history(); }
       toolsReachTheStandardStreamsOnlyThroughStdio | tools.cli | Object used = System.out;

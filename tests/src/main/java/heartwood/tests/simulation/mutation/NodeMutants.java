@@ -179,10 +179,10 @@ final class NodeMutants {
             ""),
         // A merging REWIND.
         node(
-            "a merge misses the writes during its job",
-            ENGINE + "keyspace/ElementJournals.java",
-            "if (!watches.isEmpty()) {",
-            "if (watches.isEmpty()) {"),
+            "a patch misses the writes since its plan",
+            ENGINE + "history/patch/Guard.java",
+            "return patch.changesKey() ? checkChange(patch, ownRevisions) : patch;",
+            "return patch;"),
         // Eviction.
         node(
             "eviction: a cache database makes every key evictable",

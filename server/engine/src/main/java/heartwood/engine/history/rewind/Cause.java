@@ -18,7 +18,7 @@ public enum Cause {
   INCREMENTED,
   /** A good write has built on the bad value in another way, as RPUSH does. */
   AMENDED,
-  /** The key has {@link Doubts}, or an earlier undo is an {@link Obstacle}. */
+  /** The key has {@code Doubts}, or an earlier undo is an {@link Obstacle}. */
   DOUBT,
   /** A bad write moved data into the key, and the undo cannot restore its source. */
   MOVE,
@@ -26,14 +26,14 @@ public enum Cause {
   COMMANDS,
   /** An undo of {@link Parts} would have to create or delete the key. */
   EXISTENCE,
-  /** A deleted list holds ids that clients may have used again: see {@link Companions}. */
+  /** A deleted list holds ids that clients may have used again: see {@code Companions}. */
   IDS;
 
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  Cause and(Cause other) {
+  public Cause and(Cause other) {
     return compareTo(other) < 0 ? other : this;
   }
 }

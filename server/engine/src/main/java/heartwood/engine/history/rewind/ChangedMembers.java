@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Finds the few members of a large value that some revisions have written, from their {@link
  * Footprints}. The cost does not depend on the size of the value. Stateless.
  */
-final class ChangedMembers {
+public final class ChangedMembers {
   /**
    * The most members to return. One revision must write them all, and each slice of a merge stores
    * their state.
    */
-  static final int MAX_MEMBERS = 256;
+  public static final int MAX_MEMBERS = 256;
 
   /** The most versions of a key to read, because the search cannot be split into slices. */
   private static final int MAX_VERSIONS = 10_000;
@@ -40,7 +40,7 @@ final class ChangedMembers {
    *
    * @param counts tests whether the writes of a revision are wanted
    */
-  static @Nullable Set<byte[]> find(
+  public static @Nullable Set<byte[]> find(
       Keyspace keyspace, KeyEntry now, long floor, long top, LongPredicate counts, Slice slice) {
     if (!now.hasElementRows() || !(now.type() instanceof MemberType type)) {
       return null;

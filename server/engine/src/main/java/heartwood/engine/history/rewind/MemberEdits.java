@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A few changes to the members of a value, which one revision writes in place. Confined to the
  * thread of its keyspace, valid within one revision.
  */
-final class MemberEdits {
+public final class MemberEdits {
   /** With more bytes of edits, the key is copied in slices instead. */
   private static final int MAX_BYTES = 1 << 20;
 
@@ -29,7 +29,7 @@ final class MemberEdits {
   private final List<Unit> removed = new ArrayList<>();
   private long bytes;
 
-  MemberEdits(Keyspace keyspace, MemberType type) {
+  public MemberEdits(Keyspace keyspace, MemberType type) {
     this.keyspace = keyspace;
     this.type = type;
   }
@@ -60,8 +60,8 @@ final class MemberEdits {
       return null;
     }
     MemberEdits edits = new MemberEdits(keyspace, type);
-    Units older = new Units(keyspace, new UndoneKey.Version(then, was), type);
-    Units newer = new Units(keyspace, new UndoneKey.Version(keyspace, is), type);
+    Units older = new Units(keyspace, new KeyPast.Version(then, was), type);
+    Units newer = new Units(keyspace, new KeyPast.Version(keyspace, is), type);
     for (byte[] id : ids) {
       if (!edits.tryAdd(newer.get(id, allowance), older.get(id, allowance))) {
         return null;
@@ -74,7 +74,7 @@ final class MemberEdits {
    * Adds the edit that turns a member from {@code is} into {@code next}, where null means absent.
    * Returns false if the edits have become too large.
    */
-  boolean tryAdd(@Nullable Unit is, @Nullable Unit next) {
+  public boolean tryAdd(@Nullable Unit is, @Nullable Unit next) {
     Unit any = next != null ? next : is;
     if (any == null || Unit.isSame(is, next)) {
       return true;
@@ -91,17 +91,17 @@ final class MemberEdits {
     return true;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return written.isEmpty() && removed.isEmpty();
   }
 
   /** Whether the edits would remove all members of a value that has this many. */
-  boolean wouldEmpty(long memberCount) {
+  public boolean wouldEmpty(long memberCount) {
     return written.isEmpty() && !removed.isEmpty() && removed.size() >= memberCount;
   }
 
   /** The removals come last, so that the key does not lose its expiry by running empty. */
-  void applyTo(KeyEntry entry) {
+  public void applyTo(KeyEntry entry) {
     written.forEach(unit -> type.putUnit(keyspace, entry, unit, keyspace, entry));
     removed.forEach(unit -> type.removeUnit(keyspace, entry, unit));
     keyspace.writer().flush();

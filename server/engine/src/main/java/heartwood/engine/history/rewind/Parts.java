@@ -33,7 +33,7 @@ public record Parts(List<GlobPattern> fields, List<List<GlobPattern>> paths) {
   }
 
   /** Whether a value of a type can have one of these parts. */
-  boolean areOf(@Nullable KeyType type) {
+  public boolean areOf(@Nullable KeyType type) {
     return type instanceof MemberType
         ? !fields.isEmpty()
         : type instanceof TreeType && !paths.isEmpty();
@@ -52,7 +52,7 @@ public record Parts(List<GlobPattern> fields, List<List<GlobPattern>> paths) {
   }
 
   /** Whether a member of a tree is selected, or may have a selected member below it. */
-  boolean leadsToPath(List<byte[]> names, ReadBudget budget) {
+  public boolean leadsToPath(List<byte[]> names, ReadBudget budget) {
     return isAll() || paths.stream().anyMatch(path -> agree(path, names, budget));
   }
 
@@ -62,7 +62,7 @@ public record Parts(List<GlobPattern> fields, List<List<GlobPattern>> paths) {
   }
 
   /** The names of the fields; null if one of them has a wildcard. */
-  @Nullable List<byte[]> fieldNames() {
+  public @Nullable List<byte[]> fieldNames() {
     List<byte[]> names = new ArrayList<>();
     for (GlobPattern field : fields) {
       byte[] name = field.onlyText();

@@ -32,7 +32,9 @@ public final class PassedGroups {
    */
   public record Group(byte[] name, String id, long missedCount, long twiceCount) {}
 
-  private final UndoneKey past;
+  private final KeyPast past;
+ private final UndoScope scope;
+ private final UndoScope.Operations operations;
   private final LongPredicate isSelected;
   private final long top;
 
@@ -48,17 +50,14 @@ public final class PassedGroups {
   private final List<Long> moves = new ArrayList<>();
 
   /**
-   * @param isSelected tests the revisions of the key; null if the scope decides
+   * @param isSelected tests the revisions of the key
    */
-  public PassedGroups(
-      Keyspace keyspace,
-      UndoScope scope,
-      UndoScope.Operations operations,
-      byte[] key,
-      @Nullable LongPredicate isSelected) {
-    past = new UndoneKey(keyspace, scope, operations, key);
-    this.isSelected = isSelected != null ? isSelected : revision -> past.isIn(scope, revision);
-    top = keyspace.history().lastRevision();
+  public PassedGroups(KeyPast past, UndoScope scope, UndoScope.Operations operations, LongPredicate isSelected) {
+    this.past = past;
+    this.scope = scope;
+    this.operations = operations;
+    this.isSelected = isSelected;
+    top = past.keyspace.history().lastRevision();
   }
 
   /** Empty for a key of another type. */
@@ -87,7 +86,7 @@ public final class PassedGroups {
   }
 
   private void readHistory() {
-    long floor = past.scope.toRevision();
+    long floor = scope.toRevision();
     long[] next = {top};
     boolean isComplete = false;
     while (!isComplete && next[0] > floor) {
@@ -109,11 +108,11 @@ public final class PassedGroups {
     if (isSelected.test(revision)) {
       intact = revision - 1;
     } else if (rewind == 0) {
-      int command = past.recorded.commandOf(revision);
-      if (past.operations.isRewind(command)) {
+      int command = past.commandOf(revision);
+      if (operations.isRewind(command)) {
         rewind = revision;
         hasRewindShrunk = newer.size() < older.size();
-      } else if (past.operations.movesGroup(command)) {
+      } else if (operations.movesGroup(command)) {
         moves.add(revision);
       }
     }
@@ -122,7 +121,7 @@ public final class PassedGroups {
   /** The stream's entries and groups at a revision. A value of another type counts as absent. */
   private Units unitsAt(long revision, GroupedType type) {
     past.keyspace.budget().willVisit(1);
-    UndoneKey.Version version = past.at(revision);
+    KeyPast.Version version = past.at(revision);
     if (version.entry().type() != type) {
       version.entry().setAbsent();
     }
@@ -188,7 +187,7 @@ public final class PassedGroups {
       restored = unitsAt(restoredRevision, type);
       lacking = unitsAt(lackingRevision, type);
       isPreview = restoredRevision < lackingRevision;
-      damaged = isPreview ? unitsAt(past.scope.untilRevision(), type) : lacking;
+      damaged = isPreview ? unitsAt(scope.untilRevision(), type) : lacking;
       start = positionAt(intact);
       previous = start;
     }

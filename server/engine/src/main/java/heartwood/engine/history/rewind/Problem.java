@@ -46,7 +46,7 @@ public enum Problem {
   FORMER_CACHE;
 
   /** The problem of a conflict that no other choice repairs. */
-  static Problem of(Cause cause) {
+  public static Problem of(Cause cause) {
     return switch (cause) {
       case NONE, DOUBT -> DOUBT;
       case OVERWRITTEN, INCREMENTED, AMENDED -> AMENDED;

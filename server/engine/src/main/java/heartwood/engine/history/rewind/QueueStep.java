@@ -12,11 +12,11 @@ public enum QueueStep {
   POP,
   OTHER;
 
-  boolean isPush() {
+  public boolean isPush() {
     return this == PUSH_LEFT || this == PUSH_RIGHT;
   }
 
-  boolean isPop() {
+  public boolean isPop() {
     return this == POP_LEFT || this == POP_RIGHT || this == POP;
   }
 }

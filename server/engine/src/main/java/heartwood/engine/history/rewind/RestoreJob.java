@@ -1,4 +1,5 @@
 package heartwood.engine.history.rewind;
+import heartwood.engine.version.Feature;
 
 import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
@@ -31,7 +32,7 @@ final class RestoreJob extends RewindJob {
   }
 
   @Override
-  Keyspace momentOf(RewindTarget target) {
+  protected Keyspace momentOf(RewindTarget target) {
     Keyspace moment = lastMoment;
     if (moment == null
         || moment.context().revision() != target.revision
@@ -43,7 +44,7 @@ final class RestoreJob extends RewindJob {
   }
 
   @Override
-  @Nullable Substitute substituteOf(RewindTarget target) {
+  protected @Nullable Substitute substituteOf(RewindTarget target) {
     long delayMillis = delayMillis(target);
     return delayMillis == 0 ? null : old -> old.postponeExpiries(delayMillis);
   }
@@ -53,7 +54,7 @@ final class RestoreJob extends RewindJob {
    * began, all expiries move by the time since the moment, so that each gets its old TTL back.
    */
   @Override
-  long delayMillis(RewindTarget target) {
+  protected long delayMillis(RewindTarget target) {
     if (!target.isRenewed) {
       return 0;
     }
@@ -65,14 +66,14 @@ final class RestoreJob extends RewindJob {
   }
 
   @Override
-  boolean isKept(RewindTarget target) {
+  protected boolean isKept(RewindTarget target) {
     return mode.untilRevision() != NONE
         && !target.isMissing()
         && LaterWrites.exist(keyspace, target.key, mode.untilRevision());
   }
 
   @Override
-  Supplier<@Nullable Result> lastStepOf(RewindTarget target) {
+  protected Supplier<@Nullable Result> lastStepOf(RewindTarget target) {
     boolean isKept = isKept(target);
     boolean isAmended = isKept && head.rules().needsProof() && isDamageAmended(target);
     return () -> {
@@ -90,38 +91,28 @@ final class RestoreJob extends RewindJob {
    */
   private boolean isDamageAmended(RewindTarget target) {
     long until = mode.untilRevision();
-    UndoScope scope =
-        new UndoScope(
-            target.revision,
-            target.stampMillis,
-            until,
-            UndoScope.Policy.KEEP,
-            OnExpired.KEEP,
-            WriteSelector.ALL,
-            false,
-            head.rules(),
-            List.of(),
-            ListedKeys.ALL,
-            Parts.ALL,
-            false);
     long last = LaterWrites.last(keyspace, target.key, until, keyspace.history().lastRevision());
     return LaterWrites.last(keyspace, target.key, target.revision, until) != 0
         && (last == 0
-            || !new UndoneKey(keyspace, scope, operations, target.key)
-                .recorded
-                .markOf(last)
-                .replacesKey());
+            || !replacesKey(target, last));
+  }
+
+  private boolean replacesKey(RewindTarget target, long revision) {
+    if (head.rules().checksSequences() && !keyspace.has(Feature.PATCHES)) {
+      var unused = UndoRecord.since(keyspace, target.revision); // An old entry must count the same steps.
+    }
+    return new KeyPast(keyspace, target.key).markOf(revision, operations).replacesKey();
   }
 
   @Override
-  void savePart(RewindTarget target, int number) {
+  protected void savePart(RewindTarget target, int number) {
     if (target.isChanged()) {
       job.savePart(number, target.encode());
     }
   }
 
   @Override
-  RewindTarget readPart(int number) {
+  protected RewindTarget readPart(int number) {
     return RewindTarget.decode(job.part(number), null);
   }
 }

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rewinds tests whether a command id is that of REWIND
  */
-record RevisionWrite(RevisionAuthors authors, long revision, Effects effects, IntPredicate rewinds)
+public record RevisionWrite(RevisionAuthors authors, long revision, Effects effects, IntPredicate rewinds)
     implements WriteSelector.Write {
   /** What revisions did to one key. */
   @FunctionalInterface
-  interface Effects {
+  public interface Effects {
     int command(long revision);
 
     /** The default methods describe a flush: one command, which deletes the key. */

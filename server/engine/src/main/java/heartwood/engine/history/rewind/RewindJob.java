@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   flags 1 │ more flags 1 │ cursor 8 │ until 8 │ confirmed revision 8 │ first stamp 8 │
  *   number of keys 4 │ next key 4 │ with MEASURES_SPACE: earlier bytes 8 │
- *   what an {@link UndoJob} adds
+ *   what an {@code UndoJob} adds
  * </pre>
  *
- * <p>A {@link RestoreJob} gives keys their values of a moment. An {@link UndoJob} undoes an {@link
+ * <p>A {@link RestoreJob} gives keys their values of a moment. An {@code UndoJob} undoes an {@link
  * UndoScope}.
  */
-public abstract sealed class RewindJob permits RestoreJob, UndoJob {
+public abstract class RewindJob {
   /** Stands for a cursor or a revision that the command does not have. */
   public static final long NONE = -1;
 
@@ -132,7 +132,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
    *
    * @param firstStampMillis fields that had expired by then are not copied
    */
-  record Head(
+  public record Head(
       Mode mode,
       UndoRules rules,
       boolean restoresIndexes,
@@ -140,11 +140,19 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
       long firstStampMillis,
       int keyCount) {}
 
-  final Keyspace keyspace;
-  final Job job;
-  final Head head;
-  final Mode mode;
-  final UndoScope.Operations operations;
+  /** Makes the jobs of the undos from before cluster version 13. */
+  public interface Undos {
+    RewindJob begin(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations);
+
+    /** @param rest the part of the stored head after the scope */
+    RewindJob resume(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations, long credit, ByteBuffer rest);
+  }
+
+  protected final Keyspace keyspace;
+  protected final Job job;
+  protected final Head head;
+  protected final Mode mode;
+  protected final UndoScope.Operations operations;
   private final ValueRestorer rewinding;
   private final Slice editSearch = Slice.ofRows(EDIT_SEARCH_ROWS);
 
@@ -156,7 +164,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   /** The position of the key at which the next slice begins. */
   private int next;
 
-  RewindJob(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations) {
+  protected RewindJob(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations) {
     this.keyspace = keyspace;
     this.job = job;
     this.head = head;
@@ -169,7 +177,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
 
   /** Begins a job in the selected database. */
   public static RewindJob begin(
-      Keyspace keyspace, Plan plan, JobLimits limits, UndoScope.Operations operations) {
+      Keyspace keyspace, Plan plan, JobLimits limits, UndoScope.Operations operations, Undos undos) {
     boolean restoresIndexes = plan.indexRevision() != NONE;
     long oldest = restoresIndexes ? plan.indexRevision() : keyspace.history().lastRevision();
     for (Keyspace moment : plan.moments()) {
@@ -187,7 +195,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     RewindJob begun =
         plan.mode().scope() == null
             ? new RestoreJob(keyspace, job, head, operations)
-            : new UndoJob(keyspace, job, head, operations);
+            : undos.begin(keyspace, job, head, operations);
     Set<ByteBuffer> named = new HashSet<>();
     for (int i = 0; i < plan.keys().size(); i++) {
       byte[] key = plan.keys().get(i);
@@ -206,7 +214,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
 
   /** The job with an id, whose database must be selected; null if it is not running. */
   public static @Nullable RewindJob find(
-      Keyspace keyspace, long id, UndoScope.Operations operations) {
+      Keyspace keyspace, long id, UndoScope.Operations operations, Undos undos) {
     Job job = Job.find(keyspace, id);
     if (job == null) {
       return null;
@@ -233,7 +241,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     RewindJob found =
         scope == null
             ? new RestoreJob(keyspace, job, head, operations)
-            : new UndoJob(keyspace, job, head, operations).resume(credit, rest);
+            : undos.resume(keyspace, job, head, operations, credit, rest);
     found.next = in.getInt();
     return found;
   }
@@ -293,36 +301,36 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   public abstract boolean advance();
 
   /** The past state from which a key gets its whole value. */
-  abstract Keyspace momentOf(RewindTarget target);
+  protected abstract Keyspace momentOf(RewindTarget target);
 
   /** The change to make to that old value because it has expired; null if there is none. */
-  abstract @Nullable Substitute substituteOf(RewindTarget target);
+  protected abstract @Nullable Substitute substituteOf(RewindTarget target);
 
   /** By how much a copy postpones the expiries of its fields. The same in each slice. */
-  long delayMillis(RewindTarget target) {
+  protected long delayMillis(RewindTarget target) {
     return 0;
   }
 
   /** Whether a key keeps its present value because of a later write. Once true, this stays true. */
-  abstract boolean isKept(RewindTarget target);
+  protected abstract boolean isKept(RewindTarget target);
 
   /**
    * Reads all history that a key still needs, and returns the step that writes the key. That step
    * returns null if the key has no result to report.
    */
-  abstract Supplier<@Nullable Result> lastStepOf(RewindTarget target);
+  protected abstract Supplier<@Nullable Result> lastStepOf(RewindTarget target);
 
-  abstract void savePart(RewindTarget target, int number);
+  protected abstract void savePart(RewindTarget target, int number);
 
-  abstract RewindTarget readPart(int number);
+  protected abstract RewindTarget readPart(int number);
 
-  void onNewTarget(RewindTarget target, int number) {}
+  protected void onNewTarget(RewindTarget target, int number) {}
 
   /** Appends the subclass's state to the stored head. */
-  void saveRest(StateWriter out) {}
+  protected void saveRest(StateWriter out) {}
 
   /** Works on each key in turn. Returns the first one that is not ready, or null. */
-  final @Nullable RewindTarget prepareAll(Predicate<RewindTarget> prepare) {
+  protected final @Nullable RewindTarget prepareAll(Predicate<RewindTarget> prepare) {
     int first = next;
     // The keys of earlier slices come last. Clients may have written them since.
     for (int i = 0; i < targets.length; i++) {
@@ -335,7 +343,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   }
 
   /** Compares and copies a key's old value. Returns false if the slice is used up. */
-  final boolean prepareWhole(RewindTarget target, Slice slice) {
+  protected final boolean prepareWhole(RewindTarget target, Slice slice) {
     if (target.isMissing()) {
       return true;
     }
@@ -417,7 +425,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
    * that a client has overwritten does not count. Nor does an expired old value if the undo takes
    * the whole interval, because it would be gone without the flush too.
    */
-  final boolean staysDamaged(KeyResult key) {
+  protected final boolean staysDamaged(KeyResult key) {
     UndoScope scope = mode.scope();
     return scope != null
         && (scope.isSelective() || key.result().outcome() != Outcome.EXPIRED)
@@ -455,7 +463,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         .toList();
   }
 
-  final Result restoreWhole(RewindTarget target, boolean isKept) {
+  protected final Result restoreWhole(RewindTarget target, boolean isKept) {
     if (target.isMissing()) {
       return new Result(Outcome.valueOf(target.phase().name()), 0);
     }
@@ -536,7 +544,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     return target(number).key;
   }
 
-  final RewindTarget target(int number) {
+  protected final RewindTarget target(int number) {
     RewindTarget target = targets[number];
     if (target == null) {
       target = readPart(number);

@@ -1,4 +1,5 @@
 package heartwood.engine.history.rewind;
+import java.util.List;
 
 import heartwood.engine.history.MissingKeys;
 import heartwood.engine.keyspace.KeyCopy;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   length of the position 2 │ position … │ with HAS_SOURCE: length 4 │ source … │ key …
  * </pre>
  */
-final class RewindTarget {
+public final class RewindTarget {
   private static final int HEAD_BYTES = 43;
 
   /** Flags in the byte of the phase. */
@@ -41,7 +42,7 @@ final class RewindTarget {
   private static final int IS_RENEWED = 0x20;
 
   /** The ordinals are stored. */
-  enum Phase {
+  public enum Phase {
     NEW,
     COMPARING,
     SAME,
@@ -58,9 +59,18 @@ final class RewindTarget {
     FORMER_CACHE
   }
 
+  /** What the job must know of the undo of a key, before cluster version 13. */
+  public interface Undo {
+    boolean isMerging();
+
+    boolean isInPlace();
+
+    List<Long> sourceRevisions();
+  }
+
   private static final Phase[] PHASES = Phase.values();
 
-  final byte[] key;
+  public final byte[] key;
 
   /** The key whose old value is copied, for REWIND AS. Otherwise null. */
   byte @Nullable [] source;
@@ -69,12 +79,12 @@ final class RewindTarget {
   boolean isRenewed;
 
   /** The moment to restore. */
-  final long revision;
+  public final long revision;
 
-  final long stampMillis;
+  public final long stampMillis;
 
   /** Chooses the moment to restore, or merges the key instead. Null in a plain restore. */
-  @Nullable KeyUndo undo;
+  public @Nullable Undo undo;
 
   /**
    * The few edits that restore the key in place of a copy, or null. Each revision finds them again.
@@ -108,7 +118,7 @@ final class RewindTarget {
     return new RewindTarget(missing.name(), 0, 0, Phase.valueOf(missing.reason().name()));
   }
 
-  static RewindTarget decode(Job.Part part, @Nullable KeyUndo undo) {
+  public static RewindTarget decode(Job.Part part, @Nullable Undo undo) {
     ByteBuffer bytes = part.bytes();
     int first = bytes.get();
     Phase phase = PHASES[first & ~(HAS_SOURCE | IS_RENEWED)];
@@ -137,7 +147,7 @@ final class RewindTarget {
   }
 
   @SuppressWarnings("EnumOrdinal") // The stored format uses the ordinals.
-  Job.Part encode() {
+  public Job.Part encode() {
     int sourceBytes = source == null ? 0 : Integer.BYTES + source.length;
     ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + position.length + sourceBytes + key.length);
     int flags = (source == null ? 0 : HAS_SOURCE) | (isRenewed ? IS_RENEWED : 0);
@@ -161,12 +171,12 @@ final class RewindTarget {
     return isChanged;
   }
 
-  Phase phase() {
+  public Phase phase() {
     return phase;
   }
 
   /** Whether the key lacks history. Its phase then has the name of its outcome. */
-  boolean isMissing() {
+  public boolean isMissing() {
     return phase.compareTo(Phase.TRIMMED) >= 0;
   }
 
@@ -215,7 +225,7 @@ final class RewindTarget {
   }
 
   /** Forgets the comparison and the copy. */
-  void reset(Job job, Phase next) {
+  public void reset(Job job, Phase next) {
     if (objectId != KeyEntry.NO_OBJECT) {
       job.drop(objectId);
     }

@@ -36,12 +36,12 @@ public record ShownValue(
     return Arrays.copyOf(name, Math.min(name.length, MAX_BYTES));
   }
 
-  static @Nullable ShownValue of(
+  public static @Nullable ShownValue of(
       TreeType type, TreeType.Tree tree, List<byte[]> path, long revision) {
     return of(type, tree, path, revision, MAX_BYTES);
   }
 
-  static @Nullable ShownValue ofMerged(TreeType type, TreeType.Tree tree) {
+  public static @Nullable ShownValue ofMerged(TreeType type, TreeType.Tree tree) {
     return of(type, tree, List.of(), 0, MAX_MERGED_BYTES);
   }
 
@@ -61,7 +61,7 @@ public record ShownValue(
         type, shown.length(), KeyEntry.NO_EXPIRY, revision, List.of(shown.start()));
   }
 
-  static @Nullable ShownValue of(
+  public static @Nullable ShownValue of(
       UnitType type, @Nullable Unit unit, long revision, boolean hasLargeIntegers) {
     if (unit == null) {
       return null;
@@ -79,7 +79,7 @@ public record ShownValue(
         cut(content));
   }
 
-  static @Nullable ShownValue of(UndoneKey.Version version) {
+  public static @Nullable ShownValue of(KeyPast.Version version) {
     return of(version.keyspace(), version.entry());
   }
 

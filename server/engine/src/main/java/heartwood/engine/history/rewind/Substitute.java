@@ -7,7 +7,7 @@ import heartwood.engine.keyspace.KeyEntry;
  * or gives it a new expiry. See {@link OnExpired}. Immutable.
  */
 @FunctionalInterface
-interface Substitute {
+public interface Substitute {
   Substitute ABSENCE = KeyEntry::setAbsent;
 
   /** Changes an entry that was read in the past, and is never saved. */

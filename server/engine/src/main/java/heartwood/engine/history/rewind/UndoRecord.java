@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param progress null before cluster version 10, and if the undo names its keys
  * @param isPlanned whether patches say what it has done. Such a record has -4 before its progress
  */
-record UndoRecord(
+public record UndoRecord(
     long revision,
     UndoScope scope,
     long first,
@@ -52,10 +52,10 @@ record UndoRecord(
     @Nullable ByteBuffer openKeys,
     @Nullable Progress progress,
     boolean isPlanned) {
-  static final byte[] ROW = KeyLayout.metaKey(KeyLayout.META_UNDO);
+  public static final byte[] ROW = KeyLayout.metaKey(KeyLayout.META_UNDO);
 
   /** The most records that one command reads. */
-  static final int MAX_COUNT = 10_000;
+  public static final int MAX_COUNT = 10_000;
 
   private static final int ANY_DATABASE = -1;
   private static final int HAS_OPEN_KEYS = -2;
@@ -68,9 +68,9 @@ record UndoRecord(
    * @param hasLoss whether a page of the current run has left bad data in a key
    * @param isComplete whether any run has reached its last page without such a loss
    */
-  record Progress(boolean hasLoss, boolean isComplete) {
+  public record Progress(boolean hasLoss, boolean isComplete) {
     /** The progress in the newest record of this undo. The records must be sorted newest first. */
-    static Progress in(List<UndoRecord> records, UndoScope scope, int database) {
+    public static Progress in(List<UndoRecord> records, UndoScope scope, int database) {
       ByteBuffer encoded = scope.toBuffer();
       for (UndoRecord each : records) {
         if (each.progress != null
@@ -82,14 +82,14 @@ record UndoRecord(
       return new Progress(false, false);
     }
 
-    Progress afterPage(boolean pageHasLoss, boolean isLast) {
+    public Progress afterPage(boolean pageHasLoss, boolean isLast) {
       boolean runHasLoss = hasLoss || pageHasLoss;
       return new Progress(runHasLoss && !isLast, isComplete || (isLast && !runHasLoss));
     }
   }
 
   /** Records a page of an undo, whose database is selected. */
-  static void write(
+  public static void write(
       Keyspace keyspace,
       UndoScope scope,
       List<byte[]> namedKeys,
@@ -129,7 +129,7 @@ record UndoRecord(
     keyspace.writer().rows().putRow(ROW, KeyLayout.bytes(out.toBuffer()));
   }
 
-  static UndoRecord decode(ByteBuffer row) {
+  public static UndoRecord decode(ByteBuffer row) {
     ByteBuffer in = row.slice();
     long revision = in.getLong();
     UndoScope scope = UndoScope.decode(in, UndoRules.VERSION_6);
@@ -152,7 +152,7 @@ record UndoRecord(
     return new UndoRecord(revision, scope, first, database, hashes, openKeys, progress, isPlanned);
   }
 
-  static long hashOf(byte[] key) {
+  public static long hashOf(byte[] key) {
     return Hash64.hash(0, key);
   }
 
@@ -160,7 +160,7 @@ record UndoRecord(
    * If this page wrote a key and left a conflict in it: the revision to which the written parts
    * went back. Otherwise null.
    */
-  @Nullable Long startOf(byte[] key) {
+  public @Nullable Long startOf(byte[] key) {
     if (openKeys == null || !openKeys.hasRemaining()) {
       return null;
     }
@@ -173,7 +173,7 @@ record UndoRecord(
     return null;
   }
 
-  static @Nullable UndoRecord lastAt(Keyspace keyspace, long revision) {
+  public static @Nullable UndoRecord lastAt(Keyspace keyspace, long revision) {
     Row row = keyspace.history().past().at(revision).get(ROW);
     return row == null ? null : decode(row.value());
   }
@@ -182,12 +182,16 @@ record UndoRecord(
    * The undos after the start of a scope, newest first. A list of {@link #MAX_COUNT} records may be
    * incomplete.
    */
-  static List<UndoRecord> since(Keyspace keyspace, UndoScope scope) {
+  public static List<UndoRecord> since(Keyspace keyspace, UndoScope scope) {
+    return scope.rules().checksSequences() ? since(keyspace, scope.toRevision()) : new ArrayList<>();
+  }
+
+  static List<UndoRecord> since(Keyspace keyspace, long toRevision) {
     List<UndoRecord> records = new ArrayList<>();
-    long revision = scope.rules().checksSequences() ? keyspace.history().lastRevision() : 0;
-    while (revision > scope.toRevision() && records.size() < MAX_COUNT) {
+    long revision = keyspace.history().lastRevision();
+    while (revision > toRevision && records.size() < MAX_COUNT) {
       UndoRecord last = lastAt(keyspace, revision);
-      if (last == null || last.revision <= scope.toRevision()) {
+      if (last == null || last.revision <= toRevision) {
         break;
       }
       keyspace
@@ -217,7 +221,7 @@ record UndoRecord(
   }
 
   /** Whether this undo may have included a key of the selected database. */
-  boolean covers(byte[] key, Keyspace keyspace) {
+  public boolean covers(byte[] key, Keyspace keyspace) {
     return (database == ANY_DATABASE || database == keyspace.databases().selected())
         && (keyHashes.length == 0 || Arrays.binarySearch(keyHashes, Arrays.hashCode(key)) >= 0)
         && !scope.leavesOut(key, keyspace);
@@ -227,7 +231,7 @@ record UndoRecord(
    * Whether another undo takes this one back: it has no selector, and its interval includes all
    * pages of this one.
    */
-  boolean isIn(UndoScope other) {
+  public boolean isIn(UndoScope other) {
     return other.selector().isAll()
         && other.toRevision() < first
         && revision <= other.untilRevision();

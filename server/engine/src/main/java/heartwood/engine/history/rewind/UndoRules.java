@@ -34,8 +34,8 @@ public enum UndoRules {
     return keyspace.has(Feature.WRITE_MARKS) ? VERSION_5 : VERSION_4;
   }
 
-  /** Whether the effect of a write comes from {@link RecordedWrites}, not {@link LegacyRules}. */
-  boolean readsMarks() {
+  /** Whether the effect of a write comes from {@code RecordedWrites}, not {@code LegacyRules}. */
+  public boolean readsMarks() {
     return this != VERSION_4;
   }
 
@@ -43,52 +43,52 @@ public enum UndoRules {
    * Whether a unit with a good write after a bad one is a conflict even if it has its old value
    * now, unless its history shows that the value is right.
    */
-  boolean needsProof() {
+  public boolean needsProof() {
     return this != VERSION_4;
   }
 
-  /** Whether {@link WholeTrace} looks for {@link Doubts}, and for the key's first bad write. */
-  boolean findsDoubts() {
+  /** Whether {@code WholeTrace} looks for {@code Doubts}, and for the key's first bad write. */
+  public boolean findsDoubts() {
     return this != VERSION_4;
   }
 
   /** Whether data that a bad write moved stays in its new key if the source cannot be restored. */
-  boolean checksMoves() {
+  public boolean checksMoves() {
     return this != VERSION_4;
   }
 
   /** Whether a key is merged although a bad write changed its type or made it expire. */
-  boolean mergesAcrossDamage() {
+  public boolean mergesAcrossDamage() {
     return this != VERSION_4;
   }
 
   /** Whether a unit counts as written if a new layout or JSON root gives it the same value. */
-  boolean seesUnchangedUnits() {
+  public boolean seesUnchangedUnits() {
     return this != VERSION_4;
   }
 
   /** Whether the write of a field counts although the field has expired by now. */
-  boolean seesExpiredUnits() {
+  public boolean seesExpiredUnits() {
     return this != VERSION_4;
   }
 
   /** Whether a JSON object that a bad write created is a conflict if good members keep it. */
-  boolean namesKeptBranches() {
+  public boolean namesKeptBranches() {
     return this != VERSION_4;
   }
 
   /** Whether only a limited number of a busy key's writes after the interval are read. */
-  boolean limitsLaterWrites() {
+  public boolean limitsLaterWrites() {
     return this != VERSION_4;
   }
 
   /** Whether the stored state of a job includes its patterns, doubts and move checks. */
-  boolean storesFindings() {
+  public boolean storesFindings() {
     return this != VERSION_4;
   }
 
   /** Whether undos are recorded, so that a later undo can tell their writes from good ones. */
-  boolean knowsEarlierUndos() {
+  public boolean knowsEarlierUndos() {
     return compareTo(VERSION_6) >= 0;
   }
 
@@ -98,7 +98,7 @@ public enum UndoRules {
   }
 
   /** Whether a string's value and its expiry are two units. */
-  boolean splitsStrings() {
+  public boolean splitsStrings() {
     return compareTo(VERSION_6) >= 0;
   }
 
@@ -106,7 +106,7 @@ public enum UndoRules {
    * Whether the undo notices each time that a key got an earlier object back, as by RENAME, and not
    * only the last time.
    */
-  boolean seesReturningValues() {
+  public boolean seesReturningValues() {
     return compareTo(VERSION_7) >= 0;
   }
 
@@ -114,20 +114,20 @@ public enum UndoRules {
    * Whether the undo also considers earlier undos that did not write the unit, and the expiry that
    * a key lost by becoming empty.
    */
-  boolean checksSequences() {
+  public boolean checksSequences() {
     return compareTo(VERSION_7) >= 0;
   }
 
   /** Whether a merged key can be in doubt because its old value has no unexpired elements. */
-  boolean doubtsEmptyValues() {
+  public boolean doubtsEmptyValues() {
     return compareTo(VERSION_9) >= 0;
   }
 
   /**
-   * Whether the undo skips the history that earlier undos have repaired (see {@link OpenDamage}),
+   * Whether the undo skips the history that earlier undos have repaired (see {@code OpenDamage}),
    * and records the keys that it writes despite a conflict.
    */
-  boolean skipsFinishedUndos() {
+  public boolean skipsFinishedUndos() {
     return compareTo(VERSION_9) >= 0;
   }
 
@@ -137,7 +137,7 @@ public enum UndoRules {
   }
 
   /** Whether an {@link UndoRecord} says if the undo has repaired all its keys. */
-  boolean recordsCompletion() {
+  public boolean recordsCompletion() {
     return compareTo(VERSION_10) >= 0;
   }
 
@@ -147,7 +147,7 @@ public enum UndoRules {
   }
 
   /** Whether a key is right if a good write made it expire, and its old value has expired too. */
-  boolean acceptsGoodExpiries() {
+  public boolean acceptsGoodExpiries() {
     return compareTo(VERSION_11) >= 0;
   }
 
@@ -160,22 +160,22 @@ public enum UndoRules {
   }
 
   /** Whether the undo reads all commands of a transaction from its {@link CommandRecord}. */
-  boolean readsCommands() {
+  public boolean readsCommands() {
     return compareTo(VERSION_12) >= 0;
   }
 
   /** Whether the undo of a field or member ignores writes that another undo has reversed. */
-  boolean skipsUndoneWrites() {
+  public boolean skipsUndoneWrites() {
     return compareTo(VERSION_12) >= 0;
   }
 
   /** Whether a key that is traced again is also compared with its old value from the start. */
-  boolean comparesFromStart() {
+  public boolean comparesFromStart() {
     return compareTo(VERSION_12) >= 0;
   }
 
   /** Whether the undo writes only the members that differ, if these are few. */
-  boolean editsInPlace() {
+  public boolean editsInPlace() {
     return compareTo(VERSION_12) >= 0;
   }
 }

@@ -58,7 +58,7 @@ public record UndoScope(
     /** Merges, and subtracts the bad writes from integers that good writes only added to. */
     SUBTRACT;
 
-    boolean merges() {
+    public boolean merges() {
       return this == MERGE || this == SUBTRACT;
     }
   }
@@ -113,7 +113,7 @@ public record UndoScope(
     return !parts.isAll();
   }
 
-  boolean renews() {
+  public boolean renews() {
     return onExpired == OnExpired.RENEW;
   }
 
@@ -133,12 +133,12 @@ public record UndoScope(
   }
 
   /** Whether this undo's selector certainly matches every write that the other undo's matches. */
-  boolean coversSelectorOf(UndoScope other) {
+  public boolean coversSelectorOf(UndoScope other) {
     return isOnlyRewound == other.isOnlyRewound && selector.contains(other.selector);
   }
 
   /** Whether all bad writes of another undo are bad for this one. Keys and parts are ignored. */
-  boolean contains(UndoScope other) {
+  public boolean contains(UndoScope other) {
     return toRevision <= other.toRevision
         && other.untilRevision <= untilRevision
         && coversSelectorOf(other);
@@ -150,7 +150,7 @@ public record UndoScope(
   }
 
   /** The same scope, with a later start. */
-  UndoScope after(long revision) {
+  public UndoScope after(long revision) {
     return copy(revision, policy, patterns, requeues);
   }
 
@@ -159,7 +159,7 @@ public record UndoScope(
   }
 
   /** The same scope, with another treatment of conflicts. */
-  UndoScope with(Policy otherPolicy, boolean withRequeue) {
+  public UndoScope with(Policy otherPolicy, boolean withRequeue) {
     return copy(toRevision, otherPolicy, patterns, withRequeue);
   }
 

@@ -44,7 +44,8 @@ public final class UndoneWrites {
       long otherCount,
       List<Key> others) {}
 
-  private final UndoneKey past;
+  private final KeyPast past;
+ private final UndoScope scope;
   private final Keyspace keyspace;
   private final Predicate<byte[]> mayRead;
   private final Slice slice = Slice.ofRows(PAGE_ROWS);
@@ -54,19 +55,14 @@ public final class UndoneWrites {
   private final LongPredicate isSelected;
 
   /**
-   * @param isSelected tests the revisions of the key; null if the scope decides
+   * @param isSelected tests the revisions of the key
    */
-  public UndoneWrites(
-      Keyspace keyspace,
-      UndoScope scope,
-      UndoScope.Operations operations,
-      byte[] key,
-      Predicate<byte[]> mayRead,
-      @Nullable LongPredicate isSelected) {
-    this.past = new UndoneKey(keyspace, scope, operations, key);
-    this.keyspace = keyspace;
+  public UndoneWrites(KeyPast past, UndoScope scope, Predicate<byte[]> mayRead, LongPredicate isSelected) {
+    this.past = past;
+    this.scope = scope;
+    this.keyspace = past.keyspace;
     this.mayRead = mayRead;
-    this.isSelected = isSelected != null ? isSelected : past::isDamage;
+    this.isSelected = isSelected;
   }
 
   /** What {@link #page} has found. */
@@ -79,12 +75,12 @@ public final class UndoneWrites {
    * which to continue. It is 0 for the first page, and after the last.
    */
   public long page(long cursor, long count) {
-    long until = past.scope.untilRevision();
+    long until = scope.untilRevision();
     next = cursor == 0 ? until : Math.min(cursor, until);
     boolean isWhole =
-        next <= past.start
+        next <= scope.toRevision()
             || past.walk(
-                past.start,
+                scope.toRevision(),
                 next,
                 (newer, older) -> {
                   next = newer.revision();
@@ -125,7 +121,7 @@ public final class UndoneWrites {
     List<Change> changes = page.take();
     changes.forEach(each -> each.fields().values().forEach(text -> slice.takeRows(0, text.length)));
     return new Write(
-        revision, past.recorded.commandOf(revision), changes, !isComplete, otherCount, others);
+        revision, past.commandOf(revision), changes, !isComplete, otherCount, others);
   }
 
   /** Whether the user may see the current key. Rights cannot be checked for a truncated name. */

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * after the object id. Units that have expired by now are absent. Confined to the thread of its
  * keyspace, valid within one command, and only while the value does not change.
  */
-final class Units {
+public final class Units {
   /** Below and above every id. */
-  static final byte[] FIRST = {};
+  public static final byte[] FIRST = {};
 
-  static final byte[] END = {(byte) 0xff};
+  public static final byte[] END = {(byte) 0xff};
 
   private static final int OBJECT_BYTES = KeyLayout.ELEMENT_HEAD - 1;
 
@@ -40,8 +40,8 @@ final class Units {
    */
   private static final int COPIES = 4;
 
-  final Keyspace keyspace;
-  final KeyEntry entry;
+  public final Keyspace keyspace;
+  public final KeyEntry entry;
 
   private final Keyspace present;
   private final UnitType type;
@@ -51,7 +51,7 @@ final class Units {
   /**
    * @throws NotMergeableException if the value has another type
    */
-  Units(Keyspace present, UndoneKey.Version version, UnitType type) {
+  public Units(Keyspace present, KeyPast.Version version, UnitType type) {
     this(present, version, type, version.entry().linkedRows(version.keyspace().reads()));
   }
 
@@ -59,11 +59,11 @@ final class Units {
    * Also includes the units that were cut off as a range, as by a stream's trim, while their rows
    * are still stored.
    */
-  static Units withUnlinked(Keyspace present, UndoneKey.Version version, UnitType type) {
+  public static Units withUnlinked(Keyspace present, KeyPast.Version version, UnitType type) {
     return new Units(present, version, type, version.keyspace().reads());
   }
 
-  private Units(Keyspace present, UndoneKey.Version version, UnitType type, ReadTxn rows) {
+  private Units(Keyspace present, KeyPast.Version version, UnitType type, ReadTxn rows) {
     this.rows = rows;
     this.present = present;
     this.keyspace = version.keyspace();
@@ -78,7 +78,7 @@ final class Units {
   }
 
   /** The units of a packed value in the order in which commands list them; otherwise none. */
-  List<Unit> packedUnits() {
+  public List<Unit> packedUnits() {
     List<Unit> units = new ArrayList<>();
     if (entry.isPacked()) {
       PackedElements members = entry.packed();
@@ -89,45 +89,21 @@ final class Units {
     return units;
   }
 
-  /**
-   * A unit's value as an integer, or 0 if it is absent. Null if it is no integer, or has an expiry
-   * of its own.
-   */
-  static @Nullable Long integerIn(UnitType type, @Nullable Unit unit) {
-    if (unit == null) {
-      return 0L;
-    }
-    if (!(type instanceof MemberType members) || unit.expiry() != KeyEntry.NO_EXPIRY) {
-      return null;
-    }
-    Long number = Increments.parse(members.shown(unit.content().get(0).array(), true));
-    return number == null || members.valueOf(number) == null ? null : number;
-  }
-
-  /** The same unit with another number; null if it cannot hold that. */
-  static @Nullable Unit withInteger(UnitType type, @Nullable Unit unit, @Nullable Long number) {
-    byte[] value =
-        number != null && type instanceof MemberType members ? members.valueOf(number) : null;
-    return unit == null || value == null
-        ? null
-        : new Unit(unit.kind(), unit.name(), List.of(ByteBuffer.wrap(value)), KeyEntry.NO_EXPIRY);
-  }
-
   /** The id of a member of a packed value. */
-  static byte[] idOf(Keyspace keyspace, UnitType type, byte[] member) {
+  public static byte[] idOf(Keyspace keyspace, UnitType type, byte[] member) {
     return idIn(keyspace.layout().memberKey(0, type.firstUnitKind(), member));
   }
 
-  static byte[] idIn(byte[] rawKey) {
+  public static byte[] idIn(byte[] rawKey) {
     return Arrays.copyOfRange(rawKey, OBJECT_BYTES, rawKey.length);
   }
 
-  static byte[] max(byte[] id, byte[] other) {
+  public static byte[] max(byte[] id, byte[] other) {
     return Arrays.compareUnsigned(id, other) < 0 ? other : id;
   }
 
   /** The raw key of an id, or of a bound of ids, within the rows of an object's units. */
-  static byte[] rawKey(UnitType type, long objectId, byte[] id) {
+  public static byte[] rawKey(UnitType type, long objectId, byte[] id) {
     if (id.length == 0) {
       return KeyLayout.elementPosition(objectId, type.firstUnitKind());
     }
@@ -139,7 +115,7 @@ final class Units {
   }
 
   /** The first ids {@code from <= id < end}. They may include those of expired units. */
-  List<byte[]> ids(byte[] from, byte[] end, int max) {
+  public List<byte[]> ids(byte[] from, byte[] end, int max) {
     if (!entry.hasElementRows()) {
       return packed.subMap(from, end).keySet().stream().limit(max).toList();
     }
@@ -154,13 +130,13 @@ final class Units {
   }
 
   /** A unit, or null if it is absent or has expired by now. Its bytes count against the slice. */
-  @Nullable Unit get(byte[] id, Slice slice) {
+  public @Nullable Unit get(byte[] id, Slice slice) {
     Unit unit = get(id, 0, slice);
     return unit == null || present.clock().isDue(unit.expiry()) ? null : unit;
   }
 
   /** A unit, or null if it is absent or had expired by {@code stampMillis}. */
-  @Nullable Unit get(byte[] id, long stampMillis, Slice slice) {
+  public @Nullable Unit get(byte[] id, long stampMillis, Slice slice) {
     if (!entry.hasElementRows()) {
       return packed.get(id);
     }
@@ -179,7 +155,7 @@ final class Units {
    * For a value that has just changed from packed to rows: whether a command wrote this unit in
    * that revision, and did not merely carry it over.
    */
-  boolean isWrittenAtUnpacking(byte[] id) {
+  public boolean isWrittenAtUnpacking(byte[] id) {
     Row row = rows.get(rawKey(type, entry.objectId(), id));
     return row != null && !PackedLayout.isCarried(row.value());
   }

@@ -132,7 +132,7 @@ public record WriteSelector(
   }
 
   /** Whether a command is selected. Only this can differ between the keys of one revision. */
-  boolean takesCommand(int command) {
+  public boolean takesCommand(int command) {
     return commands.isEmpty() || has(commands, command);
   }
 

@@ -1,4 +1,5 @@
 package heartwood.engine.command.data.history;
+import heartwood.engine.history.rewind.KeyPast;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
@@ -205,13 +206,13 @@ final class PlanReport implements UndoReport {
   @Override
   public List<PassedGroups.Group> groups() {
     return keyspace.find(key).type() instanceof GroupedType
-        ? new PassedGroups(keyspace, undo.scope, undo.operations, key, selectedWrites()).find()
+        ? new PassedGroups(new KeyPast(keyspace, key), undo.scope, undo.operations, selectedWrites()).find()
         : List.of();
   }
 
   @Override
   public UndoneWrites writes(Predicate<byte[]> mayRead) {
-    return new UndoneWrites(keyspace, undo.scope, undo.operations, key, mayRead, selectedWrites());
+    return new UndoneWrites(new KeyPast(keyspace, key), undo.scope, mayRead, selectedWrites());
   }
 
   /** RESTORE would also count the good writes that it drops. */

@@ -1,5 +1,5 @@
 package heartwood.engine.command.data.history;
-
+import heartwood.engine.history.frozen.FrozenUndos;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
@@ -51,7 +51,7 @@ final class RewindAs {
             null,
             RewindJob.NONE);
     Plan plan = new Plan(List.of(newKey), moments, List.of(), mode, RewindJob.NONE, RewindJob.NONE);
-    RewindJob job = RewindJob.begin(keyspace, plan, limits, operations);
+    RewindJob job = RewindJob.begin(keyspace, plan, limits, operations, FrozenUndos.JOBS);
     job.copyFrom(key, isRenewed);
     return job;
   }

@@ -17,7 +17,7 @@ import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.MissingKeys;
 import heartwood.engine.history.RevisionAuthors;
 import heartwood.engine.history.patch.PatchRecords;
-import heartwood.engine.history.rewind.EarlierUndos;
+import heartwood.engine.history.frozen.FrozenUndos;
 import heartwood.engine.history.rewind.RewindJob;
 import heartwood.engine.history.rewind.RewindJob.KeyResult;
 import heartwood.engine.history.rewind.RewindJob.Mode;
@@ -463,7 +463,7 @@ public final class RewindCommand {
           isPlanned
               || hasAuthor
               || (scope != null
-                  && (scope.requeues() || EarlierUndos.mayHaveRevivedKeys(keyspace, scope)));
+                  && (scope.requeues() || FrozenUndos.mayHaveRevivedKeys(keyspace, scope)));
       if (hasTransientKeys) {
         diff.visitTransient(
             key -> options.page.matches(key, keyspace) ? add(key, then) : hasRoom());

@@ -1,5 +1,5 @@
 package heartwood.engine.command.data.history;
-
+import heartwood.engine.history.frozen.FrozenUndos;
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandAction.Write;
 import heartwood.engine.command.CommandException;
@@ -76,7 +76,7 @@ final class RewindSlices {
         RewindAs.matches(rewind, keyspace)
             ? RewindAs.begin(rewind, keyspace, limits, operations)
             : RewindJob.begin(
-                keyspace, RewindCommand.plan(rewind, keyspace, table, true), limits, operations);
+                keyspace, RewindCommand.plan(rewind, keyspace, table, true), limits, operations, FrozenUndos.JOBS);
     RewindHolds holds = RewindHolds.ofBegin(rewind, job, keyspace);
     if (job.advance()) {
       finish(job, space, keyspace, reply);
@@ -96,7 +96,7 @@ final class RewindSlices {
   }
 
   private void slice(Arguments request, Keyspace keyspace, ReplySink reply) {
-    RewindJob job = RewindJob.find(keyspace, SlicedRewind.jobOf(request), operations);
+    RewindJob job = RewindJob.find(keyspace, SlicedRewind.jobOf(request), operations, FrozenUndos.JOBS);
     if (job == null) {
       throw new CommandException(ABANDONED);
     }

@@ -5,7 +5,7 @@ import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.Errors;
 import heartwood.engine.history.rewind.UndoReport;
 import heartwood.engine.history.rewind.UndoScope;
-import heartwood.engine.history.rewind.UnplannedReport;
+import heartwood.engine.history.frozen.FrozenUndos;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.version.Feature;
 import java.util.function.Function;
@@ -24,7 +24,7 @@ final class UndoReports {
       UndoOptions options,
       UndoReport.Form form) {
     if (!keyspace.has(Feature.PATCHES)) {
-      return key -> new UnplannedReport(keyspace, scope, operations, key, form);
+      return key -> FrozenUndos.report(keyspace, scope, operations, key, form);
     }
     // The planner's rules may change, so no log entry may depend on them.
     Errors.require(
