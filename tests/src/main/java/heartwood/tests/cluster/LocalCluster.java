@@ -524,9 +524,13 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Waits until the nodes have agreed on the latest version of the cluster. */
   public void awaitVersion() {
+    awaitVersion(ClusterVersion.LATEST);
+  }
+
+  /** The same for a cluster that cluster-version-max holds at a version. */
+  public void awaitVersion(int version) {
     maybeElect();
-    running()
-        .forEach(node -> awaitInfo(node, "raft", "raft_cluster_version", ClusterVersion.LATEST));
+    running().forEach(node -> awaitInfo(node, "raft", "raft_cluster_version", version));
   }
 
   /** Waits for this many Raft ticks of a node. A pause of the machine counts as one. */

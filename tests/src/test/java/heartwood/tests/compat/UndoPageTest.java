@@ -81,7 +81,7 @@ class UndoPageTest {
     assertThat(mail.get()).contains("jobs ran once");
     assertThat(output)
         .containsSubsequence("Changed ", "overwritten selected values in 1 key", "\"visitor\"")
-        .containsSubsequence("Result:", "possibly wrong  0 keys", "job 1 was active")
+        .containsSubsequence("Result:", "to check           0 keys", "job 1 was active")
         .containsOnlyOnce("job 2 is now 2-" + (flush - 1));
     assertThat(conflicts()).containsOnlyKeys("visitor");
     List<String> orders = IntStream.range(0, orderCount.get()).mapToObj(i -> "" + i).toList();

@@ -106,7 +106,7 @@ class UnknownIncidentTest {
     String dialogue = UserShell.run(directory, "y\n", row.group(1));
 
     assertThat(dialogue)
-        .containsSubsequence("to restore", "[y/N]", "Changed ", "possibly wrong  0 keys")
+        .containsSubsequence("to restore", "[y/N]", "Changed ", "to check           0 keys")
         .doesNotContain("WARNING", "--on-conflict restore");
     assertThat(wrongProducts()).isEmpty();
   }

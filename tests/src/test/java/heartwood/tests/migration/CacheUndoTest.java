@@ -54,7 +54,7 @@ class CacheUndoTest extends MigrationRig {
       heartwood.run("MSET order bad page:1 new page:3 new", "DEL page:2");
 
       assertThat(undo(moment))
-          .contains("Changed 1 key.", "Cache keys are left as they are", "possibly wrong  0 keys")
+          .contains("Changed 1 key.", "Cache keys are left as they are", "to check           0 keys")
           .doesNotContain("WARNING");
       assertThat(Replied.texts(heartwood.call("MGET", "order", "page:1", "page:3")))
           .containsExactly("good", "new", "new");
@@ -68,7 +68,7 @@ class CacheUndoTest extends MigrationRig {
     heartwood.run("FLUSHALL");
 
     assertThat(undo(moment))
-        .contains("Changed 1 key.", "possibly wrong  0 keys")
+        .contains("Changed 1 key.", "to check           0 keys")
         .doesNotContain("WARNING");
     assertThat(Replied.number(heartwood.call("DBSIZE"))).isZero();
   }

@@ -41,7 +41,7 @@ class ConflictAdviceTest extends MigrationRig {
 
     assertThat(output)
         .contains("overwritten selected values in 2 keys")
-        .endsWith("  right already   2 keys\n  possibly wrong  0 keys\n");
+        .endsWith("  overwritten since  2 keys\n  to check           0 keys\n");
   }
 
   @ParameterizedTest
@@ -74,7 +74,7 @@ class ConflictAdviceTest extends MigrationRig {
     heartwood.run("SET a 2");
 
     assertThat(run(interval + " --dry-run"))
-        .contains("right already   1 key", "possibly wrong  0 keys");
+        .contains("overwritten since  1 key", "to check           0 keys");
     assertThat(run(interval + " --dry-run --on-conflict restore"))
         .contains("restore drops the later writes of 1 key: \"a\"");
   }
@@ -98,14 +98,14 @@ class ConflictAdviceTest extends MigrationRig {
     assertThat(output)
         .doesNotContain("hash of 3")
         .containsSubsequence(
-            "right already   10 keys",
-            "possibly wrong  250 keys",
+            "overwritten since  10 keys",
+            "to check           250 keys",
             "kept, 230 keys",
             "field \"price\" was \"10\", became \"0\", and is now \"0\".",
             "incremented, 20 keys",
             "field \"views\" was \"0\", became \"50\", and is now \"51\". The selected writes added 50.");
     assertThat(run(commandsAfter("Expected result", output).get(0) + " --yes"))
-        .endsWith("possibly wrong  0 keys\n");
+        .endsWith("to check           0 keys\n");
     assertThat(Stream.of(1, 21, 251, 300).map(this::product))
         .containsExactly("10 5 1", "10 4 0", "12 5 0", "10 5 0");
   }

@@ -57,7 +57,7 @@ class ExpiredAdviceTest extends MigrationRig {
 
     assertThat(output)
         .contains("expired, 1 key: \"price\"", "reviving a lock")
-        .contains("right already   1 key", "possibly wrong  1 key");
+        .contains("overwritten since  1 key", "to check           1 key");
     assertThat(advice()).containsOnlyKeys("delete", "renew");
 
     run(requireNonNull(advice().get("renew")));

@@ -61,10 +61,10 @@ class FlushNoticeTest {
       flush(cluster, 1);
       cluster.call(1, "APPEND", "log", "second");
 
-      assertThat(undo(cluster, " --yes")).contains("possibly wrong  1 key");
+      assertThat(undo(cluster, " --yes")).contains("to check           1 key");
       assertThat(status(cluster)).contains("A flush deleted 3 keys");
 
-      assertThat(undo(cluster, " --yes --on-conflict restore")).contains("possibly wrong  0 keys");
+      assertThat(undo(cluster, " --yes --on-conflict restore")).contains("to check           0 keys");
       assertThat(status(cluster)).doesNotContain("flush");
     }
   }

@@ -2,6 +2,7 @@ package heartwood.tests.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import java.io.IOException;
@@ -22,10 +23,15 @@ abstract class MigrationRig {
 
   abstract LocalCluster cluster();
 
+  /** The cluster version that the node reaches. */
+  int version() {
+    return ClusterVersion.LATEST;
+  }
+
   @BeforeEach
   final void connect(@TempDir Path ofThisTest) throws IOException {
     directory = ofThisTest;
-    cluster().awaitVersion();
+    cluster().awaitVersion(version());
     heartwood = new Client(cluster().address(1).proxyPort());
     heartwood.tryCall("IMPORT", "END");
     heartwood.run("FLUSHALL", "FUNCTION FLUSH");

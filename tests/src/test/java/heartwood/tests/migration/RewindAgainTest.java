@@ -10,13 +10,32 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code heartwood rewind} after an earlier undo. The tests run the commands that it prints. */
+/**
+ * {@code heartwood rewind} after an earlier undo. At cluster version 12 that undo may be in the way,
+ * and the tests run the commands that the tool prints. From version 13 on, a plan obeys it.
+ */
 @Tag("slow")
 @NullMarked
+@ParameterizedClass(name = "cluster version {0}")
+@ValueSource(ints = {12, 13})
 class RewindAgainTest extends MigrationRig {
   /** An undo also looks at the writes before its interval, so tests share no history. */
-  @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
+  @AutoClose private final LocalCluster cluster;
+
+  private final int version;
+
+  RewindAgainTest(int version) {
+    this.version = version;
+    cluster = LocalCluster.of(1, "--cluster-version-max", Integer.toString(version));
+  }
+
+  @Override
+  int version() {
+    return version;
+  }
 
   @Override
   LocalCluster cluster() {
@@ -30,13 +49,13 @@ class RewindAgainTest extends MigrationRig {
     assertThat(output)
         .contains("Changed 2 keys")
         .doesNotContain("WARNING")
-        .endsWith("possibly wrong  0 keys\n");
+        .endsWith("to check           0 keys\n");
     assertThat(Replied.texts(heartwood.call("MGET", "a", "b"))).containsExactly("100", "100");
   }
 
   @Test
   @Tag("long")
-  void intervalThatBeginsInsideAnEarlierOneIsWidened() {
+  void intervalThatBeginsInsideAnEarlierOneIsUndone() {
     heartwood.run("CLIENT SETNAME good", "SET stock 100");
     String early = now(heartwood);
     heartwood.run("CLIENT SETNAME bad", "DECRBY stock 5", "SET junk 1");
@@ -47,14 +66,17 @@ class RewindAgainTest extends MigrationRig {
 
     String output = rewind(heartwood, "--client bad --on-conflict subtract --to " + late);
 
-    assertThat(output).contains("possibly wrong  1 key\nblocked, 1 key");
-    assertThat(runAdvice(output, "To get past it")).contains("Changed 1 key");
+    if (version == 12) {
+      assertThat(output).contains("to check           1 key\nblocked, 1 key");
+      output = runAdvice(output, "To get past it");
+    }
+    assertThat(output).contains("Changed 1 key").endsWith("to check           0 keys\n");
     assertThat(Replied.texts(heartwood.call("MGET", "stock"))).containsExactly("98");
   }
 
   @Test
   @Tag("long")
-  void keyThatTwoIncidentsShareGoesBackBeforeBoth() {
+  void keyThatTwoIncidentsShareLosesTheWritesOfBoth() {
     String before = now(heartwood);
     heartwood.run("CLIENT SETNAME good", "RPUSH jobs* a", "RPUSH jobs2 a");
     heartwood.run("CLIENT SETNAME bad", "RPUSH jobs* bad", "CLIENT SETNAME good", "RPUSH jobs* b");
@@ -64,9 +86,13 @@ class RewindAgainTest extends MigrationRig {
 
     String output = rewind(heartwood, "--client bad --to " + before);
 
-    assertThat(output).contains("entangled, 1 key");
-    assertThat(runAdvice(output, "DROP the key's good writes")).contains("Changed 1 key");
-    assertThat(Replied.texts(heartwood.call("LRANGE", "jobs*", "0", "-1"))).containsExactly("a");
+    if (version == 12) {
+      assertThat(output).contains("entangled, 1 key");
+      output = runAdvice(output, "DROP the key's good writes");
+    }
+    assertThat(output).contains("Changed 1 key");
+    assertThat(Replied.texts(heartwood.call("LRANGE", "jobs*", "0", "-1")))
+        .isEqualTo(version == 12 ? List.of("a") : List.of("a", "b"));
     assertThat(Replied.number(heartwood.call("LLEN", "jobs2"))).isEqualTo(2);
     assertThat(rewind(heartwood, "--client bad --to " + before)).contains("Nothing to undo");
   }

@@ -62,7 +62,7 @@ class RewindReportTest extends MigrationRig {
       assertThat(rewind(options + mode).expect(4))
           .containsSubsequence(
               "overwritten selected values in 1 key: \"ledger\"",
-              "possibly wrong  3 keys",
+              "to check           3 keys",
               "trimmed, 1 key: \"counter\"",
               "purged, 1 key: \"secret\"",
               "excluded, 1 key: \"session:1\" (db 3)");
@@ -91,7 +91,7 @@ class RewindReportTest extends MigrationRig {
 
     assertThat(lastLines(rewind(options).expect(4)))
         .containsSubsequence(
-            "possibly wrong  13 keys",
+            "to check           13 keys",
             "kept, 1 key: \"few\"",
             "incremented, 11 keys: \"ledger\" \"id:0\" \"id:1\" and more",
             "--requeue --on-conflict subtract",
@@ -103,7 +103,7 @@ class RewindReportTest extends MigrationRig {
     assertThat(conflicts()).hasSize(13);
 
     assertThat(lastLines(rewind(options + " --on-conflict merge").expect(4)))
-        .contains("possibly wrong  12 keys")
+        .contains("to check           12 keys")
         .doesNotContain("\"few\"");
     assertThat(Replied.texts(heartwood.call("HMGET", "ledger", "cents", "currency")))
         .containsExactly("5", "EUR");
@@ -250,7 +250,7 @@ class RewindReportTest extends MigrationRig {
             "incremented, 1 key: \"b\"",
             "--on-conflict subtract");
     assertThat(rewind(options + " --on-conflict subtract").expect(1))
-        .contains("possibly wrong  0 keys");
+        .contains("to check           0 keys");
 
     assertThat(Replied.texts(heartwood.call("MGET", "a", "b", "gone")))
         .containsExactly("160", "110", "1");

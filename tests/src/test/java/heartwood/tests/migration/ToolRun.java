@@ -46,12 +46,12 @@ final class ToolRun implements AutoCloseable {
   String expectVerdict() {
     awaitExitCode();
     String text = output.toString();
-    String last = text.substring(Math.max(0, text.lastIndexOf("  possibly wrong  ")));
+    String last = text.substring(Math.max(0, text.lastIndexOf("  to check           ")));
     if (text.contains("No write in the interval matches")) {
       return expect(ExitCode.FAILED);
     }
     return expect(
-        last.startsWith("  possibly wrong  0 keys\n") ? ExitCode.OK : ExitCode.POSSIBLY_WRONG);
+        last.startsWith("  to check           0 keys\n") ? ExitCode.OK : ExitCode.POSSIBLY_WRONG);
   }
 
   int awaitExitCode() {

@@ -22,13 +22,18 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Follows the commands that {@code heartwood rewind} prints, and judges all keys after each. {@code
- * -Doracle.seeds=…} and {@code -Doracle.firstSeed=…} choose the seeds.
+ * -Doracle.seeds=…} and {@code -Doracle.firstSeed=…} choose the seeds. An earlier undo can be
+ * in the way only at cluster version 12.
  */
 @Tag("slow")
 @NullMarked
+@ParameterizedClass(name = "cluster version {0}")
+@ValueSource(ints = {12, 13})
 class UndoAdviceTest extends MigrationRig {
   private static final Pattern OBSTACLE =
       Pattern.compile(
@@ -37,13 +42,25 @@ class UndoAdviceTest extends MigrationRig {
   /** Each write adds its number to a key. In the counter, it sets the bit with that number. */
   private record Write(String key, int number, String client, long revision) {}
 
-  @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
+  @AutoClose private final LocalCluster cluster;
+
+  private final int version;
 
   /** The writes that the operator has not called bad. */
   private final List<Write> good = new ArrayList<>();
 
   private final Map<String, Integer> followed = new TreeMap<>();
   private final StringBuilder transcript = new StringBuilder();
+
+  UndoAdviceTest(int version) {
+    this.version = version;
+    cluster = LocalCluster.of(1, "--cluster-version-max", Integer.toString(version));
+  }
+
+  @Override
+  int version() {
+    return version;
+  }
 
   @Override
   LocalCluster cluster() {
@@ -63,7 +80,7 @@ class UndoAdviceTest extends MigrationRig {
     followObstacles(output);
     run(commandAfter("To undo this rewind", output));
 
-    assertThat(followed).containsOnlyKeys("restore");
+    assertThat(followed.keySet()).isEqualTo(version == 12 ? Set.of("restore") : Set.of());
     assertThat(Replied.texts(heartwood.call("MGET", "order:1", "order:2")))
         .containsExactly("a", "b");
     assertThat(Replied.number(heartwood.call("EXISTS", "old"))).isZero();
@@ -91,7 +108,7 @@ class UndoAdviceTest extends MigrationRig {
     rewind("--all --exclude order --to @" + early + " --until @" + middle);
 
     String output = rewind("--all --to @" + late + " --until @" + end);
-    String repair = run(commandAfter("To get past it", output));
+    String repair = version == 12 ? run(commandAfter("To get past it", output)) : output;
 
     assertThat(repair).contains("Changed 253 keys");
     assertThat(Replied.texts(heartwood.call("MGET", "order", "match", "to", "db", "n249")))
@@ -193,7 +210,7 @@ class UndoAdviceTest extends MigrationRig {
 
   private void followObstacles(String output) {
     // The preview has the same advice.
-    String last = output.substring(Math.max(0, output.lastIndexOf("  possibly wrong  ")));
+    String last = output.substring(Math.max(0, output.lastIndexOf("  to check           ")));
     for (Matcher advice = OBSTACLE.matcher(last); advice.find(); ) {
       boolean drops = advice.group(1).equals("entangled");
       for (String command : advice.group(3).lines().map(String::strip).toList()) {

@@ -53,10 +53,9 @@ record Diagnosis(
           : guess;
     }
     List<Reply> row = Words.list(Words.list(page.elements().get(1)).get(0));
-    Problem problem =
-        row.get(0) instanceof Reply.Null
-            ? null
-            : Problem.valueOf(Words.text(row.get(0)).toUpperCase(Locale.ROOT).replace('-', '_'));
+    // This verdict comes from a later plan, which cannot clear a key that the undo itself named.
+    Problem later = problemIn(row.get(0));
+    Problem problem = later == null ? key.reason() : later;
     return new Diagnosis(
         key,
         withoutBlindRemedy(problem, isBlind),
@@ -65,8 +64,18 @@ record Diagnosis(
         Words.list(row.get(5)).stream().map(PassedGroup::of).toList());
   }
 
-  /** Judges a key by its result alone. */
+  /** Reads the word of a problem, or a null. */
+  static @Nullable Problem problemIn(Reply word) {
+    return word instanceof Reply.Null
+        ? null
+        : Problem.valueOf(Words.text(word).toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+
+  /** The verdict in a key's result. Only a cluster at version 12 gives none, so that is guessed. */
   static Diagnosis byResult(Rewind rewind, Rewind.Key key, boolean isBlind) {
+    if (key.isPlanned()) {
+      return new Diagnosis(key, withoutBlindRemedy(key.reason(), isBlind), null, null, List.of());
+    }
     Obstacle obstacle = key.hasConflicts() ? rewind.obstacle(key) : null;
     Problem problem =
         KeyJudge.guess(
@@ -82,7 +91,7 @@ record Diagnosis(
     return isBlind && problem != null && problem.needsOtherPolicy() ? Problem.UNSELECTED : problem;
   }
 
-  /** Empty if the key is repaired, or right already. */
+  /** Empty unless the user must check the key. */
   List<Problem> problems() {
     return Stream.concat(
             Stream.ofNullable(problem), groups.stream().limit(1).map(group -> Problem.GROUP))

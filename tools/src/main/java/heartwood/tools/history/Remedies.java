@@ -46,6 +46,7 @@ record Remedies(String connect, String address) {
     return commandLine(keyOptions, plan.toRevision(), plan.untilRevision())
         + plan.selection().authorOptions()
         + plan.selection().partOptions()
+        + plan.selection().correction.options()
         + (plan.requeues() ? " --requeue" : "")
         + (isDefault ? "" : " --on-conflict " + plan.onConflict())
         + (plan.onExpired() == OnExpired.KEEP ? "" : " --on-expired " + plan.onExpired());
@@ -53,7 +54,8 @@ record Remedies(String connect, String address) {
 
   /**
    * The command that takes back the rewinds between two revisions. It subtracts whatever the undo
-   * did, because clients may add to any restored counter before it runs.
+   * did, because clients may add to any restored counter before it runs. It has no --change
+   * or --scale: those describe the bad writes, and this selects the rewind's own.
    */
   String takeBack(Selection selection, long first, long last) {
     return commandLine(selection.keyOptions(), first, last)

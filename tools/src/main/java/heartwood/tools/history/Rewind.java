@@ -6,6 +6,7 @@ import heartwood.engine.history.MissingKeys;
 import heartwood.engine.history.rewind.Cause;
 import heartwood.engine.history.rewind.Obstacle;
 import heartwood.engine.history.rewind.OnExpired;
+import heartwood.engine.history.rewind.Problem;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.resp.Reply;
 import heartwood.tools.client.RetryingClient;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests that undo the changes between two revisions, page by page. Both ends are fixed, so
  * every run finds the same keys, and a page may be sent twice. Confined to its client's thread.
+ *
+ * @param totals null if the cluster does not plan its undos, as before version 13
  */
 record Rewind(
     RetryingClient cluster,
@@ -33,7 +36,8 @@ record Rewind(
     OnConflict onConflict,
     OnExpired onExpired,
     boolean requeues,
-    UndoSpace space) {
+    UndoSpace space,
+    @Nullable NetTotals totals) {
   /** The keys or conflicts that one read asks for. */
   static final int PAGE_SIZE = 1000;
 
@@ -56,6 +60,8 @@ record Rewind(
    * @param loss how many of its elements still hold data from the writes to undo
    * @param isRecreated whether those writes deleted the key, and it was created again with
    *     conflicts
+   * @param isPlanned whether the result has the verdict of the server's plan
+   * @param reason why the plan names the key; null if it is right, and without a plan
    */
   record Key(
       int database,
@@ -66,9 +72,16 @@ record Rewind(
       long loss,
       boolean isRecreated,
       Cause cause,
-      boolean isRevived) {
+      boolean isRevived,
+      boolean isPlanned,
+      @Nullable Problem reason) {
     boolean hasConflicts() {
       return conflictCount > 0 || outcome == Outcome.SKIPPED;
+    }
+
+    /** Whether the server could say more about its conflicts: what stays wrong, and what helps. */
+    boolean needsExplanation() {
+      return hasConflicts() && (!isPlanned || reason != null);
     }
 
     boolean lacksHistory() {
@@ -89,21 +102,22 @@ record Rewind(
 
   Rewind with(OnConflict other) {
     return new Rewind(
-        cluster, toRevision, untilRevision, selection, other, onExpired, requeues, space);
+        cluster, toRevision, untilRevision, selection, other, onExpired, requeues, space, totals);
   }
 
   Rewind with(OnExpired other) {
     return new Rewind(
-        cluster, toRevision, untilRevision, selection, onConflict, other, requeues, space);
+        cluster, toRevision, untilRevision, selection, onConflict, other, requeues, space, totals);
   }
 
   Rewind withRequeue() {
     return new Rewind(
-        cluster, toRevision, untilRevision, selection, onConflict, onExpired, true, space);
+        cluster, toRevision, untilRevision, selection, onConflict, onExpired, true, space, totals);
   }
 
   Rewind between(long to, long until) {
-    return new Rewind(cluster, to, until, selection, onConflict, onExpired, requeues, space);
+    return new Rewind(
+        cluster, to, until, selection, onConflict, onExpired, requeues, space, totals);
   }
 
   long lastRevision() {
@@ -150,13 +164,16 @@ record Rewind(
     command.addAll(Words.of("WITHMISSING", "WITHCAUSES", "ONCONFLICT", onConflict));
     selection.addKeys(command, batch);
     addScope(command);
+    if (totals != null) {
+      command.add(Words.word("WITHPLAN"));
+    }
     if (isDryRun) {
       command.add(Words.word("DRYRUN"));
     }
     // With --blocked-in, these pages only search for the keys to undo.
     boolean measures = isDryRun && selection.blockedIn == null;
     return new Pages<>(database, command, 1, result -> key(database, Words.list(result)), null)
-        .measuring(measures);
+        .ofKeys(measures);
   }
 
   /** Rewinds keys with one command. No name may be a keyword of REWIND. */
@@ -179,6 +196,7 @@ record Rewind(
     Outcome outcome = Outcome.valueOf(Words.text(result.get(1)).toUpperCase(Locale.ROOT));
     // The reply for named keys has no causes, so their conflicts may be doubts.
     boolean hasCause = result.size() > 7;
+    boolean isPlanned = result.size() > 9;
     Cause unknown = Words.number(result.get(4)) > 0 ? Cause.DOUBT : Cause.NONE;
     return new Key(
         database,
@@ -189,7 +207,9 @@ record Rewind(
         Words.number(result.get(5)),
         Words.number(result.get(6)) == 1,
         hasCause ? Conflict.causeOf(result.get(7)) : unknown,
-        hasCause && Words.number(result.get(8)) == 1);
+        hasCause && Words.number(result.get(8)) == 1,
+        isPlanned,
+        isPlanned ? Diagnosis.problemIn(result.get(9)) : null);
   }
 
   /** The conflicts that a page has reported for a key: at least one. */
@@ -273,6 +293,7 @@ record Rewind(
   void addScope(List<byte[]> command) {
     selection.addAuthor(command);
     selection.addParts(command);
+    selection.addCorrection(command);
     if (requeues) {
       command.add(Words.word("REQUEUE"));
     }
@@ -324,6 +345,7 @@ record Rewind(
     private Iterator<T> rows = Collections.emptyIterator();
     private byte[] cursor = Words.word(FIRST_CURSOR);
     private boolean isLastPage;
+    private boolean hasKeys;
     private boolean measures;
 
     Pages(
@@ -339,8 +361,13 @@ record Rewind(
       this.ifGone = ifGone;
     }
 
-    /** Says whether each page adds to the {@link UndoSpace}. */
-    Pages<T> measuring(boolean isMeasuring) {
+    /**
+     * Marks the pages as those of REWIND.
+     *
+     * @param isMeasuring whether each adds to the {@link UndoSpace} and the {@link NetTotals}
+     */
+    Pages<T> ofKeys(boolean isMeasuring) {
+      hasKeys = true;
       measures = isMeasuring;
       return this;
     }
@@ -373,6 +400,12 @@ record Rewind(
       List<Reply> page = new ArrayList<>(requirePage(reply));
       if (measures) {
         space.onPage(page.remove(page.size() - 1));
+      }
+      if (hasKeys && totals != null) {
+        Reply ofPage = page.remove(page.size() - 1);
+        if (measures) {
+          totals.onPage(ofPage);
+        }
       }
       cursor = Words.bytes(page.get(cursorPosition));
       isLastPage = Words.text(page.get(cursorPosition)).equals(FIRST_CURSOR);

@@ -14,6 +14,7 @@ import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.help.Page;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -32,22 +33,23 @@ import picocli.CommandLine.Option;
     customSynopsis = "heartwood rewind --to MOMENT [--until MOMENT] [OPTIONS]",
     footer = {
       "heartwood diff, status and writers find what went wrong, and print this command for it.",
-      "The exit code is 0 if all selected keys are right, 4 if any is possibly wrong or a listed key does not exist, and 1 if no write matches. --dry-run exits as the run would.",
+      "The exit code is 0 if all selected keys are right, 4 if there is a key to check or a listed key does not exist, and 1 if no write matches. --dry-run exits as the run would.",
       "A moment is a time ago (-5m), a revision (@48213), a timestamp (2026-11-21T03:15:55Z) or the name of a pin (#before-deploy).",
       "Without an address, it uses the local cluster if nothing listens on 6379, but only if it can ask at a terminal first."
     })
 @Page(
     examples = {
       "heartwood rewind -p 6379 --match 'product:*' --field price --to -10m --until -8m",
+      "heartwood rewind -p 6379 --field price --change factor:100 --scale 0.01 --to -1h",
       "heartwood rewind -p 6379 --address 10.0.0.7 --command hset --to -1h",
       "heartwood rewind -p 6379 --client 'billing-v2*' --to -1h"
     },
     groups = {
       "The interval: --to --until",
-      "Which writes (all given kinds must match; default: all writes): --by --client --address --connection --command --deleted",
+      "Which writes (all given kinds must match; default: all writes): --by --client --address --connection --command --deleted --change",
       "Which keys: --match --db --all --exclude --keys --escaped",
       "Which parts of them (default: all): --field --path",
-      "The run: --dry-run --yes --list",
+      "The run: --scale --dry-run --yes --list",
       "Conflicts: --on-conflict --on-expired --requeue --conflicts --fail-on-conflict",
       "After an earlier undo: --only-rewound --blocked-in"
     })
@@ -69,6 +71,8 @@ public final class RewindCommand implements Callable<Integer> {
 
   @Mixin private Selection selection = new Selection();
 
+  @Mixin private Correction correction = new Correction();
+
   @Option(
       names = "--blocked-in",
       paramLabel = "@TO,@UNTIL",
@@ -81,6 +85,7 @@ public final class RewindCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     selection.blockedIn = blockedIn;
+    selection.correction = correction;
     selection.requireValid();
     options.requireValid(selection);
     MomentOption.requirePlausible("--to", to);
@@ -118,6 +123,7 @@ public final class RewindCommand implements Callable<Integer> {
   }
 
   private Rewind plan(RetryingClient cluster) {
+    boolean isPlanned = isPlanned(cluster);
     requireKnownSelectors(cluster);
     OnConflict onConflict = requireNonNullElse(options.onConflict, selection.defaultOnConflict());
     long first = resolve(cluster, "--to", to);
@@ -127,6 +133,7 @@ public final class RewindCommand implements Callable<Integer> {
     }
     if (!selection.hasParts()
         && !selection.isOnlyDeleted
+        && correction.isEmpty()
         && mayCountKeys(cluster)
         && Selection.ALL_DATABASES.stream().allMatch(in -> Rewind.isEmpty(cluster, in, first))) {
       if (!MomentOption.isRevision(to) && !selection.isSelective()) {
@@ -149,7 +156,25 @@ public final class RewindCommand implements Callable<Integer> {
         onConflict,
         options.onExpired,
         options.requeues,
-        new UndoSpace(Stdio.outWriter()));
+        new UndoSpace(Stdio.outWriter()),
+        isPlanned ? new NetTotals() : null);
+  }
+
+  /**
+   * Whether the cluster plans its undos, as it does from version 13 on. A user may lack the right
+   * to INFO, so this tries an option of that version.
+   */
+  private boolean isPlanned(RetryingClient cluster) {
+    String error = errorOf(cluster, Words.of("CHANGE", "added"));
+    if (!error.isEmpty() && !correction.isEmpty()) {
+      throw Failure.failed(
+          "nothing was done: "
+              + (error.startsWith("ERR syntax")
+                  ? "--change and --scale need cluster version 13. Upgrade all nodes, and remove a"
+                      + " lower cluster-version-max. See docs/operate/upgrading.md."
+                  : error));
+    }
+    return error.isEmpty();
   }
 
   /** Only a node knows its commands, and the syntax of a path. */
@@ -157,12 +182,10 @@ public final class RewindCommand implements Callable<Integer> {
     if (!selection.hasLists() && !selection.hasParts()) {
       return;
     }
-    // As the name of a key, the pattern is within the rights of a user who may undo its keys.
-    List<byte[]> command = Words.of("TIMELINE", "CONFLICTS", selection.pattern(), "now", "now");
-    selection.addAuthor(command);
-    selection.addParts(command);
-    Reply reply = cluster.callAll(selection.databases().get(0), List.of(command)).get(0);
-    String error = requireNonNullElse(Words.error(reply), "");
+    List<byte[]> words = new ArrayList<>();
+    selection.addAuthor(words);
+    selection.addParts(words);
+    String error = errorOf(cluster, words);
     if (error.startsWith("ERR COMMAND ")) {
       throw Failure.usage(
           error.replace("ERR COMMAND", "--command").replace("ONLYREWOUND", "--only-rewound"));
@@ -171,6 +194,15 @@ public final class RewindCommand implements Callable<Integer> {
     } else if (error.startsWith("ERR ")) {
       throw Failure.failed("nothing was done: " + error);
     }
+  }
+
+  /** Tries the options of an undo on an empty interval. Empty if the cluster accepts them. */
+  private String errorOf(RetryingClient cluster, List<byte[]> words) {
+    // As the name of a key, the pattern is within the rights of a user who may undo its keys.
+    List<byte[]> command = Words.of("TIMELINE", "CONFLICTS", selection.pattern(), "now", "now");
+    command.addAll(words);
+    Reply reply = cluster.callAll(selection.databases().get(0), List.of(command)).get(0);
+    return requireNonNullElse(Words.error(reply), "");
   }
 
   /** With a revision after --to, the user needs no right to look into every database. */

@@ -30,7 +30,7 @@ final class RewindRun {
             "What to do with a key that was written again after the bad writes."
                 + " keep leaves it as it is. merge restores only its elements that were not written again."
                 + " subtract merges, and also corrects counters. restore drops its later writes."
-                + " Default: keep; with an option that selects writes or parts, merge.")
+                + " Default: keep; with an option that selects writes or parts, or with --scale, merge.")
     @Nullable OnConflict onConflict;
 
     @Option(
@@ -77,6 +77,11 @@ final class RewindRun {
             "--on-conflict "
                 + onConflict
                 + " treats whole keys, so it does not go with --field or --path");
+      } else if (!selection.correction.isEmpty() && onConflict != null && !onConflict.merges()) {
+        throw Failure.usage(
+            "--on-conflict "
+                + onConflict
+                + " treats whole keys, so it does not go with --change or --scale");
       } else if (selection.hasParts() && (onExpired != OnExpired.KEEP || requeues)) {
         throw Failure.usage("--on-expired and --requeue do not go with --field or --path");
       } else if (requeues && onConflict == OnConflict.RESTORE) {
@@ -202,6 +207,10 @@ final class RewindRun {
 
   private Pass preview() throws IOException {
     rewind.space().beginPreview();
+    NetTotals totals = rewind.totals();
+    if (totals != null) {
+      totals.beginPreview();
+    }
     Pass preview = pass(true, options.isDryRun, Progress.UNKNOWN);
     Tally tally = preview.tally;
     if (matchesNothing(preview)) {
@@ -213,7 +222,10 @@ final class RewindRun {
     } else if (tally.changesNothing() && options.lists && !options.isDryRun) {
       pass(true, true, tally.count(Outcome.values())); // No run follows that could list the keys.
     }
-    say("%n%s%s", tally.changesNothing() ? "" : summary(), tally.table().stripTrailing());
+    say(
+        "%n%s%s",
+        tally.changesNothing() ? "" : summary() + (totals == null ? "" : totals.text()),
+        tally.table().stripTrailing());
     writers.countNote(tally.count(Outcome.values())).forEach(this::sayLine);
     if (tally.changesNothing()) {
       say(preview.verdict.wrongCount() == 0 ? "Nothing to undo." : "No key can be changed.");
@@ -279,7 +291,7 @@ final class RewindRun {
           }
           progress.add(1);
           if (Diagnosis.mayHideLoss(key)
-              || (key.hasConflicts() && examinedCount++ < MAX_EXAMINED_KEYS)) {
+              || (key.needsExplanation() && examinedCount++ < MAX_EXAMINED_KEYS)) {
             batch.add(key);
           } else {
             judge(List.of(Diagnosis.byResult(rewind, key, writes.isBlind())), pass, lists, file);

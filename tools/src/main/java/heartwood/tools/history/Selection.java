@@ -115,12 +115,16 @@ final class Selection {
   /** Only a rewind has this option, so its command sets it. */
   @Nullable String blockedIn;
 
+  /** Likewise. */
+  Correction correction = new Correction();
+
   @Mixin private Escapes escapes = new Escapes();
 
   /** Fails if the options select nothing, or contradict each other. */
   void requireValid() {
     Stream.concat(Stream.ofNullable(pattern), excluded.stream()).forEach(escapes::pattern);
     fields.forEach(escapes::pattern);
+    correction.requireValid(escapes);
     if (isAll && database != null) {
       throw Failure.usage("give either --db or --all");
     } else if (database != null && !ALL_DATABASES.contains(database)) {
@@ -133,10 +137,12 @@ final class Selection {
       throw Failure.usage("--only-rewound does not go with --address, --connection or --command");
     } else if (isOnlyRewound && hasAuthor()) {
       throw Failure.usage("--only-rewound does not go with --by or --client");
+    } else if (isOnlyRewound && !correction.isEmpty()) {
+      throw Failure.usage("--only-rewound does not go with --change or --scale");
     } else if (!isAll && database == null && !namesKeys() && !isSelective()) {
       throw Failure.usage(
           "say what to rewind: --match PATTERN, --db N, --all, --by USER or --client PATTERN."
-              + " --field, --path, --deleted, --keys, --address, --connection and --command select too");
+              + " --field, --path, --change, --deleted, --keys, --address, --connection and --command select too");
     }
     requireValid(
         "--address",
@@ -161,7 +167,7 @@ final class Selection {
     return first != Sender.NO_CONNECTION && last != Sender.NO_CONNECTION && first <= last;
   }
 
-  private static void requireValid(
+  static void requireValid(
       String option, List<String> values, Predicate<String> isValid, String expected) {
     if (Set.copyOf(values).size() > WriteSelector.MAX_VALUES) {
       throw Failure.usage(option + " may be given at most " + WriteSelector.MAX_VALUES + " times");
@@ -223,9 +229,14 @@ final class Selection {
     return !fields.isEmpty() || !paths.isEmpty();
   }
 
+  /** Whether it takes only some parts or changes of a write. The counts of writes ignore that. */
+  boolean looksIntoWrites() {
+    return hasParts() || correction.hasChanges();
+  }
+
   /** Whether the user has said what was wrong. Otherwise, good writes are selected too. */
   boolean isSelective() {
-    return hasAuthor() || hasParts();
+    return hasAuthor() || looksIntoWrites();
   }
 
   /** Whether it says who wrote, and not only with which command. */
@@ -243,7 +254,7 @@ final class Selection {
   }
 
   OnConflict defaultOnConflict() {
-    return isSelective() ? OnConflict.MERGE : OnConflict.KEEP;
+    return isSelective() || !correction.isEmpty() ? OnConflict.MERGE : OnConflict.KEEP;
   }
 
   void addExcluded(List<byte[]> command) {
@@ -259,6 +270,10 @@ final class Selection {
   void addParts(List<byte[]> command) {
     fields.forEach(each -> command.addAll(Words.of("FIELD", escapes.pattern(each))));
     paths.forEach(each -> command.addAll(Words.of("PATH", each)));
+  }
+
+  void addCorrection(List<byte[]> command) {
+    correction.addTo(command, escapes);
   }
 
   void addAuthor(List<byte[]> command) {
@@ -285,7 +300,11 @@ final class Selection {
 
   /** All options that can make an undo select no write. Empty if there are none. */
   String narrowingOptions() {
-    return option("--match", pattern) + option("--keys", keyFile) + authorOptions() + partOptions();
+    return option("--match", pattern)
+        + option("--keys", keyFile)
+        + authorOptions()
+        + partOptions()
+        + correction.changeOptions();
   }
 
   /** The options that select the same keys, for a shell. */
@@ -319,7 +338,7 @@ final class Selection {
         + (isOnlyRewound ? " --only-rewound" : "");
   }
 
-  private static String options(String name, List<String> values) {
+  static String options(String name, List<String> values) {
     return values.stream().map(each -> option(name, each)).collect(joining());
   }
 

@@ -65,6 +65,7 @@ record SummaryPages(
       selection.addKeys(command, batches.get(batch));
       selection.addParts(command);
       selection.addAuthor(command);
+      selection.addCorrection(command);
       command.addAll(options);
       command.addAll(form);
       Reply page = require(cluster.callAll(databases.get(0), List.of(command)).get(0));

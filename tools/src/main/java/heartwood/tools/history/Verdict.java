@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sorts the keys of an undo into three outcomes: repaired, right already, and possibly wrong. It
- * words the closing lines. Confined to one thread.
+ * Counts the server's verdicts on the keys of an undo: restored, overwritten since, and to check. A
+ * key that has its old value already is in no count. It words the closing lines. Confined to one
+ * thread.
  */
 final class Verdict {
   private static final int NAMED_KEYS = 3;
@@ -60,8 +61,8 @@ final class Verdict {
   private final Remedies remedies;
   private final Keys wrong = new Keys();
   private final Map<Problem, Keys> byProblem = new EnumMap<>(Problem.class);
-  private long repairedCount;
-  private long rightCount;
+  private long restoredCount;
+  private long overwrittenCount;
   private boolean hasWrongConflicts;
 
   /** Keys with conflicts that leave nothing wrong, because a good write or a restore has won. */
@@ -81,9 +82,9 @@ final class Verdict {
       hasWrongConflicts |= key.hasConflicts() && key.outcome() != Outcome.EXPIRED;
       diagnosis.problems().forEach(problem -> add(problem, diagnosis));
     } else if (key.outcome().isWrite()) {
-      repairedCount++;
-    } else if (key.outcome() != Outcome.REINDEXED) {
-      rightCount++;
+      restoredCount++;
+    } else if (key.hasConflicts()) {
+      overwrittenCount++;
     }
     if (key.hasConflicts() && diagnosis.problem() == null) {
       settled.add(diagnosis);
@@ -151,9 +152,10 @@ final class Verdict {
   List<String> lines(boolean isPreview, boolean hasDoubts) {
     List<String> lines = new ArrayList<>();
     lines.add(isPreview ? "Expected result:" : "Result:");
-    lines.add("  repaired        " + Tally.keys(repairedCount));
-    lines.add("  right already   " + Tally.keys(rightCount));
-    lines.add("  possibly wrong  " + wrong.count() + (hasDoubts ? ", and see the warnings" : ""));
+    lines.add("  restored           " + Tally.keys(restoredCount));
+    lines.add("  overwritten since  " + Tally.keys(overwrittenCount));
+    lines.add(
+        "  to check           " + wrong.count() + (hasDoubts ? ", and see the warnings" : ""));
     // One command has all choices that help, so that a single further run is enough.
     Rewind best = rewind.with(recommended());
     Rewind advised = byProblem.containsKey(Problem.QUEUE) ? best.withRequeue() : best;

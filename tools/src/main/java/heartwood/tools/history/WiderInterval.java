@@ -19,7 +19,7 @@ final class WiderInterval {
     // The same holds for a writer's field: it is the application, which sets that field all the
     // time.
     Selection selection = rewind.selection();
-    if (!selection.hasWriter() || selection.hasParts() || selection.blockedIn != null) {
+    if (!selection.hasWriter() || selection.looksIntoWrites() || selection.blockedIn != null) {
       return rewind;
     }
     long now = rewind.lastRevision();

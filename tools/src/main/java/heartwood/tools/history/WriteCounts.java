@@ -98,9 +98,11 @@ final class WriteCounts {
     return reply instanceof Reply.Null ? "" : Words.text(reply);
   }
 
-  /** Whether the undo may take a write. The count ignores a list of keys, and the parts. */
+  /** Whether the undo may take a write. The count ignores a list of keys, parts and changes. */
   boolean mayHaveAny() {
-    return !selection.hasParts() && !selection.hasKeyFile() && (!isComplete || selectedCount > 0);
+    return !selection.looksIntoWrites()
+        && !selection.hasKeyFile()
+        && (!isComplete || selectedCount > 0);
   }
 
   /** Whether the undo takes several writes, and nothing says which of them were wrong. */
@@ -133,7 +135,7 @@ final class WriteCounts {
    */
   List<String> notes(String writersCommand) {
     List<String> lines = new ArrayList<>();
-    if (!isComplete || selection.hasParts() || selection.hasKeyFile()) {
+    if (!isComplete || selection.looksIntoWrites() || selection.hasKeyFile()) {
       return lines; // The counts are those of whole keys, and of the whole pattern.
     }
     if (partialCount > 0) {

@@ -37,7 +37,7 @@ final class Writers {
 
   Writers(Rewind rewind) {
     selection = rewind.selection();
-    if (!selection.hasAuthor() && (selection.hasParts() || selection.hasKeyFile())) {
+    if (!selection.hasAuthor() && (selection.looksIntoWrites() || selection.hasKeyFile())) {
       return; // The server would count the writers of other fields and keys too.
     }
     try (Progress progress = Progress.beginKeys("finding the writers", Progress.UNKNOWN)) {

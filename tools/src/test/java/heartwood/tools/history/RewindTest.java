@@ -55,7 +55,8 @@ class RewindTest {
               OnConflict.KEEP,
               OnExpired.KEEP,
               false,
-              new UndoSpace(new PrintWriter(Writer.nullWriter())))
+              new UndoSpace(new PrintWriter(Writer.nullWriter())),
+              null)
           .keys(0, false)
           .forEach(key -> keys.add(new String(key.name(), US_ASCII)));
     }
