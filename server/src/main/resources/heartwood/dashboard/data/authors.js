@@ -5,7 +5,7 @@ import { call } from '../commands.js';
 import { isDenied } from '../rights.js';
 import { count } from '../words.js';
 import { counted } from './elements.js';
-import { hasParts, hasSelector, optionWords, patternWords } from './plan.js';
+import { hasChanges, hasParts, hasSelector, optionWords, patternWords } from './plan.js';
 import { databasesOf, isEmpty } from './rewind.js';
 
 const PAGE_KEYS = 1000;
@@ -69,8 +69,8 @@ export async function countAuthors(plan, isWanted, maxPages) {
  * @returns {Promise<Reach>}
  */
 export async function findReach(plan, isWanted) {
-  if (hasParts(plan) && !hasSelector(plan)) {
-    return { others: '', leftOut: [] }; // The counts would include the writers of all other parts.
+  if ((hasParts(plan) || hasChanges(plan)) && !hasSelector(plan)) {
+    return { others: '', leftOut: [] }; // The counts would include the writers of all other parts and changes.
   }
   const writes = await countWrites(plan, isWanted).catch(error => (isDenied(error) ? null : Promise.reject(error)));
   const hasName = plan.by !== undefined || plan.client !== undefined;
@@ -100,7 +100,7 @@ export async function findReach(plan, isWanted) {
  */
 async function countWrites(plan, isWanted) {
   const words = ['TIMELINE', 'AUTHORS', `@${plan.to}`, `@${plan.until}`, 'SUMMARY', ...(plan.database === null ? ['ALLDBS'] : []),
-    ...patternWords(plan), ...optionWords(plan), 'COUNT', PAGE_CHANGES];
+    ...patternWords(plan), ...optionWords({ ...plan, changes: [], scale: undefined }), 'COUNT', PAGE_CHANGES];
   const counts = { writers: new Set(), selectedCount: 0, unknownCount: 0, splitCount: 0 };
   let cursor = '0';
   do {

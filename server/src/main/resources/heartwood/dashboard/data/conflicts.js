@@ -7,10 +7,10 @@ import { conflictPages, makeMerged, makeRows, makeWrites, mergeOf } from './dama
 import { confirmDrop } from './dropping.js';
 import { button, byId, counted } from './elements.js';
 import { drawGroups } from './groups.js';
-import { commandOf, hasParts } from './plan.js';
+import { commandOf, hasParts, mustMerge } from './plan.js';
 import { batchesOf, copyBeside, treat } from './rewind.js';
 import { searchedBytes } from './scan.js';
-import { BLOCKED, UNFIT, drawRecommendation, isRight, judge } from './verdict.js';
+import { BLOCKED, DOUBTS, UNFIT, drawRecommendation, isRight, judge } from './verdict.js';
 
 const LISTED_KEYS = 200;
 const LISTED_REMEDIES = 10;
@@ -44,12 +44,12 @@ export function drawConflicts(plan, { conflicts, conflictCount }, write, open, a
     drawTitle(plan, conflicts, conflictCount - conflicts.length, write === null);
     drawRecommendation(plan, conflicts, open);
     byId('conflict-obstacles').replaceChildren(...makeObstacles(conflicts, addresses), ...makeDeliveries(conflicts, write === null));
-    drawGroups(conflicts, { list, treat: write && treatGroup, isOfParts: hasParts(plan) });
+    drawGroups(conflicts, { list, treat: write && treatGroup, isOfParts: mustMerge(plan) });
   }
   say(byId('groups-error'), '');
   say(byId('conflicts-note'), [
     hasParts(plan) ? 'Open a key to see its values. This undo changes only the chosen fields and paths.'
-      : write ? 'Decide on a group, or open a key.' : 'After the run, you can decide on each group or key.',
+      : mustMerge(plan) ? 'Open a key to see its values.' : write ? 'Decide on a group, or open a key.' : 'After the run, you can decide on each group or key.',
     conflicts.length > LISTED_KEYS ? `Below the groups are ${LISTED_KEYS} of the keys, the most affected first. Choose a group to list its keys.` : '',
     conflictCount > conflicts.length ? `The groups have only the first ${counted(conflicts.length, 'key')}: narrow the pattern for the rest.` : ''
   ].join(' '));
@@ -65,7 +65,7 @@ function drawTitle(plan, conflicts, unlistedCount, isPreview) {
   const overwrittenCount = plan.onConflict === 'restore' ? 0 : open.filter(isRight).length;
   const left = open.length + unlistedCount - overwrittenCount;
   const countOf = problems => (plan.onConflict === 'restore' ? 0 : open.filter(({ problem }) => problems.includes(problem)).length);
-  const [blockedCount, unfitCount, doubtCount, passedCount] = [BLOCKED, UNFIT, ['doubt'], ['group']].map(countOf);
+  const [blockedCount, unfitCount, doubtCount, passedCount] = [BLOCKED, UNFIT, DOUBTS, ['group']].map(countOf);
   const unjudgedCount = plan.onConflict === 'restore' ? 0 : countOf(['unknown']) + unlistedCount;
   const writtenCount = left - blockedCount - unfitCount - doubtCount - passedCount - unjudgedCount;
   const fate = plan.onConflict === 'restore' ? '. Those writes would be lost.' : `, and ${isPreview ? 'would stay' : writtenCount === 1 ? 'stays' : 'stay'} wrong.`;
@@ -139,7 +139,7 @@ async function treatAll(plan, conflicts, onConflict, write) {
         if (GONE.includes(outcome)) {
           gone = `${quoted(conflict.key)} was not changed, because its old value is gone: ${outcome}.`;
         } else {
-          treated.push(Object.assign(conflict, results[i], { isMerged: true, problem: isClean ? null : 'unknown', groups: [] }));
+          treated.push(Object.assign(conflict, results[i], { isMerged: true, reason: null, problem: isClean ? null : 'unknown', groups: [] }));
         }
       });
       await judge(treatment, treated.filter(conflict => !isRight(conflict)));
@@ -216,7 +216,7 @@ class ConflictLine {
 
   /** The whole key comes first, then the parts that a merge leaves as they are. */
   async #read() {
-    const [whole] = hasParts(this.#plan) ? [] : await this.#units('KEEP').next();
+    const [whole] = mustMerge(this.#plan) ? [] : await this.#units('KEEP').next();
     const units = this.#units(mergeOf(this.#plan));
     const parts = await units.next();
     const canMerge = !['key', 'move'].includes(parts[0]?.[0]);
@@ -272,7 +272,7 @@ class ConflictLine {
   #makeTreatments(canMerge, before) {
     const name = /** @type {HTMLInputElement} */ (html('input', { value: quoted(`${this.#conflict.key}:before`), 'aria-label': 'Name of the copy', spellcheck: false }));
     const choice = (value, text, action) => button({ value }, () => this.#attempt(action), text);
-    const isWhole = !hasParts(this.#plan);
+    const isWhole = !mustMerge(this.#plan);
     return html('div', { class: 'tools' },
       isWhole ? choice('keep', 'Keep', () => this.#treat('keep')) : '',
       this.#conflict.problem === 'incremented' ? choice('subtract', 'Subtract the bad writes', () => this.#treat('subtract')) : '',

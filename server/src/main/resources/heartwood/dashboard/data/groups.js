@@ -15,6 +15,12 @@ const CAUSES = {
   incremented: 'incremented since',
   amended: 'changed since',
   doubt: 'uncertain: a later write may depend on a bad write',
+  resaved: 'a client has saved the wrong value again: if all such writes are wrong, choose their change',
+  popped: 'a worker has got a selected element, and no pop returns',
+  unscaled: 'the scale has found no number, or would give an integer a fraction',
+  rewound: 'a restore has written the key since, and its result may hold the damage',
+  busy: 'clients have kept changing the key while the undo ran: pause them, and run it again',
+  large: 'too many changes for command-budget: raise it, or undo a shorter interval or fewer fields',
   blocked: 'an earlier undo is in the way',
   entangled: 'an earlier undo took other writes',
   group: 'a consumer group has passed the restored entries',
@@ -39,7 +45,7 @@ const CAUSES = {
  * @param {object} actions
  * @param {(conflicts: Conflict[]) => void} actions.list shows the keys one by one
  * @param {((conflicts: Conflict[], choice: string) => Promise<void>) | null} actions.treat null in a preview
- * @param {boolean} actions.isOfParts whether the undo has fields or paths, and so takes no key as a whole
+ * @param {boolean} actions.isOfParts whether the undo has fields, paths, changes or a scale, and so takes no key as a whole
  */
 export function drawGroups(conflicts, actions) {
   const groups = groupsOf(conflicts.filter(({ state }) => !state));

@@ -5,7 +5,7 @@
 //                             ├─ versions.js  the history of the key; revision.js draws what one write changed
 //                             ├─ changes.js   what changed by pattern and field, in the table of summary.js
 //                             ├─ deleter.js   the count and the run of deletes.js, for the keys of a pattern
-//                             └─ restore.js   the preview and the run of rewind.js, with scope.js, summary.js, authors.js, conflicts.js, verdict.js, groups.js, dropping.js and expired.js
+//                             └─ restore.js   the preview and the run of rewind.js, with scope.js, summary.js, totals.js, authors.js, conflicts.js, verdict.js, groups.js, dropping.js and expired.js
 //
 // plan.js describes an undo. writers.js lists who wrote what, with links (links.js) to each undo. losses.js finds the undo of a notice.
 // ../decode/decoder.js turns serialized and compressed values into text. decoded.js shows that text in the dialogs.

@@ -20,6 +20,8 @@ import { hexOf, quoted } from '../bytes.js';
  * @property {boolean} [isOnlyDeleted] whether to take only the writes that removed a key
  * @property {string[]} [fields] patterns. If there are fields or paths, no other part of a key is changed
  * @property {string[]} [paths] of JSON documents
+ * @property {string[]} [changes] such as factor:100. If there are any, only the writes that changed a part in one of these ways are undone
+ * @property {string} [scale] the number by which the selected writes are multiplied. Without it, they are taken back
  * @property {boolean} [requeues] whether a deleted list gets its old elements back beside the new ones
  * @property {string} [onConflict] keep, merge, subtract or restore; without it, keep
  * @property {string} [onExpired] delete or renew; without it, a key whose old value has expired stays as it is
@@ -37,6 +39,7 @@ import { hexOf, quoted } from '../bytes.js';
  * @property {'flag' | 'one' | 'list'} form
  * @property {boolean} [isSelector] whether it chooses among the writes
  * @property {boolean} [isPattern]
+ * @property {boolean} [hasEscapes] whether --escaped applies to it, although it is no pattern
  * @property {string[]} [choices]
  */
 
@@ -50,6 +53,8 @@ export const OPTIONS = [
   { property: 'isOnlyDeleted', word: 'ONLYDELETED', flag: 'deleted', name: 'deleted', form: 'flag', isSelector: true },
   { property: 'fields', word: 'FIELD', flag: 'field', name: 'field', form: 'list', isPattern: true },
   { property: 'paths', word: 'PATH', flag: 'path', name: 'path', form: 'list' },
+  { property: 'changes', word: 'CHANGE', flag: 'change', name: 'change', form: 'list', hasEscapes: true },
+  { property: 'scale', word: 'SCALE', flag: 'scale', name: 'scale', form: 'one' },
   { property: 'requeues', word: 'REQUEUE', flag: 'requeue', name: 'requeue', form: 'flag' },
   { property: 'isOnlyRewound', word: 'ONLYREWOUND', flag: 'only-rewound', name: 'only', form: 'flag' },
   { property: 'onConflict', word: 'ONCONFLICT', flag: 'on-conflict', name: 'conflicts', form: 'one', choices: ['keep', 'merge', 'subtract', 'restore'] },
@@ -84,12 +89,29 @@ export const hasSelector = plan => optionsOf(plan).some(({ option }) => option.i
 /** @param {Partial<Plan>} plan */
 export const hasParts = ({ fields = [], paths = [] }) => fields.length + paths.length > 0;
 
+/** @param {Partial<Plan>} plan */
+export const hasChanges = ({ changes = [] }) => changes.length > 0;
+
+/**
+ * Whether it has an option that needs cluster version 13.
+ *
+ * @param {Partial<Plan>} plan
+ */
+export const hasCorrection = plan => hasChanges(plan) || plan.scale !== undefined;
+
+/**
+ * Whether the server refuses to keep or restore its keys as a whole.
+ *
+ * @param {Partial<Plan>} plan
+ */
+export const mustMerge = plan => hasParts(plan) || hasCorrection(plan);
+
 /**
  * As in `heartwood rewind`, conflicts are merged when writes or parts are chosen, unless the user says otherwise.
  *
  * @param {Partial<Plan>} plan
  */
-export const usualPolicy = plan => (hasSelector(plan) || hasParts(plan) ? 'merge' : undefined);
+export const usualPolicy = plan => (hasSelector(plan) || mustMerge(plan) ? 'merge' : undefined);
 
 /**
  * REWIND DB TO means a whole database, so a key of that name is given twice.
@@ -109,22 +131,24 @@ export function commandOf(plan, addresses) {
   if (plan.key !== undefined) {
     return keyCommand(plan).map(quoted).join(' ');
   }
-  const { pattern, excluded = [], fields = [] } = plan;
-  const isEscaped = [pattern, ...excluded, ...fields].some(each => /[^ -~]/.test(each));
+  const { pattern, excluded = [], fields = [], changes = [] } = plan;
+  const isEscaped = [pattern, ...excluded, ...fields, ...changes].some(each => /[^ -~]/.test(each));
   // A value that begins with a dash could be taken for an option.
   const option = (flag, bytes) => `--${flag}${bytes.startsWith('-') ? '=' : ' '}${forShell(bytes)}`;
   const glob = (flag, bytes) => option(flag, isEscaped ? escapedPattern(bytes) : bytes);
   return [
     `heartwood rewind -p ${addresses}`, isEscaped && '--escaped', pattern !== '*' && glob('match', pattern), ...excluded.map(each => glob('exclude', each)),
     plan.database === null ? '--all' : `--db ${plan.database}`, `--to @${plan.to}`, plan.until !== null && `--until @${plan.until}`,
-    ...optionsOf(plan).map(({ option: { flag, form, choices, isPattern }, value }) =>
-      (form === 'flag' ? `--${flag}` : choices ? `--${flag} ${value}` : isPattern ? glob(flag, value) : option(flag, value))),
+    ...optionsOf(plan).map(({ option: { flag, form, choices, isPattern, hasEscapes }, value }) =>
+      (form === 'flag' ? `--${flag}` : choices ? `--${flag} ${value}` : isPattern ? glob(flag, value) : option(flag, hasEscapes && isEscaped ? escapedWord(value) : value))),
     plan.blockedIn && option('blocked-in', plan.blockedIn)
   ].filter(Boolean).join(' ');
 }
 
 /** Java cannot take arbitrary bytes as an argument. A byte after a backslash is a literal one. */
 const escapedPattern = pattern => pattern.replace(/\\[^]?|[^ -~]/g, found => `\\x${hexOf(found.at(-1))}`);
+
+const escapedWord = bytes => bytes.replace(/\\|[^ -~]/g, byte => `\\x${hexOf(byte)}`);
 
 const forShell = bytes =>
   (/^[ -~]*$/.test(bytes) ? `'${bytes.replaceAll("'", "'\\''")}'` : `$'${bytes.replace(/[^ -~]|['\\]/g, byte => `\\x${hexOf(byte)}`)}'`);

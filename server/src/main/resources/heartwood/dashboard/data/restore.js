@@ -8,11 +8,12 @@ import { findReach } from './authors.js';
 import { drawConflicts, drawMerges } from './conflicts.js';
 import { byId, counted, timeOf } from './elements.js';
 import { drawExpired } from './expired.js';
-import { commandOf, hasParts, hasSelector } from './plan.js';
+import { commandOf, hasChanges, hasParts, hasSelector } from './plan.js';
 import { Tally, isHeldAfter, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
 import { drawForm, planOfForm } from './scope.js';
 import { makePreview } from './summary.js';
-import { BLOCKED, UNFIT, judgeAll, outcomesOf, verdictText } from './verdict.js';
+import { makeTotals } from './totals.js';
+import { BLOCKED, DOUBTS, UNFIT, judgeAll, outcomesOf, verdictText } from './verdict.js';
 import { writerList } from './writers.js';
 
 /** The pin of a preview whose tab is closed, and that of a run that can be resumed. */
@@ -115,6 +116,7 @@ export class RestoreDialog {
       }) : [];
       if (job === this.#job) {
         byId('restore-summary').replaceChildren(...summary);
+        byId('restore-totals').replaceChildren(...makeTotals(job.tally.totals));
       }
       job.state = 'previewed';
       this.#draw(job, job.tally.changed || job.tally.restoresIndexes ? `This would change ${counted(job.tally.changed, 'key')}. No key was changed yet.`
@@ -241,6 +243,7 @@ export class RestoreDialog {
     say(byId('restore-interval'), '');
     byId('writers').replaceChildren();
     byId('restore-summary').replaceChildren();
+    byId('restore-totals').replaceChildren();
     drawForm(plan);
   }
 
@@ -256,6 +259,7 @@ export class RestoreDialog {
     byId('restore-beginning').hidden = plan.to !== 0 || hasRun;
     say(byId('restore-others'), hasRun ? '' : [job.reach.others, ...plan.warnings ?? []].filter(Boolean).join(' '));
     byId('restore-summary').hidden = hasRun;
+    byId('restore-totals').hidden = hasRun;
     byId('writers').hidden = hasRun;
     byId('restore-revived').hidden = tally.revivedCount === 0;
     byId('restore-space').hidden = tally.space.warning === null;
@@ -306,14 +310,16 @@ async function intervalText(plan) {
   const nameOf = async revision => (revision === 0 ? 'the beginning (@0)'
     : `${timeOf((await call(['TIMELINE', 'RESOLVE', `@${revision}`]))[1])} (@${revision})`);
   return until === null ? `The key gets the type, value and expiry that it had at ${await nameOf(to)}, whatever it holds by then.`
-    : `This undoes ${writesText(plan)} after ${await nameOf(to)}, up to ${await nameOf(until)}.`
+    : `This ${plan.scale === undefined ? 'undoes' : 'corrects'} ${writesText(plan)} after ${await nameOf(to)}, up to ${await nameOf(until)}.`
+      + (plan.scale === undefined ? '' : ` It multiplies their numbers by ${quoted(plan.scale)}.`)
       + (hasParts(plan) ? ' It changes no other part, and creates or deletes no key.' : ' Where a key was written again since, that is a conflict.');
 }
 
 /** @param {Plan} plan */
 function writesText(plan) {
   const hasWriter = hasSelector({ ...plan, isOnlyDeleted: false });
-  const writes = plan.isOnlyRewound ? 'the restores' : plan.isOnlyDeleted ? 'the deletions' : hasParts(plan) && !hasWriter ? 'all writes, good or bad,' : 'the writes';
+  const writes = plan.isOnlyRewound ? 'the restores' : plan.isOnlyDeleted ? 'the deletions' : hasChanges(plan) ? 'the chosen changes'
+    : hasParts(plan) && !hasWriter ? 'all writes, good or bad,' : 'the writes';
   return `${writes}${hasWriter ? ' of the chosen writer' : ''}${hasParts(plan) ? ` to the chosen ${plan.fields?.length > 0 ? 'fields' : 'paths'}` : ''}`;
 }
 
@@ -324,7 +330,7 @@ function writesText(plan) {
  */
 function linesOf(tally, hasRun, { onExpired }) {
   const rank = line => Object.keys(OUTCOMES).indexOf(line.outcome);
-  const hasDoubts = tally.conflicts.some(({ problem }) => ['doubt', ...BLOCKED, ...UNFIT].includes(problem));
+  const hasDoubts = tally.conflicts.some(({ problem }) => [...DOUBTS, ...BLOCKED, ...UNFIT].includes(problem));
   const textOf = outcome => (outcome === 'skipped' && hasDoubts ? 'kept (in conflict)'
     : outcome === 'deleted' && onExpired === 'delete' && !hasRun ? 'to delete (they did not exist, or would have expired)' : OUTCOMES[outcome].at(hasRun ? -1 : 0));
   return tally.lines.toSorted((one, other) => one.database - other.database || rank(one) - rank(other))

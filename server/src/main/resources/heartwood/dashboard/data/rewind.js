@@ -3,7 +3,8 @@
 
 import { DATABASE_COUNT, PageSize, call, keptLogin, replyOf, send } from '../commands.js';
 import { literal } from './globs.js';
-import { keyCommand, optionWords, patternWords } from './plan.js';
+import { hasCorrection, keyCommand, optionWords, patternWords } from './plan.js';
+import { NetTotals } from './totals.js';
 
 const PAGE_KEYS = 10_000;
 const MAX_ATTEMPTS = 5;
@@ -24,6 +25,9 @@ export const CHANGED = ['restored', 'merged', 'deleted'];
 /** The outcomes of keys without history. Several pages may report such a key. */
 export const MISSING = ['trimmed', 'purged', 'excluded', 'former_cache'];
 
+/** The reasons for which a key keeps its damage because its old value has expired. */
+const EXPIRED = ['expired', 'not-renewed'];
+
 /** How many of a key's newest versions are searched for the one that a restore has written. */
 const SEARCHED_VERSIONS = 1000;
 
@@ -43,6 +47,8 @@ const TIMEOUT_SECONDS = 600;
  * @property {string} cause
  * @property {boolean} isRecreated
  * @property {boolean} isCountedChanged whether the tally counts it among the changed keys
+ * @property {boolean} isCountedExpired whether it counts it among those whose old value has expired
+ * @property {string | null} [reason] why the server's plan names it, or null if it is right. A cluster at version 12 makes no plans
  * @property {string | null} problem why the server calls it possibly wrong, or `unknown` until it has judged the key. Null if it is right
  * @property {boolean} [isRepairable] whether another choice leaves no damage
  * @property {string[]} [fields] the first fields that are both damaged and written since
@@ -74,18 +80,22 @@ export class Tally {
   restores = [];
   /** @type {{bytes: number, warning: string | null}} what a preview needs so far, and the node's warning if that does not fit */
   space = { bytes: 0, warning: null };
+  totals = new NetTotals();
   #missing = new Set();
 
   /** Takes what REWIND replies for a key. */
-  add(database, [key, outcome, , type, conflictCount, loss, recreated, cause = 'none', revived = 0]) {
+  add(database, [key, outcome, , type, conflictCount, loss, recreated, cause = 'none', revived = 0, reason = undefined]) {
+    const isPlanned = reason !== undefined;
+    const isCountedExpired = isPlanned ? EXPIRED.includes(reason) : outcome === 'expired' && loss > 0;
+    const isNamed = Boolean(reason) && !isCountedExpired && !MISSING.includes(outcome);
     const conflict = { database, key, type, outcome, conflictCount, loss, cause, isRecreated: recreated === 1, isCountedChanged: CHANGED.includes(outcome),
-      problem: cause === 'overwritten' && type !== 'stream' ? null : 'unknown' };
+      isCountedExpired, reason, problem: reason ?? (type !== 'stream' && (isPlanned || cause === 'overwritten') ? null : 'unknown') };
     this.revivedCount += revived;
-    this.expiredCount += outcome === 'expired' && loss > 0 ? 1 : 0;
-    if (type === 'stream' && conflictCount === 0 && outcome !== 'expired' && !MISSING.includes(outcome) && this.streams.length < KEPT_CONFLICTS) {
+    this.expiredCount += isCountedExpired ? 1 : 0;
+    if (type === 'stream' && conflictCount === 0 && !isNamed && outcome !== 'expired' && !MISSING.includes(outcome) && this.streams.length < KEPT_CONFLICTS) {
       this.streams.push(conflict);
     }
-    if (conflictCount > 0 && (outcome !== 'expired' || cause === 'overwritten' || cause === 'doubt')) {
+    if (isNamed || (conflictCount > 0 && (outcome !== 'expired' || cause === 'overwritten' || cause === 'doubt'))) {
       if (this.conflictCount++ < KEPT_CONFLICTS) {
         this.conflicts.push(conflict);
       }
@@ -148,12 +158,15 @@ export async function* pages(plan, isDryRun, tally) {
     return;
   }
   const pageSize = new PageSize(PAGE_KEYS);
-  const words = [...pageCommand(plan), 'WITHMISSING', 'WITHCAUSES'];
+  const isPlanned = await plansUndos(plan);
+  const words = [...pageCommand(plan), 'WITHMISSING', 'WITHCAUSES', ...(isPlanned ? ['WITHPLAN'] : [])];
   for (const database of databasesOf(plan)) {
     let cursor = '0';
     do {
       const spaceWords = isDryRun ? ['SPACE', tally.space.bytes] : [];
-      const [, next, , results, [bytes, warning] = [0, null]] = await pageSize.read(count => run(database, [...words, ...spaceWords, 'CURSOR', cursor, 'COUNT', count]));
+      const [, next, , results, ...rest] = await pageSize.read(count => run(database, [...words, ...spaceWords, 'CURSOR', cursor, 'COUNT', count]));
+      const [totals, [bytes, warning] = [0, null]] = isPlanned ? rest : [[], ...rest];
+      totals.forEach(total => tally.totals.add(total));
       if (bytes > tally.space.bytes) { // A page without keys knows less than the others.
         tally.space = { bytes, warning };
       }
@@ -161,6 +174,26 @@ export async function* pages(plan, isDryRun, tally) {
       cursor = next;
       yield;
     } while (cursor !== '0');
+  }
+}
+
+/**
+ * Whether the cluster plans its undos, as it does from version 13 on. A user may lack the right to INFO, so this tries an option of that version.
+ *
+ * @param {Plan} plan
+ */
+async function plansUndos(plan) {
+  try {
+    await call(['TIMELINE', 'CONFLICTS', plan.pattern, 'now', 'now', 'CHANGE', 'added'], { database: plan.database ?? 0 });
+    return true;
+  } catch (error) {
+    if (hasCorrection(plan) && error.message.startsWith('ERR syntax')) {
+      throw new Error('A change and a scale need cluster version 13. Upgrade all nodes, and remove a lower cluster-version-max.', { cause: error });
+    }
+    if (isErr(error) || error.message.startsWith('NOPERM ')) {
+      return false;
+    }
+    throw error;
   }
 }
 
@@ -298,6 +331,7 @@ export async function unpin(plan) {
 export async function undoOf(plan, before) {
   if (plan.key === undefined) {
     // It subtracts whatever the run did, because clients may add to any restored counter meanwhile.
+    // It has no changes and no scale: those describe the bad writes, and this selects the run's own.
     const { database, pattern, excluded, fields, paths } = plan;
     return { database, pattern, excluded, fields, paths, to: before, until: await lastRevision(), isOnlyRewound: true, onConflict: 'subtract' };
   }

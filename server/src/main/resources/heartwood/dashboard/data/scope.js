@@ -4,16 +4,17 @@ import { bytesOf, quoted, readable, wordsOf } from '../bytes.js';
 import { html } from '../svg.js';
 import { selectedDatabase } from '../view.js';
 import { byId } from './elements.js';
-import { hasParts, usualPolicy } from './plan.js';
+import { hasCorrection, hasParts, mustMerge, usualPolicy } from './plan.js';
 import { searchedBytes } from './scan.js';
 
 /** @typedef {import('./plan.js').Plan} Plan */
 
 /** The lists whose values have no blanks, and those whose values may be in quotes. */
 const PLAIN_LISTS = ['addresses', 'connections', 'commands'];
-const QUOTED_LISTS = ['excluded', 'fields', 'paths'];
+const QUOTED_LISTS = ['excluded', 'fields', 'paths', 'changes'];
 
-const input = name => byId(`restore-${name}`);
+/** The id restore-changes is that of the button which opens the dialog. */
+const input = name => byId(name === 'changes' ? 'restore-changes-made' : `restore-${name}`);
 
 /** @param {Plan} plan */
 export function drawForm(plan) {
@@ -30,10 +31,12 @@ export function drawForm(plan) {
   QUOTED_LISTS.forEach(name => { input(name).value = (plan[name] ?? []).map(quoted).join(' '); });
 
   input('parts').hidden = !isOfParts && isOnlyDeleted;
+  input('correction').hidden = isOnlyRewound && !hasCorrection(plan);
+  input('scale').value = readable(plan.scale ?? '');
   Object.assign(input('deleted'), { checked: isOnlyDeleted }).parentElement.hidden = !isOnlyDeleted && (isOfParts || isOnlyRewound);
   Object.assign(input('requeue'), { checked: requeues }).parentElement.hidden = !requeues && (isOfParts || isOnlyRewound || onConflict === 'restore');
   for (const option of input('conflicts').options) {
-    option.hidden = option.disabled = (isOfParts && option.value === 'keep') || ((isOfParts || requeues) && option.value === 'restore');
+    option.hidden = option.disabled = (mustMerge(plan) && option.value === 'keep') || ((mustMerge(plan) || requeues) && option.value === 'restore');
   }
   input('conflicts').value = onConflict;
   Object.assign(input('expiry'), { value: onExpired }).parentElement.hidden = isOfParts;
@@ -52,6 +55,7 @@ export function planOfForm(old, changed) {
     database: input('database').value === '' ? null : Number(input('database').value),
     by: typed('by'),
     client: typed('client'),
+    scale: bytesOf(input('scale').value.trim()) || undefined,
     ...Object.fromEntries(PLAIN_LISTS.map(name => [name, input(name).value.split(/[\s,]+/).filter(Boolean).map(bytesOf)])),
     // A quote that is not closed must not widen the undo.
     ...Object.fromEntries(QUOTED_LISTS.map(name => [name, wordsOf(input(name).value) ?? old[name]])),
@@ -60,5 +64,5 @@ export function planOfForm(old, changed) {
     onExpired: input('expiry').value || undefined
   };
   const onConflict = changed === input('conflicts') ? changed.value : usualPolicy(plan) === usualPolicy(old) ? old.onConflict : usualPolicy(plan);
-  return hasParts(plan) ? { ...plan, onConflict: onConflict === 'subtract' ? onConflict : 'merge', onExpired: undefined, requeues: false } : { ...plan, onConflict };
+  return { ...plan, onConflict: mustMerge(plan) && onConflict !== 'subtract' ? 'merge' : onConflict, ...(hasParts(plan) ? { onExpired: undefined, requeues: false } : {}) };
 }

@@ -8,7 +8,7 @@ import { button, byId, counted } from './elements.js';
 import { literal } from './globs.js';
 import { CHANGED, MISSING } from './rewind.js';
 
-/** Any further key counts as possibly wrong, so that a preview does not take minutes. */
+/** Any further key keeps the verdict in its result, so that a preview does not take minutes. */
 const JUDGED_KEYS = 20_000;
 const BATCH_KEYS = 25;
 
@@ -21,8 +21,11 @@ const BATCH_KEYS = 25;
 /** The choice that helps with a problem. */
 const REMEDIES = { kept: 'merge', incremented: 'subtract', queue: 'requeue' };
 
-/** The problems of keys that the options of the undo do not fit, so that no merge helps. */
-export const UNFIT = ['commands', 'existence', 'ids'];
+/** The problems of keys that this undo cannot repair, so that no merge helps. */
+export const UNFIT = ['commands', 'existence', 'ids', 'popped', 'unscaled', 'busy', 'large'];
+
+/** The problems of keys that may be right, although the server cannot prove it. */
+export const DOUBTS = ['doubt', 'rewound'];
 
 /** The problems of keys in which an earlier undo is in the way. */
 export const BLOCKED = ['blocked', 'entangled'];
@@ -39,7 +42,9 @@ export const isRight = ({ problem }) => problem === null;
  */
 export async function judgeAll(plan, tally, onProgress) {
   const streams = plan.onConflict === 'merge' || plan.onConflict === 'subtract' ? tally.streams : [];
-  const keys = [...tally.conflicts.slice(0, JUDGED_KEYS), ...streams];
+  // A plan has said which keys are right. Of the others, the server can say what would help.
+  const open = tally.conflicts.filter(({ reason, type }) => reason !== null || type === 'stream' || plan.onConflict === 'restore');
+  const keys = [...open.slice(0, JUDGED_KEYS), ...streams];
   let judgedCount = 0;
   for (const database of new Set(keys.map(each => each.database))) {
     const some = keys.filter(each => each.database === database);
@@ -70,7 +75,8 @@ export async function judge(plan, conflicts) {
     if (reply) {
       const [, [[problem, isRepairable, fields, , [obstacle], groups]]] = reply;
       Object.assign(conflicts[i], {
-        problem: problem ?? (groups.length > 0 ? 'group' : null), isRepairable: isRepairable === 1, fields,
+        // This verdict comes from a later plan, which cannot clear a key that the undo itself named.
+        problem: problem ?? conflicts[i].reason ?? (groups.length > 0 ? 'group' : null), isRepairable: isRepairable === 1, fields,
         obstacle: BLOCKED.includes(problem) ? obstacleOf(plan, conflicts[i], obstacle) : undefined,
         groups: groups.map(([name, id, missedCount, twiceCount]) => ({ name, id, missedCount, twiceCount }))
       });
@@ -88,7 +94,7 @@ const obstacleOf = (plan, { database, key }, [revision, to, until, action]) => (
 });
 
 /**
- * The keys by their three outcomes, with the treatments so far.
+ * Counts the server's verdicts, with the treatments so far. A key that has its old value already is in no count.
  *
  * @param {Plan} plan
  * @param {Tally} tally
@@ -99,10 +105,11 @@ export function outcomesOf(plan, { lines, conflicts, conflictCount, expiredCount
   const isWrong = conflict => (restores ? conflict.outcome === 'skipped' : !isRight(conflict));
   const unlistedCount = restores ? 0 : conflictCount - conflicts.length;
   const wrong = countOf(outcome => MISSING.includes(outcome)) + expiredCount + unlistedCount
-    + conflicts.filter(conflict => isWrong(conflict) && !(conflict.outcome === 'expired' && conflict.loss > 0)).length;
-  const repaired = Math.max(0, changed - unlistedCount - conflicts.filter(({ isCountedChanged }) => isCountedChanged).length
-    + conflicts.filter(conflict => !isWrong(conflict) && (conflict.isCountedChanged || CHANGED.includes(conflict.outcome))).length);
-  return { repaired, right: Math.max(0, countOf(outcome => outcome !== 'reindexed' && outcome !== 'dropped') - repaired - wrong), wrong };
+    + conflicts.filter(conflict => isWrong(conflict) && !conflict.isCountedExpired).length;
+  const isChanged = conflict => conflict.isCountedChanged || CHANGED.includes(conflict.outcome);
+  const restored = Math.max(0, changed - unlistedCount - conflicts.filter(({ isCountedChanged }) => isCountedChanged).length
+    + conflicts.filter(conflict => !isWrong(conflict) && isChanged(conflict)).length);
+  return { restored, overwritten: conflicts.filter(conflict => !isWrong(conflict) && !isChanged(conflict) && !conflict.isCountedExpired).length, wrong };
 }
 
 /**
@@ -110,9 +117,9 @@ export function outcomesOf(plan, { lines, conflicts, conflictCount, expiredCount
  * @param {Tally} tally
  */
 export function verdictText(plan, tally, isExpected) {
-  const { repaired, right, wrong } = outcomesOf(plan, tally);
+  const { restored, overwritten, wrong } = outcomesOf(plan, tally);
   const over = tally.lines.some(({ hasMore }) => hasMore) ? 'over ' : '';
-  return `${isExpected ? 'Expected result' : 'Result'}: ${counted(repaired, 'key')} repaired, ${count(right)} right already, ${over}${count(wrong)} possibly wrong.`;
+  return `${isExpected ? 'Expected result' : 'Result'}: ${counted(restored, 'key')} restored, ${count(overwritten)} overwritten since, ${over}${count(wrong)} to check.`;
 }
 
 /**

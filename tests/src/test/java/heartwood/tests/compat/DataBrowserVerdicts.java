@@ -20,7 +20,7 @@ abstract class DataBrowserVerdicts extends DataBrowserJob {
     browser.awaitText("#conflicts-title", "No conflict is left.");
     assertThat(client.hmget("item", "price", "stock")).containsExactly("120", "999");
     assertThat(browser.text("#restore-verdict"))
-        .isEqualTo("Result: 2 keys repaired, 0 right already, 0 possibly wrong.");
+        .isEqualTo("Result: 2 keys restored, 0 overwritten since, 0 to check.");
     page.awaitCount("#conflicts [value=restore]", 0);
     closeDialog();
   }
@@ -88,7 +88,62 @@ abstract class DataBrowserVerdicts extends DataBrowserJob {
     assertThat(browser.text("#conflict-obstacles"))
         .contains("The consumer group mail", "1 that it has missed, and 1 a second time");
     assertThat(browser.text("#conflict-obstacles code")).isEqualTo("XGROUP SETID s mail 1-1");
-    assertThat(browser.text("#restore-verdict")).endsWith("1 possibly wrong.");
+    assertThat(browser.text("#restore-verdict")).endsWith("1 to check.");
+    closeDialog();
+  }
+
+  @Test
+  void changeIsScaledAfterAPreviewOfItsNetTotalsAndTakenBack() {
+    String field = "<b>price</b>";
+    run("HSET p:1 " + field + " 0.1", "HSET p:2 " + field + " 20.2", "HSET p:3 " + field + " 7");
+    String before = now().substring(1);
+    run("HSET p:1 " + field + " 10", "HSET p:2 " + field + " 2020", "HSET p:3 " + field + " 8");
+    load("to=" + before + "&until=" + now().substring(1) + "&in=0&change=factor:100");
+    page.awaitCount("#restore[data-state=previewed]", 1);
+
+    browser.enter("#restore-scale", "0.01");
+
+    browser.awaitText("#restore-interval", "It multiplies their numbers by 0.01.");
+    page.awaitTexts("#restore-totals td", "field " + field + "|2|−2,009.7");
+    page.awaitCount("#restore-totals b", 0);
+    page.click("#restore-run");
+    browser.awaitText("#restore-verdict", "Result: 2 keys restored, 0 overwritten since, 0 to");
+    assertThat(client.hget("p:2", field)).isEqualTo("20.2");
+    assertThat(client.hget("p:3", field)).isEqualTo("8");
+
+    page.click("#restore-undo");
+    page.awaitTexts("#restore-totals td", "field " + field + "|2|+2,009.7");
+    page.click("#restore-run");
+    browser.awaitText("#restore-status", "Changed 2 keys.");
+    assertThat(client.hget("p:2", field)).isEqualTo("2020");
+    closeDialog();
+  }
+
+  @Test
+  void keyThatAScaleCannotCorrectHasItsReasonAndNoButtonToRestoreIt() {
+    run("SET name a");
+    String before = now().substring(1);
+    run("SET name b");
+    load("to=" + before + "&until=" + now().substring(1) + "&in=0&scale=2");
+
+    browser.awaitText("#conflict-groups", "the scale has found no number");
+    page.click("#conflict-list summary");
+
+    page.awaitCount("#conflict-list table", 1);
+    assertThat(browser.text("#restore-verdict")).endsWith("1 to check.");
+    page.awaitCount("#conflicts [value=restore]", 0);
+    closeDialog();
+  }
+
+  @Test
+  void netTotalsOfSeveralDatabasesAreAddedExactly() {
+    run("SET n 0.1", "SELECT 1", "SET n 9007199254740993", "SELECT 0");
+    String before = now().substring(1);
+    run("SET n 0.3", "SELECT 1", "SET n 0", "SELECT 0");
+
+    load("to=" + before + "&until=" + now().substring(1) + "&in=all");
+
+    page.awaitTexts("#restore-totals td", "strings|2|+9,007,199,254,740,992.8");
     closeDialog();
   }
 
