@@ -197,24 +197,45 @@ abstract class DataBrowserConflicts extends DataBrowserJob {
   }
 
   @Test
-  void earlierUndoThatIsInTheWayIsNamedWithTheCommandThatGetsPastIt() {
+  void earlierUndoOfOtherWritesIsNotInTheWay() {
+    previewSecondUndoOfAList();
+
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-verdict", "Result: 1 key restored, 0 overwritten since, 0 to");
+    assertThat(client.lrange("jobs", 0, -1)).containsExactly("a", "b");
+    closeDialog();
+  }
+
+  @Test
+  void version12NamesAnUndoThatIsInTheWayAndRefusesAScale() {
+    atVersion12(
+        () -> {
+          long undo = previewSecondUndoOfAList();
+
+          page.awaitTexts("#conflicts-title", "An earlier undo is in the way in 1 key.");
+          assertThat(browser.text("#conflict-obstacles")).contains("The undo at @" + undo);
+          assertThat(browser.text("#restore-rows")).doesNotContain("written since");
+          String command = browser.text("#conflict-obstacles code").replace("'", "") + " --yes";
+          browser.enter("#restore-scale", "2");
+          browser.awaitText("#restore-status", "need cluster version 13");
+          closeDialog();
+          String[] words = command.substring("heartwood ".length()).split(" ", -1);
+          assertThat(Main.execute(words)).isZero();
+          assertThat(client.lrange("jobs", 0, -1)).containsExactly("a");
+        });
+  }
+
+  /** Returns the revision of the first undo. */
+  private long previewSecondUndoOfAList() {
     run("RPUSH jobs a");
     String before = now();
     run("CLIENT SETNAME bad", "RPUSH jobs bad", "CLIENT SETNAME good", "RPUSH jobs b");
     run("CLIENT SETNAME worse", "RPUSH jobs worse", "CLIENT SETNAME good");
     run("REWIND jobs TO " + before + " UNTIL now CLIENT worse");
     long undo = lastRevisionOf("jobs");
-
     load("to=" + before.substring(1) + "&until=" + undo + "&in=0&client=bad");
-
-    page.awaitTexts("#conflicts-title", "An earlier undo is in the way in 1 key.");
-    assertThat(browser.text("#conflict-obstacles")).contains("The undo at @" + undo);
-    assertThat(browser.text("#restore-rows")).doesNotContain("written since");
-    String command = browser.text("#conflict-obstacles code").replace("'", "") + " --yes";
-    closeDialog();
-    String[] words = command.substring("heartwood ".length()).split(" ", -1);
-    assertThat(Main.execute(words)).isZero();
-    assertThat(client.lrange("jobs", 0, -1)).containsExactly("a");
+    return undo;
   }
 
   @Test

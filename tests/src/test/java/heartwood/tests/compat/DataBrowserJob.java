@@ -4,6 +4,7 @@ import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.engine.version.ClusterVersion;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import java.util.List;
@@ -59,9 +60,24 @@ abstract class DataBrowserJob {
   }
 
   void replaceCluster() {
+    replaceCluster(ClusterVersion.LATEST);
+  }
+
+  /** Runs a test on a cluster that is held at version 12. The next test gets a new one. */
+  void atVersion12(Runnable test) {
+    replaceCluster(12);
+    try {
+      test.run();
+      assertThat(browser.errors()).isEmpty();
+    } finally {
+      replaceCluster();
+    }
+  }
+
+  private void replaceCluster(int version) {
     browser.load("about:blank");
     client.close();
-    rig.replaceCluster();
+    rig.replaceCluster(version);
     cluster = rig.cluster();
     beginEmpty();
   }

@@ -57,7 +57,7 @@ class ExpiredAdviceTest extends MigrationRig {
 
     assertThat(output)
         .contains("expired, 1 key: \"price\"", "reviving a lock")
-        .contains("overwritten since  1 key", "to check           1 key");
+        .contains("restored           0 keys", "to check           1 key\nexpired, 1 key");
     assertThat(advice()).containsOnlyKeys("delete", "renew");
 
     run(requireNonNull(advice().get("renew")));
