@@ -51,7 +51,7 @@ final class HelpCommands {
           "    WITHMISSING also adds the keys whose history was trimmed, purged or excluded.",
           "    WITHCAUSES adds the cause of each conflict, and the indexes that were dropped.",
           "    WITHPLAN adds the net totals, and with WITHCAUSES the reason of each key to check.",
- "    SPACE adds to a DRYRUN the bytes that the undo needs, and a warning if they do not fit.",
+          "    SPACE adds to a DRYRUN the bytes that the undo needs, and a warning if they do not fit.",
           "    EXCLUDE leaves out the keys that match a pattern. KEY takes only the keys that it names.",
           "    DB needs UNTIL, DRYRUN, or CONFIRM with the last revision that you have seen.");
 

@@ -378,7 +378,7 @@ class ArchitectureTest {
         .that()
         .resideOutsideOfPackage(FROZEN)
         .and()
-        .haveNameNotMatching(".*\\.data\\.history\\.(Rewind(As|Command|Slices).*|UndoReports)")
+        .haveNameNotMatching(".*\\.history\\.(Rewind(As|Command|Slices).*|UndoReports|Diagnosis)")
         .should()
         .dependOnClassesThat()
         .resideInAPackage(FROZEN)

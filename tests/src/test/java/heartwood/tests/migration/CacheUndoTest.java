@@ -54,7 +54,8 @@ class CacheUndoTest extends MigrationRig {
       heartwood.run("MSET order bad page:1 new page:3 new", "DEL page:2");
 
       assertThat(undo(moment))
-          .contains("Changed 1 key.", "Cache keys are left as they are", "to check           0 keys")
+          .contains(
+              "Changed 1 key.", "Cache keys are left as they are", "to check           0 keys")
           .doesNotContain("WARNING");
       assertThat(Replied.texts(heartwood.call("MGET", "order", "page:1", "page:3")))
           .containsExactly("good", "new", "new");

@@ -64,7 +64,8 @@ class FlushNoticeTest {
       assertThat(undo(cluster, " --yes")).contains("to check           1 key");
       assertThat(status(cluster)).contains("A flush deleted 3 keys");
 
-      assertThat(undo(cluster, " --yes --on-conflict restore")).contains("to check           0 keys");
+      assertThat(undo(cluster, " --yes --on-conflict restore"))
+          .contains("to check           0 keys");
       assertThat(status(cluster)).doesNotContain("flush");
     }
   }

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * {@code heartwood rewind} after an earlier undo. At cluster version 12 that undo may be in the way,
- * and the tests run the commands that the tool prints. From version 13 on, a plan obeys it.
+ * {@code heartwood rewind} after an earlier undo. At cluster version 12 that undo may be in the
+ * way, and the tests run the commands that the tool prints. From version 13 on, a plan obeys it.
  */
 @Tag("slow")
 @NullMarked

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Follows the commands that {@code heartwood rewind} prints, and judges all keys after each. {@code
- * -Doracle.seeds=…} and {@code -Doracle.firstSeed=…} choose the seeds. An earlier undo can be
- * in the way only at cluster version 12.
+ * -Doracle.seeds=…} and {@code -Doracle.firstSeed=…} choose the seeds. An earlier undo can be in
+ * the way only at cluster version 12.
  */
 @Tag("slow")
 @NullMarked

@@ -1,6 +1,6 @@
 package heartwood.tools.history;
 
-import heartwood.engine.history.rewind.KeyJudge;
+import heartwood.engine.history.frozen.FrozenUndos;
 import heartwood.engine.history.rewind.Obstacle;
 import heartwood.engine.history.rewind.Problem;
 import heartwood.engine.history.rewind.UndoReport;
@@ -78,7 +78,7 @@ record Diagnosis(
     }
     Obstacle obstacle = key.hasConflicts() ? rewind.obstacle(key) : null;
     Problem problem =
-        KeyJudge.guess(
+        FrozenUndos.guess(
             UndoScope.Policy.valueOf(rewind.onConflict().name()),
             rewind.onExpired(),
             new UndoReport.Result(

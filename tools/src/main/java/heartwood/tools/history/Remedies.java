@@ -54,8 +54,8 @@ record Remedies(String connect, String address) {
 
   /**
    * The command that takes back the rewinds between two revisions. It subtracts whatever the undo
-   * did, because clients may add to any restored counter before it runs. It has no --change
-   * or --scale: those describe the bad writes, and this selects the rewind's own.
+   * did, because clients may add to any restored counter before it runs. It has no --change or
+   * --scale: those describe the bad writes, and this selects the rewind's own.
    */
   String takeBack(Selection selection, long first, long last) {
     return commandLine(selection.keyOptions(), first, last)

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * turns, so they need one thread and the memory of one read. Confined to the apply thread.
  */
 public final class PlanReads {
-  private static final String INTERRUPTED = "ERR REWIND was interrupted. It may have changed some keys, and is safe to repeat";
+  private static final String INTERRUPTED =
+      "ERR REWIND was interrupted. It may have changed some keys, and is safe to repeat";
 
   private record Turn(
       CommandBatch request, PlannedRewind undo, boolean isDryRun, Consumer<Arguments> onStep) {}

@@ -1,6 +1,5 @@
 package heartwood.engine.history.rewind;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.keyspace.job.JobLimits;
@@ -9,12 +8,9 @@ import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.dispatch.UndoExamples;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Examples of REWIND with a policy for conflicts or an author, and of the reads beside it. */
 class MergingRewindTest extends UndoExamples {
@@ -135,7 +131,8 @@ class MergingRewindTest extends UndoExamples {
     "HSET k n 7, HINCRBY k n 1000, MULTI|HINCRBY k n 1|EXPIRE k 99|EXEC, field n .* 1008",
     "HSET k n 7, HINCRBY k n 1000, MULTI|HINCRBY k n 1|HSET k o 1|EXEC, field n .* 1008"
   })
-  void aGoodWriteThatBuildsOnABadOneIsAConflictAndOnlyLaterDamageGoes(String first, String bad, String good, String conflict) {
+  void aGoodWriteThatBuildsOnABadOneIsAConflictAndOnlyLaterDamageGoes(
+      String first, String bad, String good, String conflict) {
     call(first);
     damage(BAD + bad, good, BAD + bad);
 

@@ -16,7 +16,8 @@ class UndoOfOldHistoryTest {
   void anOverwriteWithoutAMarkIsAConflict() {
     String interval = damage(BAD + "SET k 1|SET own 1", "SET k 2", BAD + "SET k 3");
 
-    assertThat(upgradeAndUndo("k own", interval)).matches("k merged \\d+ string 1 1 0 own deleted .*");
+    assertThat(upgradeAndUndo("k own", interval))
+        .matches("k merged \\d+ string 1 1 0 own deleted .*");
   }
 
   @Test

@@ -1,10 +1,9 @@
 package heartwood.engine.history.rewind;
-import heartwood.server.dispatch.ScriptedClient;
 
-import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.DispatchRig;
+import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.dispatch.UndoExamples;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +12,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An undo restores or names, and never guesses. */
 class UndoRulesTest extends UndoExamples {
-  
 
   UndoRulesTest() {
     super(new DispatchRig().lead());

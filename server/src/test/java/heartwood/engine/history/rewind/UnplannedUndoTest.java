@@ -1,26 +1,26 @@
 package heartwood.engine.history.rewind;
-import org.jspecify.annotations.NullMarked;
 
-import static heartwood.testsupport.Texts.joined;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import heartwood.engine.keyspace.job.JobLimits;
 import heartwood.server.dispatch.DispatchRig;
-import heartwood.server.dispatch.OldCluster;
 import heartwood.server.dispatch.ScriptedClient;
 import heartwood.server.dispatch.UndoExamples;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster that is held at version 12 still undoes, in slices and by the rules of that version. */
+/**
+ * A cluster that is held at version 12 still undoes, in slices and by the rules of that version.
+ */
 @NullMarked
 class UnplannedUndoTest extends UndoExamples {
-  
 
   /** More elements than a packed collection has. */
   private static final int SIZE = 130;

@@ -2,10 +2,10 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.engine.history.rewind.UndoRecord;
-import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
+import heartwood.engine.history.rewind.UndoRecord;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;

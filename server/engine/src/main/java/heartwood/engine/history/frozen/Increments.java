@@ -1,16 +1,17 @@
 package heartwood.engine.history.frozen;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.engine.history.StateWriter;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.collection.MemberType;
 import heartwood.engine.keyspace.collection.Unit;
 import heartwood.engine.keyspace.collection.UnitType;
-import java.util.List;
-import static java.util.Objects.requireNonNull;
-
-import heartwood.engine.history.rewind.UndoScope;
-import heartwood.engine.history.StateWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

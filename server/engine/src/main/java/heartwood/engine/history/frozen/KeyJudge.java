@@ -1,19 +1,19 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.PassedGroups;
-import heartwood.engine.history.rewind.Cause;
-import heartwood.engine.history.rewind.Problem;
-import heartwood.engine.history.rewind.OnExpired;
-import heartwood.engine.history.rewind.UndoScope;
-import heartwood.engine.history.rewind.ShownValue;
-import heartwood.engine.history.rewind.Obstacle;
-import heartwood.engine.history.rewind.Units;
 import heartwood.engine.history.QueueType;
+import heartwood.engine.history.rewind.Cause;
+import heartwood.engine.history.rewind.Obstacle;
+import heartwood.engine.history.rewind.OnExpired;
+import heartwood.engine.history.rewind.PassedGroups;
+import heartwood.engine.history.rewind.Problem;
+import heartwood.engine.history.rewind.ShownValue;
 import heartwood.engine.history.rewind.UndoReport.Conflict;
 import heartwood.engine.history.rewind.UndoReport.Finding;
 import heartwood.engine.history.rewind.UndoReport.Form;
 import heartwood.engine.history.rewind.UndoReport.Result;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.rewind.UndoScope.Policy;
+import heartwood.engine.history.rewind.Units;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.engine.keyspace.Keyspace;
 import java.util.Comparator;

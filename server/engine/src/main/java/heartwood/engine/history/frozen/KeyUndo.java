@@ -2,19 +2,19 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.engine.history.rewind.Cause;
-import heartwood.engine.history.rewind.RewindTarget;
-import heartwood.engine.history.rewind.Substitute;
-import heartwood.engine.history.rewind.KeyPast;
-import heartwood.engine.history.rewind.OnExpired;
-import heartwood.engine.history.rewind.UndoScope;
-import heartwood.engine.history.rewind.NotMergeableException;
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.QueueType;
 import heartwood.engine.history.ScalarType;
 import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.TreeType;
+import heartwood.engine.history.rewind.Cause;
+import heartwood.engine.history.rewind.KeyPast;
+import heartwood.engine.history.rewind.NotMergeableException;
+import heartwood.engine.history.rewind.OnExpired;
+import heartwood.engine.history.rewind.RewindTarget;
+import heartwood.engine.history.rewind.Substitute;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
 import heartwood.engine.history.rewind.ValueRestorer.Result;
 import heartwood.engine.keyspace.BelowFloorException;

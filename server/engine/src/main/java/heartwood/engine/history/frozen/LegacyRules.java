@@ -1,9 +1,9 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.UndoRules;
-import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
+import heartwood.engine.history.rewind.UndoRules;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.author.AmendingMark;
 

@@ -1,9 +1,9 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.Cause;
-import heartwood.engine.history.rewind.Parts;
-import heartwood.engine.history.rewind.NotMergeableException;
 import heartwood.engine.history.StateWriter;
+import heartwood.engine.history.rewind.Cause;
+import heartwood.engine.history.rewind.NotMergeableException;
+import heartwood.engine.history.rewind.Parts;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.author.WriteKind;
 import heartwood.engine.keyspace.limit.Slice;

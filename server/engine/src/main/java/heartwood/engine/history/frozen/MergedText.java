@@ -1,8 +1,8 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.BytesType;
 import heartwood.engine.history.TreeType;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.limit.Slice;

@@ -1,9 +1,9 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.KeyPast;
 import heartwood.engine.history.ChangeId;
 import heartwood.engine.history.ChangeScan;
 import heartwood.engine.history.StateWriter;
+import heartwood.engine.history.rewind.KeyPast;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;

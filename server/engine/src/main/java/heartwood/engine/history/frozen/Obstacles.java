@@ -1,9 +1,9 @@
 package heartwood.engine.history.frozen;
 
+import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.rewind.Obstacle;
 import heartwood.engine.history.rewind.UndoRecord;
 import heartwood.engine.history.rewind.UndoScope;
-import heartwood.engine.history.KeyHistory;
 import heartwood.engine.keyspace.limit.Slice;
 import java.util.ArrayList;
 import java.util.Comparator;

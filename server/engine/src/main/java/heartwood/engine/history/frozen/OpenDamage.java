@@ -2,9 +2,9 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.StateWriter;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.keyspace.author.WriteMark;
 import heartwood.engine.keyspace.limit.Slice;
 import java.nio.ByteBuffer;

@@ -2,12 +2,12 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.engine.history.rewind.Cause;
-import heartwood.engine.history.rewind.KeyPast;
-import heartwood.engine.history.rewind.ShownValue;
-import heartwood.engine.history.rewind.NotMergeableException;
 import heartwood.engine.history.QueueType;
 import heartwood.engine.history.StateWriter;
+import heartwood.engine.history.rewind.Cause;
+import heartwood.engine.history.rewind.KeyPast;
+import heartwood.engine.history.rewind.NotMergeableException;
+import heartwood.engine.history.rewind.ShownValue;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;

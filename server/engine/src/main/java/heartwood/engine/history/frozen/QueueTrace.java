@@ -1,14 +1,14 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.QueueStep;
-import heartwood.engine.history.rewind.Removal;
-import heartwood.engine.history.rewind.Cause;
-import heartwood.engine.history.rewind.KeyPast;
-import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.QueueType;
 import heartwood.engine.history.StateWriter;
+import heartwood.engine.history.rewind.Cause;
+import heartwood.engine.history.rewind.KeyPast;
+import heartwood.engine.history.rewind.QueueStep;
+import heartwood.engine.history.rewind.Removal;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.limit.Slice;
 import java.nio.ByteBuffer;

@@ -1,27 +1,20 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.Removal;
-import heartwood.engine.history.rewind.Parts;
-import heartwood.engine.history.rewind.KeyPast;
-import heartwood.engine.history.rewind.RevisionWrite;
 import heartwood.engine.history.CommandRecords;
 import heartwood.engine.history.HistoryEvent;
-import heartwood.engine.history.KeyHistory;
+import heartwood.engine.history.rewind.KeyPast;
+import heartwood.engine.history.rewind.Parts;
+import heartwood.engine.history.rewind.Removal;
+import heartwood.engine.history.rewind.RevisionWrite;
 import heartwood.engine.keyspace.Footprints;
 import heartwood.engine.keyspace.KeyEntry;
-import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.author.AmendingMark;
 import heartwood.engine.keyspace.author.CommandRecord;
 import heartwood.engine.keyspace.author.PartNames;
 import heartwood.engine.keyspace.author.WriteMark;
 import heartwood.engine.keyspace.limit.Slice;
-import heartwood.storage.Past;
 import heartwood.storage.Row;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +23,9 @@ import org.jspecify.annotations.Nullable;
  * the undo takes back. Confined to the thread of its keyspace, valid within one command.
  */
 final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
-  
 
   private final UndoneKey past;
-  
+
   private long probeCount;
 
   /** The last record that was read, and its revision. */
@@ -141,7 +133,11 @@ final class RecordedWrites implements WriteRules, RevisionWrite.Effects {
     }
     Row row =
         is.hasElementRows()
-            ? past.keyspace.history().past().at(revision).get(past.rowIn(past.namespaceAt(revision)))
+            ? past.keyspace
+                .history()
+                .past()
+                .at(revision)
+                .get(past.rowIn(past.namespaceAt(revision)))
             : null;
     return row != null && !List.of().equals(Footprints.read(past.keyspace, row));
   }

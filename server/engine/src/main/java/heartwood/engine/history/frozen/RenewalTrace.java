@@ -1,10 +1,10 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.KeyPast;
-import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.frozen.EarlierUndos.Relation;
+import heartwood.engine.history.rewind.KeyPast;
+import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.ValueComparison;
 import heartwood.engine.keyspace.author.WriteMark;

@@ -2,12 +2,12 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.rewind.Cause;
 import heartwood.engine.history.rewind.ChangedMembers;
 import heartwood.engine.history.rewind.MemberEdits;
 import heartwood.engine.history.rewind.NotMergeableException;
 import heartwood.engine.history.rewind.Units;
-import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.collection.MemberType;
 import heartwood.engine.keyspace.collection.Unit;

@@ -2,11 +2,11 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.BytesType;
+import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.rewind.Cause;
 import heartwood.engine.history.rewind.KeyPast;
 import heartwood.engine.history.rewind.NotMergeableException;
-import heartwood.engine.history.BytesType;
-import heartwood.engine.history.StateWriter;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.RevisionMeter;
 import heartwood.engine.keyspace.author.WriteKind;

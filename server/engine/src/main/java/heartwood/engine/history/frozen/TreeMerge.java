@@ -2,13 +2,13 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.engine.history.rewind.Parts;
-import heartwood.engine.history.rewind.NotMergeableException;
 import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.history.TreeType.Shape;
 import heartwood.engine.history.TreeType.Tree;
 import heartwood.engine.history.frozen.TreeTrace.Member;
+import heartwood.engine.history.rewind.NotMergeableException;
+import heartwood.engine.history.rewind.Parts;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.RevisionMeter;
 import heartwood.engine.keyspace.limit.Slice;

@@ -1,13 +1,13 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.KeyPast;
-import heartwood.engine.history.rewind.NotMergeableException;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.history.TreeType.Shape;
 import heartwood.engine.history.TreeType.Tree;
+import heartwood.engine.history.rewind.KeyPast;
+import heartwood.engine.history.rewind.NotMergeableException;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.limit.Slice;
 import java.nio.ByteBuffer;

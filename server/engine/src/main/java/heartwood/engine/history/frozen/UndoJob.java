@@ -2,14 +2,14 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.engine.history.StateWriter;
+import heartwood.engine.history.rewind.RewindJob;
 import heartwood.engine.history.rewind.RewindTarget;
-import heartwood.engine.history.rewind.UndoRecord;
+import heartwood.engine.history.rewind.RewindTarget.Phase;
 import heartwood.engine.history.rewind.Substitute;
+import heartwood.engine.history.rewind.UndoRecord;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.rewind.ValueRestorer;
-import heartwood.engine.history.rewind.RewindJob;
-import heartwood.engine.history.StateWriter;
-import heartwood.engine.history.rewind.RewindTarget.Phase;
 import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.job.Job;
@@ -162,19 +162,21 @@ final class UndoJob extends RewindJob {
   @Override
   protected Keyspace momentOf(RewindTarget target) {
     KeyUndo undo = undoOf(target);
- return undo == null ? keyspace.at(target.revision, target.stampMillis) : requireNonNull(undo.wholeMoment());
+    return undo == null
+        ? keyspace.at(target.revision, target.stampMillis)
+        : requireNonNull(undo.wholeMoment());
   }
 
   @Override
   protected @Nullable Substitute substituteOf(RewindTarget target) {
     KeyUndo undo = undoOf(target);
- return undo == null ? null : undo.substitute();
+    return undo == null ? null : undo.substitute();
   }
 
   @Override
   protected boolean isKept(RewindTarget target) {
     KeyUndo undo = undoOf(target);
- return undo != null && undo.isKept();
+    return undo != null && undo.isKept();
   }
 
   /** The step returns null for a key that was named before, or that has no bad write. */

@@ -1,7 +1,7 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.ShownValue;
 import heartwood.engine.history.ScalarType;
+import heartwood.engine.history.rewind.ShownValue;
 import heartwood.engine.keyspace.collection.MemberType;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

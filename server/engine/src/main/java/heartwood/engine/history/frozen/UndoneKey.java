@@ -1,18 +1,18 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.PassedGroups;
-import heartwood.engine.history.rewind.UndoRules;
-import heartwood.engine.history.rewind.UndoRecord;
-import heartwood.engine.history.rewind.KeyPast;
-import heartwood.engine.history.rewind.UndoScope;
-import heartwood.engine.history.rewind.RevisionWrite;
-import heartwood.engine.history.rewind.NotMergeableException;
-import heartwood.engine.history.rewind.Units;
-import heartwood.engine.history.rewind.WriteSelector;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.RevisionAuthors;
 import heartwood.engine.history.TreeType;
+import heartwood.engine.history.rewind.KeyPast;
+import heartwood.engine.history.rewind.NotMergeableException;
+import heartwood.engine.history.rewind.PassedGroups;
+import heartwood.engine.history.rewind.RevisionWrite;
+import heartwood.engine.history.rewind.UndoRecord;
+import heartwood.engine.history.rewind.UndoRules;
+import heartwood.engine.history.rewind.UndoScope;
+import heartwood.engine.history.rewind.Units;
+import heartwood.engine.history.rewind.WriteSelector;
 import heartwood.engine.keyspace.ExpirySweep;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +37,7 @@ final class UndoneKey extends KeyPast {
   /** Limits the cache of {@link #unitsAt}, because each entry holds a view of the keyspace. */
   private static final int MAX_OPEN_MOMENTS = 64;
 
-  
   final UndoScope scope;
-  
 
   final UndoScope.Operations operations;
   final RecordedWrites recorded = new RecordedWrites(this);
@@ -104,10 +101,10 @@ final class UndoneKey extends KeyPast {
       byte[] key,
       List<UndoRecord> records) {
     super(keyspace, key);
- this.records = records;
+    this.records = records;
     this.scope = scope;
     this.operations = operations;
-    
+
     this.rules = scope.rules();
     this.writes = rules.readsMarks() ? recorded : new LegacyRules(keyspace, operations, key);
     this.start = scope.toRevision();
@@ -272,10 +269,10 @@ final class UndoneKey extends KeyPast {
   }
 
   List<PassedGroups.Group> passedGroups() {
- return new PassedGroups(this, scope, operations, revision -> isIn(scope, revision)).find();
- }
+    return new PassedGroups(this, scope, operations, revision -> isIn(scope, revision)).find();
+  }
 
- boolean subtracts() {
+  boolean subtracts() {
     return scope.policy() == UndoScope.Policy.SUBTRACT;
   }
 

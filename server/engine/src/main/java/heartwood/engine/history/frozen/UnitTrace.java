@@ -2,10 +2,10 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.engine.history.rewind.NotMergeableException;
-import heartwood.engine.history.rewind.Units;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.StateWriter;
+import heartwood.engine.history.rewind.NotMergeableException;
+import heartwood.engine.history.rewind.Units;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.PackedElements;
 import heartwood.engine.keyspace.collection.BulkRemoval;

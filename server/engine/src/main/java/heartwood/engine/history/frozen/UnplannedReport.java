@@ -1,12 +1,12 @@
 package heartwood.engine.history.frozen;
 
+import heartwood.engine.history.ScalarType;
+import heartwood.engine.history.rewind.Obstacle;
 import heartwood.engine.history.rewind.PassedGroups;
+import heartwood.engine.history.rewind.ShownValue;
 import heartwood.engine.history.rewind.UndoReport;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.rewind.UndoneWrites;
-import heartwood.engine.history.rewind.ShownValue;
-import heartwood.engine.history.rewind.Obstacle;
-import heartwood.engine.history.ScalarType;
 import heartwood.engine.keyspace.Keyspace;
 import java.util.List;
 import java.util.function.Consumer;
@@ -114,6 +114,6 @@ final class UnplannedReport implements UndoReport {
   @Override
   public UndoneWrites writes(Predicate<byte[]> mayRead) {
     UndoneKey past = new UndoneKey(keyspace, scope, operations, key);
- return new UndoneWrites(past, scope, mayRead, past::isDamage);
+    return new UndoneWrites(past, scope, mayRead, past::isDamage);
   }
 }

@@ -1,8 +1,8 @@
 package heartwood.engine.history.frozen;
 
-import heartwood.engine.history.rewind.Removal;
 import heartwood.engine.history.rewind.Cause;
 import heartwood.engine.history.rewind.Parts;
+import heartwood.engine.history.rewind.Removal;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.collection.Unit;
 import heartwood.engine.keyspace.collection.UnitType;

@@ -2,10 +2,10 @@ package heartwood.engine.history.frozen;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.engine.history.rewind.Cause;
-import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.StateWriter;
 import heartwood.engine.history.frozen.EarlierUndos.Relation;
+import heartwood.engine.history.rewind.Cause;
+import heartwood.engine.history.rewind.UndoScope;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -85,9 +85,9 @@ public final class Guard {
 
   private @Nullable KeyPatch checkChange(KeyPatch patch, Set<Long> ownRevisions) {
     if (patch.basis().dropsLaterWrites()) {
- return areSourcesAlive(patch) ? patch : null;
- }
- WritesSince writes = new WritesSince(keyspace, kinds, patch, ownRevisions);
+      return areSourcesAlive(patch) ? patch : null;
+    }
+    WritesSince writes = new WritesSince(keyspace, kinds, patch, ownRevisions);
     boolean areAllowed = writes.read(versionsLeft);
     versionsLeft -= writes.versionCount();
     if (!areAllowed || !areSourcesAlive(patch)) {

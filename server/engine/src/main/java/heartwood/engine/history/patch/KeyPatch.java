@@ -43,7 +43,7 @@ public record KeyPatch(
    * @param oldestRevision the plan has read the key's history from here on
    * @param foundType the key's type at {@code revision}; null if it was absent
    * @param isInDoubt whether the user must check the key anyway, because a write may have read it
-      * @param dropsLaterWrites whether the patch replaces the key whatever clients have written since
+   * @param dropsLaterWrites whether the patch replaces the key whatever clients have written since
    * @param sources the hashes of the keys that must get their data back first, because a move took
    *     it to this key
    */
@@ -51,7 +51,9 @@ public record KeyPatch(
       long revision,
       long oldestRevision,
       @Nullable KeyType foundType,
-      boolean isInDoubt, boolean dropsLaterWrites, List<Long> sources) {}
+      boolean isInDoubt,
+      boolean dropsLaterWrites,
+      List<Long> sources) {}
 
   /** If not, the patch only records which writes were taken back. */
   public boolean changesKey() {
@@ -67,7 +69,8 @@ public record KeyPatch(
   /** What is left after that step. */
   public KeyPatch rest(int partCount) {
     Basis after =
-        new Basis(basis.revision, basis.oldestRevision, type, basis.isInDoubt, false, basis.sources);
+        new Basis(
+            basis.revision, basis.oldestRevision, type, basis.isInDoubt, false, basis.sources);
     return new KeyPatch(
         key,
         after,
@@ -87,7 +90,13 @@ public record KeyPatch(
       List<PartEdit> laterParts,
       List<ListEdit> laterElements) {
     Basis later =
-        new Basis(revision, basis.oldestRevision, foundType, basis.isInDoubt, basis.dropsLaterWrites, basis.sources);
+        new Basis(
+            revision,
+            basis.oldestRevision,
+            foundType,
+            basis.isInDoubt,
+            basis.dropsLaterWrites,
+            basis.sources);
     return new KeyPatch(
         key, later, type, base, laterParts, laterElements, expiry, rebuilds, record);
   }
@@ -110,7 +119,9 @@ public record KeyPatch(
             Varint.get(in),
             Varint.get(in),
             StateWriter.typeIn(in, types),
-            StateWriter.flagIn(in), StateWriter.flagIn(in), StateWriter.listIn(in, in::getLong)),
+            StateWriter.flagIn(in),
+            StateWriter.flagIn(in),
+            StateWriter.listIn(in, in::getLong)),
         StateWriter.typeIn(in, types),
         Varint.get(in) + PRESENT,
         StateWriter.listIn(in, () -> PartEdit.decode(in)),

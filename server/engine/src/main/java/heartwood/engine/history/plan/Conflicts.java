@@ -52,7 +52,8 @@ public final class Conflicts {
             || selection.policy() == UndoScope.Policy.SUBTRACT;
     boolean isExpired = plan.reason() == Reason.EXPIRED || plan.reason() == Reason.NOT_RENEWED;
     isNamed = plan.reasonOfKey() != null && (!isExpired || merges || selection.hasSelector());
-    isWhole = !merges
+    isWhole =
+        !merges
             || plan.isLeftAlone()
             || clashes.isOfKey
             || !(type instanceof UnitType
@@ -71,7 +72,8 @@ public final class Conflicts {
 
   /** Whether the key has a conflict apart from those of its parts and its expiry. */
   public boolean isOfKey() {
-    return isNamed || clashes.isOfKey
+    return isNamed
+        || clashes.isOfKey
         || plan.named.containsKey(PartId.ROOT)
         || (isWhole && clashes.parts.containsKey(PartId.ROOT));
   }

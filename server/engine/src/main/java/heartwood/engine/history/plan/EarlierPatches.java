@@ -1,8 +1,7 @@
 package heartwood.engine.history.plan;
-import heartwood.engine.history.patch.KeyPatch;
-import java.util.stream.LongStream;
 
 import heartwood.engine.history.KeyHistory;
+import heartwood.engine.history.patch.KeyPatch;
 import heartwood.engine.history.patch.KeyRecord;
 import heartwood.engine.history.patch.PatchRecord;
 import heartwood.engine.history.patch.PatchRecords;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +99,9 @@ final class EarlierPatches {
 
   /** The revisions whose whole value a patch has restored. */
   LongStream restoredRevisions() {
-    return entries.values().stream().mapToLong(PatchRecord.Entry::base).filter(base -> base > KeyPatch.NOTHING);
+    return entries.values().stream()
+        .mapToLong(PatchRecord.Entry::base)
+        .filter(base -> base > KeyPatch.NOTHING);
   }
 
   /** Whether a revision is a patch that has edited a list, and that nobody takes back. */
@@ -124,7 +126,11 @@ final class EarlierPatches {
   boolean hasTakenBack(long revision) {
     return live.stream()
         .map(Open::record)
-        .anyMatch(each -> !each.isUnfinished() && !each.hasConflict() && WriteDecision.WHOLE.equals(each.decisions().at(revision)));
+        .anyMatch(
+            each ->
+                !each.isUnfinished()
+                    && !each.hasConflict()
+                    && WriteDecision.WHOLE.equals(each.decisions().at(revision)));
   }
 
   boolean readsText() {
@@ -150,8 +156,8 @@ final class EarlierPatches {
   }
 
   /**
-   * Passes the live patches before a revision, which have changed nothing in the key. Returns whether
-   * one of them {@link #isComplete}.
+   * Passes the live patches before a revision, which have changed nothing in the key. Returns
+   * whether one of them {@link #isComplete}.
    */
   boolean passPatchesBefore(long revision) {
     Set<Long> passed = livePatches.headSet(revision);
@@ -160,9 +166,12 @@ final class EarlierPatches {
     return isAnyComplete;
   }
 
-  /** Whether the real value after a live patch has the effect of all records on the writes so far. */
+  /**
+   * Whether the real value after a live patch has the effect of all records on the writes so far.
+   */
   boolean isComplete(long patch) {
-    return live.stream().noneMatch(each -> each.revision > patch && each.record.oldestRevision() < patch);
+    return live.stream()
+        .noneMatch(each -> each.revision > patch && each.record.oldestRevision() < patch);
   }
 
   /** Passes a write, and returns whether it is a live patch. */

@@ -7,7 +7,6 @@ import heartwood.engine.history.QueueType;
 import heartwood.engine.history.rewind.OnExpired;
 import heartwood.engine.history.rewind.UndoScope.Policy;
 import heartwood.engine.keyspace.KeyType;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -93,7 +92,8 @@ final class Fold {
       return Selection.Share.NONE;
     } else if (dropsAllWrites
         && write.isRewind()
-        && !rules.clashes.isOfKey && isBackAtLastRight(write.newer)) {
+        && !rules.clashes.isOfKey
+        && isBackAtLastRight(write.newer)) {
       startAfresh(write.newer);
       return Selection.Share.NONE;
     } else if (dropsAllWrites
@@ -175,7 +175,7 @@ final class Fold {
   /** Takes a version that is known to be right. */
   private void startAfresh(Version version) {
     unproven.clear();
- rules.clashes.clear();
+    rules.clashes.clear();
     decisions.clear();
     lifetime.onReplaced();
     value.reset(version);
@@ -204,13 +204,13 @@ final class Fold {
     lifetime.pass(write::hasPassed);
     decisions.onOther(write, Set.of());
     if (!isComplete || (hasSelected && affected.parts() == null)) {
- skip(write);
- }
+      skip(write);
+    }
     if (dropsAllWrites) {
       rules.clashes.isOfKey |=
           value.mayDiffer() && lastRight != null && !write.newer.hasValueOf(lastRight);
- } else if (isComplete) {
- rejoin(write.newer, write::hasPassed);
+    } else if (isComplete) {
+      rejoin(write.newer, write::hasPassed);
     }
   }
 
@@ -298,7 +298,8 @@ final class Fold {
     Set<PartId> picked = picks.contents.keySet();
 
     lastRight = null;
-    lifetime.onApplied(write, picks.isEmpty(), unproven.ofKey() == null && !unproven.has(PartId.EXPIRY));
+    lifetime.onApplied(
+        write, picks.isEmpty(), unproven.ofKey() == null && !unproven.has(PartId.EXPIRY));
     boolean mayBeByChance =
         write.isRewind()
             && write.mark().replacesKey()
@@ -309,8 +310,11 @@ final class Fold {
       if (hasSelected && replacement.overwritesDamage()) {
         rules.clashes.clear();
         // The elements of a deleted list are simply gone.
-        boolean isOfList = write.stored.type() instanceof QueueType || value.type() instanceof QueueType;
-        rules.clashes.isOfKey = write.newer.exists() || !(isOfList || (value.type() == null && !write.older().exists()));
+        boolean isOfList =
+            write.stored.type() instanceof QueueType || value.type() instanceof QueueType;
+        rules.clashes.isOfKey =
+            write.newer.exists()
+                || !(isOfList || (value.type() == null && !write.older().exists()));
       }
       replacement.apply(rules);
       lifetime.onReplaced();
@@ -425,7 +429,9 @@ final class Fold {
     if (lifetime.hasCertainlyEnded(hasPassed)) {
       unproven.clear();
     }
-    boolean isGoneAnyway = lifetime.hasCertainlyEnded(hasPassed) || (lifetime.hasOldValueExpired() && !value.real().exists() && value.type() == null);
+    boolean isGoneAnyway =
+        lifetime.hasCertainlyEnded(hasPassed)
+            || (lifetime.hasOldValueExpired() && !value.real().exists() && value.type() == null);
     if (isGoneAnyway && unproven.isEmpty()) {
       rules.clashes.clear();
     }
@@ -436,7 +442,7 @@ final class Fold {
             lastRight,
             renewals.hasRenewed() || withdrawsInPart,
             lifetime.hasOldValueExpired());
-    
+
     OnExpired onExpired = selection.onExpired();
     if (lifetime.isOutlived() && onExpired != OnExpired.DELETE && plan.changesKey()) {
       plan.leaveKey(onExpired == OnExpired.RENEW ? Reason.NOT_RENEWED : Reason.EXPIRED);

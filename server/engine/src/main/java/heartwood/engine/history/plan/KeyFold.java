@@ -1,5 +1,4 @@
 package heartwood.engine.history.plan;
-import java.util.function.LongPredicate;
 
 import static java.util.Objects.requireNonNull;
 
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -170,7 +170,11 @@ final class KeyFold {
     Plan plan = fold != null && hasSelected() ? fold.finish() : Plan.unchanged(now(), selection);
     plan.reading =
         new Plan.Reading(
-            earlier.start, readsText, earlier.withdrawn, hasSelected() || hasSettledWrite, isCreatedAgain);
+            earlier.start,
+            readsText,
+            earlier.withdrawn,
+            hasSelected() || hasSettledWrite,
+            isCreatedAgain);
     ListFold elements = list;
     if (elements != null) {
       elements.improve(plan, now(), () -> obstacle.apply(elements.losses()));
@@ -181,7 +185,9 @@ final class KeyFold {
     return plan;
   }
 
-  /** Tests whether this key gets or has the data of a move back, unless a later write replaced it. */
+  /**
+   * Tests whether this key gets or has the data of a move back, unless a later write replaced it.
+   */
   LongPredicate returnedMoves(Plan plan) {
     Set<Long> moves = plan.reason() == null ? movesOut : movesOut.tailSet(givenUpRevision, false);
     boolean keepsData = plan.keepsFoldedData();

@@ -1,6 +1,6 @@
 package heartwood.engine.history.plan;
-import heartwood.engine.keyspace.KeyEntry;
 
+import heartwood.engine.keyspace.KeyEntry;
 import java.util.function.LongPredicate;
 
 /**
@@ -34,9 +34,9 @@ final class Lifetime {
     if (!value.mayDiffer() && renewals.isEmpty()) {
       boolean isAbsent = hasOldValueExpired && !real.exists();
       long end = certainEnd;
- value.reset(hasRealExpired ? real.absent() : real);
- onReplaced();
- certainEnd = end;
+      value.reset(hasRealExpired ? real.absent() : real);
+      onReplaced();
+      certainEnd = end;
       hasOldValueExpired = isAbsent;
       return;
     } else if (hasRealExpired) {
@@ -53,15 +53,18 @@ final class Lifetime {
   }
 
   /**
- * @param standsWholly false if the write is selected for some parts
- * @param isExpiryProven whether the folded expiry before the write is certain
- */
- void onApplied(Write write, boolean standsWholly, boolean isExpiryProven) {
+   * @param standsWholly false if the write is selected for some parts
+   * @param isExpiryProven whether the folded expiry before the write is certain
+   */
+  void onApplied(Write write, boolean standsWholly, boolean isExpiryProven) {
     hasNewFieldExpiry |= write.hasVerb(Verb.EXPIRE_FIELDS);
     long expiry = standsWholly ? write.newer.event.expiry() : KeyEntry.NO_EXPIRY;
     if (expiry != KeyEntry.NO_EXPIRY && write.mark().setsExpiry()) {
       certainEnd = expiry;
-    } else if (expiry != KeyEntry.NO_EXPIRY && isExpiryProven && value.expiry() != KeyEntry.NO_EXPIRY && write.isOfExpiry()) {
+    } else if (expiry != KeyEntry.NO_EXPIRY
+        && isExpiryProven
+        && value.expiry() != KeyEntry.NO_EXPIRY
+        && write.isOfExpiry()) {
       certainEnd = Math.max(expiry, value.expiry()); // Its condition chooses one of the two.
     } else {
       certainEnd = KeyEntry.NO_EXPIRY;

@@ -1,7 +1,4 @@
 package heartwood.engine.history.plan;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.stream.LongStream;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
@@ -23,10 +20,13 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +76,9 @@ final class ListFold {
 
   private final Selection selection;
 
-  /** The revisions whose whole value a patch has restored, each with its state once that is known. */
+  /**
+   * The revisions whose whole value a patch has restored, each with its state once that is known.
+   */
   private final NavigableMap<Long, @Nullable State> restored = new TreeMap<>();
 
   /** Invariant: the counts add up to the length of the real list. */
@@ -106,7 +108,7 @@ final class ListFold {
   private @Nullable KeyType type;
 
   ListFold(Selection selection, Version first, LongStream restoredRevisions) {
- restoredRevisions.forEach(revision -> restored.put(revision, null));
+    restoredRevisions.forEach(revision -> restored.put(revision, null));
     this.selection = selection;
     hasGivenUp = !isListOrAbsent(first);
     startRevision = first.revision;
@@ -125,7 +127,9 @@ final class ListFold {
   void take(Write write, boolean isSelected, PatchRecord.@Nullable Entry patch) {
     restored
         .subMap(Math.min(write.stored.event.revision(), write.revision), write.revision)
-        .replaceAll((revision, none) -> new State(List.copyOf(runs), List.copyOf(losses), length, hasWrongPop));
+        .replaceAll(
+            (revision, none) ->
+                new State(List.copyOf(runs), List.copyOf(losses), length, hasWrongPop));
     lastRevision = write.revision;
     hasPassedPatch |= patch != null && !patch.elements().isEmpty();
     isTargetOfMoves |= !isSelected && write.mark().isTarget() && !write.mark().writesAll();
@@ -152,7 +156,7 @@ final class ListFold {
   /** A patch moves elements between the list and its losses. */
   private boolean tryTakePatch(Write write, boolean isWithdrawn, PatchRecord.Entry patch) {
     State old = isWithdrawn || !patch.elements().isEmpty() ? null : restored.get(patch.base());
- if (old != null && patch.base() > startRevision && old.losses.size() == losses.size()) {
+    if (old != null && patch.base() > startRevision && old.losses.size() == losses.size()) {
       goBackTo(old);
       return length == write.newer.event.size();
     }

@@ -60,7 +60,7 @@ public final class PatchMaker {
   private long base = KeyPatch.PRESENT;
 
   private boolean rebuilds;
- private boolean dropsLaterWrites;
+  private boolean dropsLaterWrites;
   private int stepPartCount;
   private long stepBytes;
 
@@ -81,8 +81,12 @@ public final class PatchMaker {
    */
   public static @Nullable PatchSteps make(Plan plan, Selection selection, boolean isBusy) {
     PatchMaker maker = new PatchMaker(plan, selection);
-    maker.dropsLaterWrites = isBusy && selection.policy() == UndoScope.Policy.RESTORE && plan.restoresOldValue() && plan.changesKey();
- Reason obstacle = plan.changesKey() ? maker.listChanges(isBusy) : null;
+    maker.dropsLaterWrites =
+        isBusy
+            && selection.policy() == UndoScope.Policy.RESTORE
+            && plan.restoresOldValue()
+            && plan.changesKey();
+    Reason obstacle = plan.changesKey() ? maker.listChanges(isBusy) : null;
     if (obstacle != null) {
       plan.leaveKey(obstacle);
     }
@@ -96,12 +100,12 @@ public final class PatchMaker {
       return measureList();
     } else if (type == null) {
       base = KeyPatch.NOTHING;
- return null;
- } else if (dropsLaterWrites) {
- restore(plan.oldRevision());
- return null;
- }
- boolean isSameType = type == real.type();
+      return null;
+    } else if (dropsLaterWrites) {
+      restore(plan.oldRevision());
+      return null;
+    }
+    boolean isSameType = type == real.type();
     List<PartId> first = isSameType ? differences(STEP_PARTS + 1) : List.of();
     if (isSameType && first.isEmpty()) {
       return null;
@@ -365,7 +369,8 @@ public final class PatchMaker {
             present.history().lastRevision(),
             reading.oldestRevision(),
             real.type(),
-            plan.reason() == Reason.DOUBT, dropsLaterWrites,
+            plan.reason() == Reason.DOUBT,
+            dropsLaterWrites,
             plan.sources.stream().map(PatchRecord::hashOf).toList());
     KeyType type = plan.listEdits.isEmpty() || plan.type() != null ? plan.type() : real.type();
     boolean setsExpiry = base != KeyPatch.PRESENT || value.expiry() != real.event.expiry();

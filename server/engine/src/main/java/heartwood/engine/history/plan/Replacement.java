@@ -83,7 +83,9 @@ final class Replacement {
     boolean takesAway = write.hasVerb(Verb.SWAP) || write.mark().isSource();
     if (takesAway && !(unproven.isValueRight(write) && unproven.isExpiryRight())) {
       unproven.addKey(Reason.AMENDED);
-    } else if (!write.hasVerb(Verb.SWAP) && write.mark().replacesKey() && !write.mark().isTarget()) {
+    } else if (!write.hasVerb(Verb.SWAP)
+        && write.mark().replacesKey()
+        && !write.mark().isTarget()) {
       unproven.removeKey();
     }
   }

@@ -1,7 +1,6 @@
 package heartwood.engine.history.plan;
 
 import heartwood.engine.history.HistoryEvent;
-import heartwood.engine.keyspace.Footprints;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.PackedElements;
@@ -187,8 +186,6 @@ sealed class UnitVersion extends Version permits StreamVersion {
     }
     return parts;
   }
-
-  
 
   /** The parts of both versions whose ids begin with a mark, or that a trim has unlinked. */
   private @Nullable Set<PartId> marked(List<byte[]> marks, UnitVersion older, int maxCount) {

@@ -47,12 +47,12 @@ final class Unproven {
   }
 
   void clear() {
- parts.clear();
- heapBytes = 0;
- ofKey = null;
- }
+    parts.clear();
+    heapBytes = 0;
+    ofKey = null;
+  }
 
- boolean has(PartId part) {
+  boolean has(PartId part) {
     return parts.containsKey(part);
   }
 

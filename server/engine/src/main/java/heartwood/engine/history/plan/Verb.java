@@ -42,8 +42,8 @@ public enum Verb {
     boolean mayLeave(int command, WriteMark mark);
 
     /**
-     * The mark in an operation. A write from before history had marks counts as having read the whole
-     * key, and a move among those as being on both of its sides.
+     * The mark in an operation. A write from before history had marks counts as having read the
+     * whole key, and a move among those as being on both of its sides.
      */
     WriteMark markIn(int operation);
   }

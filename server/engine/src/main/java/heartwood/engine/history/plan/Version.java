@@ -1,15 +1,15 @@
 package heartwood.engine.history.plan;
-import heartwood.engine.keyspace.Footprints;
-import heartwood.storage.Row;
 
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.TreeType;
+import heartwood.engine.keyspace.Footprints;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.ValueComparison;
 import heartwood.engine.keyspace.collection.GroupedType;
 import heartwood.engine.keyspace.collection.UnitType;
+import heartwood.storage.Row;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -123,7 +123,9 @@ abstract sealed class Version permits WholeVersion, UnitVersion, TreeVersion {
     return partsWith(older, maxCount);
   }
 
-  /** The parts of both versions, without the expiry. Null if they are more than {@code maxCount}. */
+  /**
+   * The parts of both versions, without the expiry. Null if they are more than {@code maxCount}.
+   */
   final @Nullable Set<PartId> partsWith(Version older, int maxCount) {
     Set<PartId> parts = new TreeSet<>(parts(PartId.ROOT, maxCount + 1));
     parts.addAll(older.parts(PartId.ROOT, maxCount + 1));

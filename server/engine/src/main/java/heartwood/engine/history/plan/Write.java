@@ -1,5 +1,4 @@
 package heartwood.engine.history.plan;
-import heartwood.engine.keyspace.collection.MemberType;
 
 import heartwood.engine.history.ChangeFinder;
 import heartwood.engine.history.CommandRecords;
@@ -13,9 +12,9 @@ import heartwood.engine.keyspace.author.CommandRecord;
 import heartwood.engine.keyspace.author.PartNames;
 import heartwood.engine.keyspace.author.WriteMark;
 import heartwood.engine.keyspace.author.WriteMark.Reach;
+import heartwood.engine.keyspace.collection.MemberType;
 import heartwood.storage.Sender;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -256,8 +255,10 @@ final class Write implements WriteSelector.Write {
 
   /** Whether it must have run commands that history lacks, as before cluster version 12. */
   boolean hidesCommands() {
-    return !isReset && !hasRecord()
-        && (!table.mayLeave(command(), mark()) || (verbOf(command()) == Verb.EXPIRE && newer.mayHaveOtherValueThan(stored)));
+    return !isReset
+        && !hasRecord()
+        && (!table.mayLeave(command(), mark())
+            || (verbOf(command()) == Verb.EXPIRE && newer.mayHaveOtherValueThan(stored)));
   }
 
   @Override

@@ -1,32 +1,17 @@
 package heartwood.engine.history.rewind;
 
-import heartwood.engine.history.CommandRecords;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
-import heartwood.engine.history.RevisionAuthors;
-import heartwood.engine.history.TreeType;
-import heartwood.engine.keyspace.ExpirySweep;
-import heartwood.engine.keyspace.Footprints;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
-import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.author.AmendingMark;
-import heartwood.engine.keyspace.author.CommandRecord;
-import heartwood.engine.keyspace.author.PartNames;
 import heartwood.engine.keyspace.author.WriteMark;
-import heartwood.engine.keyspace.collection.UnitType;
-import heartwood.engine.keyspace.limit.Slice;
 import heartwood.storage.Past;
-import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Objects;
-import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +82,9 @@ public class KeyPast {
   /** What a revision did to the key as a whole. */
   public WriteMark markOf(long revision, UndoScope.Operations operations) {
     int operation = operationOf(revision);
-    return operation == RESET ? WriteMark.of(WriteMark.Reach.REPLACES_KEY) : markIn(operation, operations);
+    return operation == RESET
+        ? WriteMark.of(WriteMark.Reach.REPLACES_KEY)
+        : markIn(operation, operations);
   }
 
   /** The lookups of operations since the last call. */
@@ -127,7 +114,9 @@ public class KeyPast {
     return new WriteMark(WriteMark.Reach.READS_KEY, false, isMove, isMove);
   }
 
-  /** The operation of a revision on the key, with its mark; {@link #RESET} or {@link #NOT_LISTED}. */
+  /**
+   * The operation of a revision on the key, with its mark; {@link #RESET} or {@link #NOT_LISTED}.
+   */
   public int operationOf(long revision) {
     if (known.size() == MAX_KNOWN) {
       known.clear();

@@ -1,7 +1,6 @@
 package heartwood.engine.history.rewind;
 
 import heartwood.engine.history.HistoryEvent;
-import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.collection.GroupedType;
 import heartwood.engine.keyspace.collection.Unit;
 import heartwood.engine.keyspace.limit.Slice;
@@ -33,8 +32,8 @@ public final class PassedGroups {
   public record Group(byte[] name, String id, long missedCount, long twiceCount) {}
 
   private final KeyPast past;
- private final UndoScope scope;
- private final UndoScope.Operations operations;
+  private final UndoScope scope;
+  private final UndoScope.Operations operations;
   private final LongPredicate isSelected;
   private final long top;
 
@@ -52,7 +51,8 @@ public final class PassedGroups {
   /**
    * @param isSelected tests the revisions of the key
    */
-  public PassedGroups(KeyPast past, UndoScope scope, UndoScope.Operations operations, LongPredicate isSelected) {
+  public PassedGroups(
+      KeyPast past, UndoScope scope, UndoScope.Operations operations, LongPredicate isSelected) {
     this.past = past;
     this.scope = scope;
     this.operations = operations;

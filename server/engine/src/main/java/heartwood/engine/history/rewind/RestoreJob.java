@@ -1,5 +1,4 @@
 package heartwood.engine.history.rewind;
-import heartwood.engine.version.Feature;
 
 import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
@@ -8,7 +7,7 @@ import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.job.Job;
 import heartwood.engine.keyspace.limit.Slice;
-import java.util.List;
+import heartwood.engine.version.Feature;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -93,13 +92,13 @@ final class RestoreJob extends RewindJob {
     long until = mode.untilRevision();
     long last = LaterWrites.last(keyspace, target.key, until, keyspace.history().lastRevision());
     return LaterWrites.last(keyspace, target.key, target.revision, until) != 0
-        && (last == 0
-            || !replacesKey(target, last));
+        && (last == 0 || !replacesKey(target, last));
   }
 
   private boolean replacesKey(RewindTarget target, long revision) {
     if (head.rules().checksSequences() && !keyspace.has(Feature.PATCHES)) {
-      var unused = UndoRecord.since(keyspace, target.revision); // An old entry must count the same steps.
+      var unused =
+          UndoRecord.since(keyspace, target.revision); // An old entry must count the same steps.
     }
     return new KeyPast(keyspace, target.key).markOf(revision, operations).replacesKey();
   }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rewinds tests whether a command id is that of REWIND
  */
-public record RevisionWrite(RevisionAuthors authors, long revision, Effects effects, IntPredicate rewinds)
+public record RevisionWrite(
+    RevisionAuthors authors, long revision, Effects effects, IntPredicate rewinds)
     implements WriteSelector.Write {
   /** What revisions did to one key. */
   @FunctionalInterface

@@ -144,8 +144,16 @@ public abstract class RewindJob {
   public interface Undos {
     RewindJob begin(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations);
 
-    /** @param rest the part of the stored head after the scope */
-    RewindJob resume(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations, long credit, ByteBuffer rest);
+    /**
+     * @param rest the part of the stored head after the scope
+     */
+    RewindJob resume(
+        Keyspace keyspace,
+        Job job,
+        Head head,
+        UndoScope.Operations operations,
+        long credit,
+        ByteBuffer rest);
   }
 
   protected final Keyspace keyspace;
@@ -177,7 +185,11 @@ public abstract class RewindJob {
 
   /** Begins a job in the selected database. */
   public static RewindJob begin(
-      Keyspace keyspace, Plan plan, JobLimits limits, UndoScope.Operations operations, Undos undos) {
+      Keyspace keyspace,
+      Plan plan,
+      JobLimits limits,
+      UndoScope.Operations operations,
+      Undos undos) {
     boolean restoresIndexes = plan.indexRevision() != NONE;
     long oldest = restoresIndexes ? plan.indexRevision() : keyspace.history().lastRevision();
     for (Keyspace moment : plan.moments()) {

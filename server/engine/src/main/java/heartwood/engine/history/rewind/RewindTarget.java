@@ -1,5 +1,4 @@
 package heartwood.engine.history.rewind;
-import java.util.List;
 
 import heartwood.engine.history.MissingKeys;
 import heartwood.engine.keyspace.KeyCopy;
@@ -10,6 +9,7 @@ import heartwood.engine.keyspace.ValueComparison;
 import heartwood.engine.keyspace.job.Job;
 import heartwood.engine.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

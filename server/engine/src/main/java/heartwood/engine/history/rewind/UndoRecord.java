@@ -183,7 +183,9 @@ public record UndoRecord(
    * incomplete.
    */
   public static List<UndoRecord> since(Keyspace keyspace, UndoScope scope) {
-    return scope.rules().checksSequences() ? since(keyspace, scope.toRevision()) : new ArrayList<>();
+    return scope.rules().checksSequences()
+        ? since(keyspace, scope.toRevision())
+        : new ArrayList<>();
   }
 
   static List<UndoRecord> since(Keyspace keyspace, long toRevision) {

@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lists in pages what the writes that an undo selects did to one key, newest first, and which other
@@ -45,7 +44,7 @@ public final class UndoneWrites {
       List<Key> others) {}
 
   private final KeyPast past;
- private final UndoScope scope;
+  private final UndoScope scope;
   private final Keyspace keyspace;
   private final Predicate<byte[]> mayRead;
   private final Slice slice = Slice.ofRows(PAGE_ROWS);
@@ -57,7 +56,8 @@ public final class UndoneWrites {
   /**
    * @param isSelected tests the revisions of the key
    */
-  public UndoneWrites(KeyPast past, UndoScope scope, Predicate<byte[]> mayRead, LongPredicate isSelected) {
+  public UndoneWrites(
+      KeyPast past, UndoScope scope, Predicate<byte[]> mayRead, LongPredicate isSelected) {
     this.past = past;
     this.scope = scope;
     this.keyspace = past.keyspace;
@@ -120,8 +120,7 @@ public final class UndoneWrites {
     spend(page.work() / DiffPage.ROW_WORK);
     List<Change> changes = page.take();
     changes.forEach(each -> each.fields().values().forEach(text -> slice.takeRows(0, text.length)));
-    return new Write(
-        revision, past.commandOf(revision), changes, !isComplete, otherCount, others);
+    return new Write(revision, past.commandOf(revision), changes, !isComplete, otherCount, others);
   }
 
   /** Whether the user may see the current key. Rights cannot be checked for a truncated name. */

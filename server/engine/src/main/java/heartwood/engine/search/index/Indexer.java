@@ -6,15 +6,10 @@ import heartwood.engine.keyspace.KeyIndexes;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.limit.ReadBudget;
-import heartwood.engine.search.schema.Document;
-import heartwood.engine.search.schema.DocumentCodec;
-import heartwood.engine.search.schema.Documents;
-import heartwood.engine.search.schema.Field;
 import heartwood.engine.search.vector.VectorCopy;
 import heartwood.engine.version.Feature;
 import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -182,8 +177,8 @@ public final class Indexer implements KeyIndexes {
 
   @Override
   public long bytesToRewind(Keyspace present, Keyspace then, KeyEntry was) {
- return RewindEffects.bytesOf(in(present.databases().counts().namespace), present, then, was);
- }
+    return RewindEffects.bytesOf(in(present.databases().counts().namespace), present, then, was);
+  }
 
   @Override
   public void restore(Keyspace then, Keyspace until) {
@@ -192,8 +187,8 @@ public final class Indexer implements KeyIndexes {
 
   @Override
   public List<byte[]> lost(Keyspace present, Keyspace then, Keyspace until) {
- return RewindEffects.lost(present, then, until);
- }
+    return RewindEffects.lost(present, then, until);
+  }
 
   @Override
   public void dropChangedSince(Keyspace then) {

@@ -2,29 +2,21 @@ package heartwood.engine.search.index;
 
 import static heartwood.engine.keyspace.KeyIndexes.ROW_BYTES;
 
-import heartwood.engine.command.DiscardException;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyIndexes;
-import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
-import heartwood.engine.keyspace.limit.ReadBudget;
 import heartwood.engine.search.schema.Document;
 import heartwood.engine.search.schema.DocumentCodec;
 import heartwood.engine.search.schema.Documents;
 import heartwood.engine.search.schema.Field;
-import heartwood.engine.search.vector.VectorCopy;
-import heartwood.engine.version.Feature;
-import heartwood.storage.ReadTxn;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** What a REWIND would mean for the indexes. It only reads, so it works on a snapshot too. Stateless. */
+/**
+ * What a REWIND would mean for the indexes. It only reads, so it works on a snapshot too.
+ * Stateless.
+ */
 public final class RewindEffects {
   private RewindEffects() {}
 

@@ -1,10 +1,10 @@
 package heartwood.engine.search.vector;
+
 import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyIndexes;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.search.index.Catalog;
 import heartwood.engine.search.index.RewindEffects;
-
-import heartwood.engine.keyspace.KeyIndexes;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

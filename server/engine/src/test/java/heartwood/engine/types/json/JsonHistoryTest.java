@@ -146,7 +146,7 @@ class JsonHistoryTest extends SteppedServer {
 
   @Test
   void loggedTransactionCannotReadUnlimitedHistoryForConflicts() {
- startAtVersion(12);
+    startAtVersion(12);
     server.setBudget(2 << 20);
     write("JSON.SET k $ {`n`:0}");
     String line =
@@ -166,7 +166,7 @@ class JsonHistoryTest extends SteppedServer {
   @Test
   @Tag("long")
   void mergeOfManyLargeDocumentsInVersion12LeavesTheRestForAnotherRun() {
- startAtVersion(12);
+    startAtVersion(12);
     server.setBudget(4 << 20);
     List<String> keys = IntStream.range(0, 30).mapToObj(i -> "k" + i).toList();
     keys.forEach(key -> write("JSON.SET " + key + " $ {`a`:`" + "x".repeat(200_000) + "`}"));

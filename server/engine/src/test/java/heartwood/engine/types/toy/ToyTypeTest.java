@@ -64,7 +64,9 @@ class ToyTypeTest {
     call("NOTE k x");
     Object reply =
         server.rewind(
-            "REWIND k TO " + interval + " ONCONFLICT MERGE", JobLimits.DEFAULT, slices -> slices < 10);
+            "REWIND k TO " + interval + " ONCONFLICT MERGE",
+            JobLimits.DEFAULT,
+            slices -> slices < 10);
 
     assertThat(reply.toString()).contains("\"merged\"", "\"notes\", 1, 1, 1");
     assertThat(call("NOTES k")).isEqualTo("\"x b\"");

@@ -1,5 +1,4 @@
 package heartwood.engine.command.data.history;
-import heartwood.engine.history.plan.PatchMaker;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
@@ -8,6 +7,7 @@ import heartwood.engine.command.OptionCursor;
 import heartwood.engine.command.ReplyParts;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.history.plan.Content;
+import heartwood.engine.history.plan.PatchMaker;
 import heartwood.engine.history.plan.Plan;
 import heartwood.engine.history.plan.Reason;
 import heartwood.engine.history.plan.Selection;
@@ -64,8 +64,9 @@ final class PlanCommand {
         PlanSelection.of(scope, options, key -> keys.matches(key, keyspace) && options.hasKey(key));
     Plan plan =
         PlanSelection.plannerOf(args, keyspace, verbs, scope, selection).plan(args.bytes(2));
-    var unused = plan.isSelected() ? PatchMaker.make(plan, selection, false) : null; // It may name the key.
- replyPage(plan, plan.rows(cursor, count + 1), count, reply);
+    var unused =
+        plan.isSelected() ? PatchMaker.make(plan, selection, false) : null; // It may name the key.
+    replyPage(plan, plan.rows(cursor, count + 1), count, reply);
   }
 
   private static void replyPage(Plan plan, List<Plan.Row> rows, int count, ReplySink reply) {

@@ -1,5 +1,4 @@
 package heartwood.engine.command.data.history;
-import heartwood.engine.history.rewind.KeyPast;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
@@ -10,6 +9,7 @@ import heartwood.engine.history.plan.Reason;
 import heartwood.engine.history.plan.Selection;
 import heartwood.engine.history.plan.Verb;
 import heartwood.engine.history.rewind.Cause;
+import heartwood.engine.history.rewind.KeyPast;
 import heartwood.engine.history.rewind.Obstacle;
 import heartwood.engine.history.rewind.PassedGroups;
 import heartwood.engine.history.rewind.Problem;
@@ -206,7 +206,9 @@ final class PlanReport implements UndoReport {
   @Override
   public List<PassedGroups.Group> groups() {
     return keyspace.find(key).type() instanceof GroupedType
-        ? new PassedGroups(new KeyPast(keyspace, key), undo.scope, undo.operations, selectedWrites()).find()
+        ? new PassedGroups(
+                new KeyPast(keyspace, key), undo.scope, undo.operations, selectedWrites())
+            .find()
         : List.of();
   }
 

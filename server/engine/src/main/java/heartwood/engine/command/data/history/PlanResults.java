@@ -1,9 +1,7 @@
 package heartwood.engine.command.data.history;
-import heartwood.engine.history.rewind.OnExpired;
-import heartwood.engine.history.patch.ListEdit;
-import java.util.stream.Stream;
 
 import heartwood.engine.history.patch.KeyPatch;
+import heartwood.engine.history.patch.ListEdit;
 import heartwood.engine.history.plan.Conflicts;
 import heartwood.engine.history.plan.NetTotals;
 import heartwood.engine.history.plan.PatchSteps;
@@ -11,6 +9,7 @@ import heartwood.engine.history.plan.Plan;
 import heartwood.engine.history.plan.Reason;
 import heartwood.engine.history.plan.Selection;
 import heartwood.engine.history.rewind.Cause;
+import heartwood.engine.history.rewind.OnExpired;
 import heartwood.engine.history.rewind.RewindJob.KeyResult;
 import heartwood.engine.history.rewind.UndoScope;
 import heartwood.engine.history.rewind.ValueRestorer.Outcome;
@@ -21,6 +20,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Words a plan as the result that REWIND replies for its key. Stateless. */
@@ -39,9 +39,12 @@ final class PlanResults {
     long count = conflicts.count();
     Outcome outcome;
     if (patch != null) {
-      boolean isOld = plan.restoresOldValue() || (count == 0 && patch.base() > KeyPatch.NOTHING && patch.parts().isEmpty());
+      boolean isOld =
+          plan.restoresOldValue()
+              || (count == 0 && patch.base() > KeyPatch.NOTHING && patch.parts().isEmpty());
       outcome = plan.type() == null ? Outcome.DELETED : isOld ? Outcome.RESTORED : Outcome.MERGED;
-    } else if (isExpired || (count == 0 && plan.hasExpiredAnyway() && selection.onExpired() != OnExpired.DELETE)) {
+    } else if (isExpired
+        || (count == 0 && plan.hasExpiredAnyway() && selection.onExpired() != OnExpired.DELETE)) {
       outcome = Outcome.EXPIRED;
     } else {
       outcome = count > 0 ? Outcome.SKIPPED : Outcome.UNCHANGED;

@@ -182,8 +182,10 @@ final class PlanRows {
     boolean isWhole =
         type == null
             || plan.restoresOldValue()
-            || (change.base() > KeyPatch.NOTHING && change.parts().isEmpty() && plan.reason() == null);
- boolean isOnlyExpiry =
+            || (change.base() > KeyPatch.NOTHING
+                && change.parts().isEmpty()
+                && plan.reason() == null);
+    boolean isOnlyExpiry =
         change.base() == KeyPatch.PRESENT
             && change.parts().isEmpty()
             && change.elements().isEmpty();

@@ -1,9 +1,10 @@
 package heartwood.engine.command.data.history;
-import heartwood.engine.history.frozen.FrozenUndos;
+
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandException;
 import heartwood.engine.command.Errors;
 import heartwood.engine.command.RewindAsForm;
+import heartwood.engine.history.frozen.FrozenUndos;
 import heartwood.engine.history.rewind.RewindJob;
 import heartwood.engine.history.rewind.RewindJob.Mode;
 import heartwood.engine.history.rewind.RewindJob.Plan;

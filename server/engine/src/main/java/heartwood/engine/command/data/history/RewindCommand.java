@@ -16,8 +16,8 @@ import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.LaterWrites;
 import heartwood.engine.history.MissingKeys;
 import heartwood.engine.history.RevisionAuthors;
-import heartwood.engine.history.patch.PatchRecords;
 import heartwood.engine.history.frozen.FrozenUndos;
+import heartwood.engine.history.patch.PatchRecords;
 import heartwood.engine.history.rewind.RewindJob;
 import heartwood.engine.history.rewind.RewindJob.KeyResult;
 import heartwood.engine.history.rewind.RewindJob.Mode;
@@ -476,7 +476,10 @@ public final class RewindCommand {
       KeyDiff.Visitor visitor =
           (key, change, type, revision, laterRevision) -> {
             if (options.page.matches(key, keyspace)
-                && (!options.isOnlyRewound || hasAuthor || isRewind(laterRevision) || isRewind(LaterWrites.last(keyspace, key, point.revision(), endRevision)))) {
+                && (!options.isOnlyRewound
+                    || hasAuthor
+                    || isRewind(laterRevision)
+                    || isRewind(LaterWrites.last(keyspace, key, point.revision(), endRevision)))) {
               add(key, then);
             }
             return hasRoom();

@@ -1,12 +1,9 @@
 package heartwood.engine.command.data.history;
-import heartwood.engine.command.CommandSpec;
-import java.util.Objects;
-
-import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandAction.Write;
 import heartwood.engine.command.CommandException;
+import heartwood.engine.command.CommandSpec;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.InternalCommand;
 import heartwood.engine.command.SlicedRewind;
@@ -20,6 +17,7 @@ import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.event.DestructiveWrites;
 import heartwood.engine.version.Feature;
 import heartwood.resp.ReplySink;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -47,7 +45,9 @@ final class RewindPatches {
     Function<String, Set<Integer>> ids =
         names ->
             Stream.of(names.split(" ", -1))
-                .map(table::named).filter(Objects::nonNull).map(CommandSpec::id)
+                .map(table::named)
+                .filter(Objects::nonNull)
+                .map(CommandSpec::id)
                 .collect(Collectors.toUnmodifiableSet());
     return new CommandKinds(
         SlicedRewind.REWIND,

@@ -1,5 +1,5 @@
 package heartwood.engine.command.data.history;
-import heartwood.engine.history.frozen.FrozenUndos;
+
 import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandAction.Write;
 import heartwood.engine.command.CommandException;
@@ -12,6 +12,7 @@ import heartwood.engine.command.SlicedRewind;
 import heartwood.engine.command.Timeline;
 import heartwood.engine.history.SpaceUse;
 import heartwood.engine.history.UndoHold;
+import heartwood.engine.history.frozen.FrozenUndos;
 import heartwood.engine.history.patch.PatchJob;
 import heartwood.engine.history.rewind.RewindJob;
 import heartwood.engine.history.rewind.UndoScope;
@@ -76,7 +77,11 @@ final class RewindSlices {
         RewindAs.matches(rewind, keyspace)
             ? RewindAs.begin(rewind, keyspace, limits, operations)
             : RewindJob.begin(
-                keyspace, RewindCommand.plan(rewind, keyspace, table, true), limits, operations, FrozenUndos.JOBS);
+                keyspace,
+                RewindCommand.plan(rewind, keyspace, table, true),
+                limits,
+                operations,
+                FrozenUndos.JOBS);
     RewindHolds holds = RewindHolds.ofBegin(rewind, job, keyspace);
     if (job.advance()) {
       finish(job, space, keyspace, reply);
@@ -96,7 +101,8 @@ final class RewindSlices {
   }
 
   private void slice(Arguments request, Keyspace keyspace, ReplySink reply) {
-    RewindJob job = RewindJob.find(keyspace, SlicedRewind.jobOf(request), operations, FrozenUndos.JOBS);
+    RewindJob job =
+        RewindJob.find(keyspace, SlicedRewind.jobOf(request), operations, FrozenUndos.JOBS);
     if (job == null) {
       throw new CommandException(ABANDONED);
     }

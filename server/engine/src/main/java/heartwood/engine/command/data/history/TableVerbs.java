@@ -1,11 +1,11 @@
 package heartwood.engine.command.data.history;
-import heartwood.engine.keyspace.author.AmendingMark;
 
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.RevisionCauses;
 import heartwood.engine.command.SlicedRewind;
 import heartwood.engine.command.WriteKinds;
 import heartwood.engine.history.plan.Verb;
+import heartwood.engine.keyspace.author.AmendingMark;
 import heartwood.engine.keyspace.author.WriteMark;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,7 +61,8 @@ final class TableVerbs implements Verb.Table {
     if (recorded != null) {
       return recorded;
     }
-    boolean isMove = WriteKinds.isMove(RevisionCauses.name(AmendingMark.removeFrom(operation), table));
+    boolean isMove =
+        WriteKinds.isMove(RevisionCauses.name(AmendingMark.removeFrom(operation), table));
     return new WriteMark(WriteMark.Reach.READS_KEY, false, isMove, isMove);
   }
 

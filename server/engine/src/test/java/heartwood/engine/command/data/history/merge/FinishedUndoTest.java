@@ -12,8 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An undo can be repeated and widened, subtracts increments, and says what needs a person.
- * The tests at cluster version 12 show doubts that only an undo without a plan has.
+/**
+ * An undo can be repeated and widened, subtracts increments, and says what needs a person. The
+ * tests at cluster version 12 show doubts that only an undo without a plan has.
  */
 class FinishedUndoTest {
   private static final String BAD = "CLIENT bad";

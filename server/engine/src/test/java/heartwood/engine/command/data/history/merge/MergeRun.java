@@ -1,5 +1,4 @@
 package heartwood.engine.command.data.history.merge;
-import heartwood.engine.version.Feature;
 
 import static heartwood.engine.command.Replies.list;
 import static heartwood.engine.command.data.history.merge.KeyValue.number;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.engine.command.data.history.merge.RandomWrites.Form;
 import heartwood.engine.keyspace.author.Author;
+import heartwood.engine.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -36,7 +36,7 @@ final class MergeRun {
   private final String options;
   private final long to;
   private final long until;
- private final boolean isPlanned;
+  private final boolean isPlanned;
 
   /** Writes during the job that may have replaced an object. After three, a merge may give up. */
   private int replacementCount;
@@ -45,7 +45,7 @@ final class MergeRun {
   MergeRun(String type, long seed, int clusterVersion) {
     sliced = new MergeServer(clusterVersion);
     whole = new MergeServer(clusterVersion);
- isPlanned = Feature.PATCHES.isIn(clusterVersion);
+    isPlanned = Feature.PATCHES.isIn(clusterVersion);
     random = new SplittableRandom(seed);
     Form form = seed % 20 == 0 ? Form.LARGE : seed % 4 == 1 ? Form.PACKED : Form.ROWS;
     if (type.equals("stream") && clusterVersion >= 7 && form == Form.ROWS) {
@@ -109,7 +109,8 @@ final class MergeRun {
         () -> {
           maybeReload();
           // Patches change one key after another, so a later write would find other values.
-          if (!isPlanned || KEYS.stream().allMatch(key -> sliced.read(key).equals(whole.read(key)))) {
+          if (!isPlanned
+              || KEYS.stream().allMatch(key -> sliced.read(key).equals(whole.read(key)))) {
             write(isPlanned ? random.nextInt(3) : random.nextInt(3) / 2, 24);
           }
         });

@@ -1,7 +1,5 @@
 package heartwood.engine.command.data.history.merge;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import heartwood.testsupport.commands.Incident;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -17,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 /** Random writes that only set and add, and random selections of them. Stateless. */
 @NullMarked
@@ -162,6 +159,8 @@ final class ModelWrites {
 
   /** History has no trace of a command that finds no key, so those are left out. */
   static List<Step> effectiveSteps(Write write, IncidentServer server) {
-    return write.steps.stream().filter(step -> !step.name().matches("DEL|PEXPIREAT") || exists(server, step.key)).toList();
+    return write.steps.stream()
+        .filter(step -> !step.name().matches("DEL|PEXPIREAT") || exists(server, step.key))
+        .toList();
   }
 }

@@ -152,14 +152,24 @@ class PartUndoTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {"11 | {cart=commands, p=commands} | [10, 99, 7] 2 500", "12 | {} | [10, 99, 0] 2 -1"})
-  void planTellsTheCommandsOfATransactionApartIfHistoryDoes(int versionOfTheWrites, String causes, String values) {
-    shop = new UndoCase(versionOfTheWrites).given(PRODUCT, "HSET cart a 1").bad("HSET p price 1000", SALE, "HINCRBY cart a 1; EXPIRE cart 500");
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "11 | {cart=commands, p=commands} | [10, 99, 7] 2 500",
+        "12 | {} | [10, 99, 0] 2 -1"
+      })
+  void planTellsTheCommandsOfATransactionApartIfHistoryDoes(
+      int versionOfTheWrites, String causes, String values) {
+    shop =
+        new UndoCase(versionOfTheWrites)
+            .given(PRODUCT, "HSET cart a 1")
+            .bad("HSET p price 1000", SALE, "HINCRBY cart a 1; EXPIRE cart 500");
     shop.server.upgrade();
 
     assertThat(shop.undo("COMMAND hset COMMAND expire")).hasToString(causes);
 
-    assertThat(shop.read(READ) + " " + shop.read("HGET cart a") + " " + shop.read("TTL cart")).isEqualTo(values);
+    assertThat(shop.read(READ) + " " + shop.read("HGET cart a") + " " + shop.read("TTL cart"))
+        .isEqualTo(values);
   }
 
   @Test
@@ -179,7 +189,7 @@ class PartUndoTest {
         new UndoCase(versionOfTheWrites)
             .given("HSET cart a 1", "HSET item a 1")
             .bad("HSET cart a 2; EXPIRE cart 500", "EXPIRE item 500");
- shop.server.upgradeTo(12);
+    shop.server.upgradeTo(12);
 
     assertThat(shop.undo("COMMAND expire")).isEqualTo(Map.of("cart", "commands"));
     assertThat(shop.read("HGET cart a") + " " + shop.read("TTL item")).isEqualTo("2 -1");

@@ -27,7 +27,7 @@ class PatchGuardTest {
           HSET k a 1 b 1 | HSET k a 2 b 2  | HSET k a 3          | HVALS k       | [3, 1]
           HSET k a 1 b 1 | HSET k a 2      | HSET k b 3          | HVALS k       | [1, 3]
           HSET k a 1 b 1 | HSET k a 2      | DEL k               | HVALS k       | []
-          HSET k a 1 b 1 | DEL k           | FLUSHDB             | HVALS k       | []
+          SADD k a; SET o 1 | DEL k        | FLUSHDB             | SMEMBERS k    | []
           HSET k a 1 b 1 | DEL k           | HSET k c 3          | HMGET k a c   | [1, 3]
           SET k 100      | DECRBY k 30     | INCR k              | GET k         | 101
           SET k 100      | DECRBY k 30     | SET k 7             | GET k         | 7
@@ -35,10 +35,12 @@ class PatchGuardTest {
           RPUSH k a      | RPUSH k bad     | RPUSH k b           | LRANGE k 0 -1 | [a, b]
           RPUSH k a b    | RPUSH k bad     | LPOP k              | LRANGE k 0 -1 | [b]
           """)
-  void writeAfterThePlanStays(String before, String bad, String between, String read, String result) {
+  void writeAfterThePlanStays(
+      String before, String bad, String between, String read, String result) {
     shop.given(before).bad(bad);
 
-    assertThat(undo("BAD ONCONFLICT SUBTRACT", beforeFirstPatch(() -> shop.good(between)))).isEmpty();
+    assertThat(undo("BAD ONCONFLICT SUBTRACT", beforeFirstPatch(() -> shop.good(between))))
+        .isEmpty();
 
     assertThat(shop.read(read)).isEqualTo(result);
   }
@@ -56,7 +58,10 @@ class PatchGuardTest {
   void counterWithMoreVersionsThanAGuardReadsIsRepairedExactly() {
     shop.given("SET n 0").bad("INCRBY n 1000000").good("INCR n");
 
-    Map<String, String> named = undo("BAD ONCONFLICT SUBTRACT", beforeFirstPatch(() -> IntStream.range(0, 10_500).forEach(i -> shop.good("INCR n"))));
+    Map<String, String> named =
+        undo(
+            "BAD ONCONFLICT SUBTRACT",
+            beforeFirstPatch(() -> IntStream.range(0, 10_500).forEach(i -> shop.good("INCR n"))));
 
     assertThat(named).isEmpty();
     assertThat(shop.read("GET n")).isEqualTo("10501");
@@ -100,7 +105,11 @@ class PatchGuardTest {
     shop.given("HSET k hot 0" + UndoCase.many(count, " f%d 1"));
     for (int from = 0; from < count; from += 5000) {
       int first = from;
-      shop.bad("HSET k" + String.join("", IntStream.range(first, first + 5000).mapToObj(i -> " f" + i + " 2").toList()));
+      shop.bad(
+          "HSET k"
+              + String.join(
+                  "",
+                  IntStream.range(first, first + 5000).mapToObj(i -> " f" + i + " 2").toList()));
     }
     shop.bad("HINCRBY k hot 50").good("HINCRBY k hot 1");
     String options = shop.withInterval("BAD ONCONFLICT SUBTRACT");

@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Undos select, scale, overlap, widen, repeat and are taken back, two at a time and with failovers,
- * while clients set and add. After each, the keys equal a replay of the commands on a new server. In
- * that replay, the newest undo that selects a command decides about it, unless it was taken back.
+ * while clients set and add. After each, the keys equal a replay of the commands on a new server.
+ * In that replay, the newest undo that selects a command decides about it, unless it was taken
+ * back.
  */
 @NullMarked
 class PatchModelTest {
@@ -32,7 +33,9 @@ class PatchModelTest {
   /** A write that has run. */
   private record Sent(long revision, long millis, Write write) {}
 
-  /** @param choice null if it only takes undos back */
+  /**
+   * @param choice null if it only takes undos back
+   */
   private record Undo(long to, long until, @Nullable Choice choice) {
     boolean covers(long revision) {
       return to < revision && revision <= until;
@@ -43,7 +46,8 @@ class PatchModelTest {
     }
 
     String options() {
-      return "TO @%d UNTIL @%d ONCONFLICT SUBTRACT".formatted(to, until) + (choice == null ? " ONLYREWOUND" : choice.options());
+      return "TO @%d UNTIL @%d ONCONFLICT SUBTRACT".formatted(to, until)
+          + (choice == null ? " ONLYREWOUND" : choice.options());
     }
   }
 
@@ -52,7 +56,8 @@ class PatchModelTest {
 
   @Test
   void withAllHistoryEachKeyEqualsTheReplayAndNothingIsNamed() {
-    Map<String, Integer> outcomes = OracleSeeds.run(PatchModelTest::draw, (writes, seed) -> new Run(seed, false).check(writes));
+    Map<String, Integer> outcomes =
+        OracleSeeds.run(PatchModelTest::draw, (writes, seed) -> new Run(seed, false).check(writes));
 
     System.out.println("keys after each undo of the model: " + outcomes);
     assertThat(outcomes).containsOnlyKeys("changed", "unchanged");
@@ -60,7 +65,8 @@ class PatchModelTest {
 
   @Test
   void withPurgesAndAMovingHorizonEachKeyEqualsTheReplayOrIsNamed() {
-    Map<String, Integer> outcomes = OracleSeeds.run(PatchModelTest::draw, (writes, seed) -> new Run(seed, true).check(writes));
+    Map<String, Integer> outcomes =
+        OracleSeeds.run(PatchModelTest::draw, (writes, seed) -> new Run(seed, true).check(writes));
 
     System.out.println("keys after each undo of the model with a short history: " + outcomes);
     assertThat(outcomes).containsKeys("changed", "unchanged", "named");
@@ -128,14 +134,17 @@ class PatchModelTest {
       }
     }
 
-    /** @param between a write that comes between the plan and its patch */
+    /**
+     * @param between a write that comes between the plan and its patch
+     */
     private void undoAndJudge(@Nullable Write between) {
       List<String> before = KEYS.stream().map(key -> numbersOf(server, key)).toList();
       Undo undo = drawUndo();
       Undo other = random.nextInt(4) == 0 ? drawUndo() : null;
       if (random.nextInt(6) == 0) {
         // The leader dies before some patch, and the client repeats the undo.
-        server.plannedUndo("*", undo.options() + " COUNT 1", SLICE_BYTES, () -> random.nextInt(3) > 0);
+        server.plannedUndo(
+            "*", undo.options() + " COUNT 1", SLICE_BYTES, () -> random.nextInt(3) > 0);
         other = null;
       }
       Undo second = other;
@@ -160,7 +169,8 @@ class PatchModelTest {
         if (!named.contains(key)) {
           assertThat(actual).as("%s after %s", key, done).isEqualTo(numbersOf(replay, key));
         }
-        outcomes.add(named.contains(key) ? "named" : before.contains(actual) ? "unchanged" : "changed");
+        outcomes.add(
+            named.contains(key) ? "named" : before.contains(actual) ? "unchanged" : "changed");
       }
     }
 
@@ -200,7 +210,9 @@ class PatchModelTest {
 
     private static Stream<Step> decided(Sent sent, Step step, List<Undo> newestFirst) {
       for (Undo undo : newestFirst) {
-        if (undo.choice != null && undo.covers(sent.revision) && undo.choice.takes(sent.write, step)) {
+        if (undo.choice != null
+            && undo.covers(sent.revision)
+            && undo.choice.takes(sent.write, step)) {
           return undo.choice.corrected(step);
         }
       }

@@ -4,26 +4,15 @@ import static heartwood.engine.command.data.history.merge.ModelWrites.KEYS;
 import static heartwood.engine.command.data.history.merge.ModelWrites.choose;
 import static heartwood.engine.command.data.history.merge.ModelWrites.numbersOf;
 import static heartwood.engine.command.data.history.merge.ModelWrites.send;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import heartwood.engine.command.data.history.merge.ModelWrites.Choice;
 import heartwood.engine.command.data.history.merge.ModelWrites.Step;
 import heartwood.engine.command.data.history.merge.ModelWrites.Write;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import heartwood.testsupport.commands.Incident;
-import java.math.BigDecimal;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,7 +23,9 @@ import org.junit.jupiter.api.Test;
 class PlanModelTest {
   @Test
   void eachKeyEqualsTheReplayWithoutTheSelectedCommands() {
-    Map<String, Integer> outcomes = OracleSeeds.run(seed -> ModelWrites.draw(seed, choose(seed).field().isEmpty()), PlanModelTest::check);
+    Map<String, Integer> outcomes =
+        OracleSeeds.run(
+            seed -> ModelWrites.draw(seed, choose(seed).field().isEmpty()), PlanModelTest::check);
 
     System.out.println("keys in the model of plans: " + outcomes);
     assertThat(outcomes).containsKeys("restored", "overwritten", "unchanged");
@@ -45,13 +36,13 @@ class PlanModelTest {
     IncidentServer damaged = new IncidentServer();
     IncidentServer replay = new IncidentServer();
     ModelWrites.fill(replay, seed);
- long to = ModelWrites.fill(damaged, seed);
- long until = to;
+    long to = ModelWrites.fill(damaged, seed);
+    long until = to;
     for (int i = 0; i < writes.size(); i++) {
       Write write = writes.get(i);
       boolean isInside = i < writes.size() * 3 / 4;
       List<Step> steps = ModelWrites.effectiveSteps(write, damaged);
- damaged.connect(write.origin());
+      damaged.connect(write.origin());
       long revision = send(damaged, steps.stream());
       until = isInside ? revision : until;
       replay.data.stampMillis = damaged.data.stampMillis - 1;

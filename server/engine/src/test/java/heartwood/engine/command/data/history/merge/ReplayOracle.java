@@ -2,6 +2,7 @@ package heartwood.engine.command.data.history.merge;
 
 import static heartwood.engine.command.data.history.merge.KeyValue.number;
 
+import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.Incident;
 import heartwood.testsupport.commands.Incident.Command;
 import heartwood.testsupport.commands.Incident.Write;
@@ -54,7 +55,7 @@ final class ReplayOracle {
   private final Map<String, String> named = new HashMap<>();
   private boolean hasPrelude = true;
   private boolean judgesPlans;
- private int lastVersion = VersionedStore.LAST_RULES;
+  private int lastVersion = VersionedStore.LAST_RULES;
 
   ReplayOracle() {
     this(BadWriter.NAME, 0);

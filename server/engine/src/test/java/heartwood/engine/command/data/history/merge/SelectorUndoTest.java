@@ -53,7 +53,9 @@ class SelectorUndoTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {"11 | [two][one]", "12 | [one, two][]"})
+  @CsvSource(
+      delimiter = '|',
+      value = {"11 | [two][one]", "12 | [one, two][]"})
   void planTakesAMoveBackOnlyIfHistoryShowsItInTheSource(int versionOfTheWrites, String lists) {
     server = new IncidentServer(versionOfTheWrites);
     begin("RPUSH jobs one two");

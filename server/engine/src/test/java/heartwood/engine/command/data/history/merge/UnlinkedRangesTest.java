@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.engine.command.CommandLine;
 import heartwood.engine.command.data.history.RandomTrims;
 import heartwood.engine.keyspace.author.Author;
-import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.Iterator;
