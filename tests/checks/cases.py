@@ -255,7 +255,7 @@ BENCHMARKS = {
             ["--parts size evicting sparse --megabytes 20 --requests 40000 --value-bytes 100 --others 100000"], packages="faketime"),
         "collections": Case("java_programs", "how the cost of each command grows with its collection, beside Redis",
             ["--parts growth --types hash sorted-set --sizes 40000 400000 --commands '^(HGET|HSET|HDEL|ZADD|ZRANK|ZREM) '"]),
-        "plans": Case("java_programs", "how fast history is read forwards and an undo is planned, beside a dry run of REWIND", ["--writes 20000"]),
+        "plans": Case("java_programs", "how fast history is read forwards and an undo is previewed and run, beside cluster version 12", ["--writes 20000"]),
         "feed-cost": Case("diffs", "CPU time of an entry of the feed with diffs, beside the last release", ["--rounds 3"]),
         "show-cost": Case("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements", ["--elements 100000"]),
         "rewrites": Case("rewrites", "rewritten values keep their differences: bytes, CPU time and the size of the file",

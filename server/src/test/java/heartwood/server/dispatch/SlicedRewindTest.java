@@ -325,6 +325,26 @@ class SlicedRewindTest {
   }
 
   @Test
+  void leaderChangeBetweenPatchesMakesAnUndoUncertainAndItsRepeatSubtractsOnce() {
+    call("SET n 100");
+    fill(i -> "SADD k m" + i);
+    String to = now();
+    call("INCRBY n 50|DEL k");
+    String undo = "REWIND n k TO " + to + " UNTIL " + now() + " ONCONFLICT SUBTRACT";
+    call("INCR n");
+    begin(undo);
+    step();
+
+    rig.follow();
+
+    assertThat(finish()).isEqualTo("-" + ErrorReplies.UNCERTAIN);
+    rig.lead();
+    assertThat(call("GET n") + " " + call("EXISTS k")).isEqualTo("$3 101 :0");
+    call(undo);
+    assertThat(call("GET n") + " " + call("SCARD k")).isEqualTo("$3 101 :" + SIZE);
+  }
+
+  @Test
   void sliceWithAnUnknownOutcomeMakesTheRewindUncertain() {
     String moment = deletedSet();
     begin("REWIND k TO " + moment);

@@ -49,8 +49,7 @@ final class Replacement {
    */
   boolean overwritesDamage() {
     boolean isRightAgain =
-        write.newer instanceof WholeVersion
-            && write.newer.type() == value.type()
+        write.newer instanceof WholeVersion && !unproven.has(PartId.ROOT) && write.newer.type() == value.type()
             && write.newer.isSame(
                 PartId.ROOT, value.get(PartId.ROOT), write.newer.get(PartId.ROOT));
     return !isRightAgain

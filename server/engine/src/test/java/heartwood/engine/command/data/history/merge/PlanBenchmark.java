@@ -19,15 +19,16 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How fast history is read forwards, and how fast the planner folds it, beside a dry run of REWIND.
- * All of it runs in one thread, on a store over LMDB, without sockets. It prints a Markdown table
- * of the medians of three interleaved rounds.
+ * How fast history is read forwards, and how fast an undo is previewed and run, beside the undo of
+ * cluster version 12. All of it runs in one thread, on stores over LMDB, without sockets. It prints a
+ * Markdown table of the medians of three interleaved rounds. Each undo really runs only once.
  *
  * <pre>
  *   PlanBenchmark DIR WRITES
@@ -47,7 +48,9 @@ final class PlanBenchmark implements Closeable {
   /** The revision before the first bad write. */
   private long to;
 
-  private PlanBenchmark(Path parent) throws IOException {
+  private long until;
+
+  private PlanBenchmark(Path parent, int clusterVersion) throws IOException {
     tables = LmdbTables.open(Files.createTempDirectory(parent, "state"), LmdbOptions.forState());
     store =
         VersionedStore.openStepped(
@@ -55,7 +58,7 @@ final class PlanBenchmark implements Closeable {
             KeyspaceLifecycle.rowKinds(),
             VersionedStore.DEFAULT_OVERLAY_BYTES,
             () -> Long.MAX_VALUE);
-    store.takeRules(VersionedStore.LAST_RULES);
+    store.takeRules(clusterVersion);
     server = new DataServer(store);
   }
 
@@ -63,37 +66,61 @@ final class PlanBenchmark implements Closeable {
     Path dir = Files.createDirectories(Path.of(args[0]));
     int count = Integer.parseInt(args[1]);
     System.out.println(
-        "| history | keys | seconds: list of changes | with rows | `TIMELINE PLAN` | `REWIND … DRYRUN` |\n"
-            + "|---|---|---|---|---|---|");
-    try (PlanBenchmark run = new PlanBenchmark(dir)) {
+        "| history | keys | seconds: list of changes | with rows | preview | in version 12 | run | in version 12 |\n"
+            + "|---|---|---|---|---|---|---|---|");
+    report(dir, "a bad `HSET` of each key", count, run -> {
       run.fill(count, "good", i -> "HSET k" + i + " price 100 stock 9");
       run.fill(count, "bad", i -> "HSET k" + i + " price 0");
-      run.report("a bad `HSET` of each key", count);
-    }
-    try (PlanBenchmark run = new PlanBenchmark(dir)) {
+    });
+    report(dir, "a flush", count, run -> {
       run.fill(count, "good", i -> "SET k" + i + " value");
       run.fill(1, "bad", i -> "FLUSHDB");
-      run.report("a flush", count);
-    }
-    try (PlanBenchmark run = new PlanBenchmark(dir)) {
+    });
+    report(dir, count + " good `INCR` after a bad one", 1, run -> {
       run.fill(1, "bad", i -> "INCRBY k0 1000");
       run.fill(count, "good", i -> "INCR k0");
-      run.report(count + " good `INCR` after a bad one", 1);
-    }
-    try (PlanBenchmark run = new PlanBenchmark(dir)) {
+    });
+    report(dir, count / 10 + " good `ZINCRBY` after " + count / 100 + " bad ones", 1, run -> {
       run.fill(count / 10, "good", i -> "ZADD k0 1 m" + i);
       run.fill(count / 100, "bad", i -> "ZINCRBY k0 1000 m" + i);
       run.fill(count / 10, "good", i -> "ZINCRBY k0 1 m" + i);
-      run.report(count / 10 + " good `ZINCRBY` after " + count / 100 + " bad ones", 1);
-    }
-    try (PlanBenchmark run = new PlanBenchmark(dir)) {
-      String document = "JSON.SET k%d $ {\"price\":100,\"stock\":9,\"name\":\"%s\"}";
-      run.fill(count / 50, "good", i -> document.formatted(i, "n".repeat(200)));
-      run.fill(count / 50, "bad", i -> "JSON.SET k" + i + " $.price 0");
-      run.fill(count / 50, "good", i -> "JSON.NUMINCRBY k" + i + " $.stock -1");
-      run.report("a bad and a good write of each document", count / 50);
-    }
+    });
+    String document = "JSON.SET k%d $ {\"price\":100,\"stock\":9,\"name\":\"%s\"}";
+    report(dir, "a bad and a good write of each document", count / 5, run -> {
+      run.fill(count / 5, "good", i -> document.formatted(i, "n".repeat(200)));
+      run.fill(count / 5, "bad", i -> "JSON.SET k" + i + " $.price 0");
+      run.fill(count / 5, "good", i -> "JSON.NUMINCRBY k" + i + " $.stock -1");
+    });
     System.exit(0);
+  }
+
+  private static void report(Path dir, String history, int keyCount, Consumer<PlanBenchmark> writes) throws IOException {
+    try (PlanBenchmark planned = new PlanBenchmark(dir, VersionedStore.LAST_RULES);
+        PlanBenchmark old = new PlanBenchmark(dir, 12)) {
+      for (PlanBenchmark each : List.of(planned, old)) {
+        writes.accept(each);
+        each.store.checkpoint();
+        each.until = each.server.revision;
+      }
+      String reads = medians(ROUNDS, List.of(() -> planned.scan(false), () -> planned.scan(true), () -> planned.undo(" DRYRUN", keyCount), () -> old.undo(" DRYRUN", keyCount)));
+      String runs = medians(1, List.of(() -> planned.undo("", keyCount), () -> old.undo("", keyCount)));
+      System.out.printf("| %s | %d | %s | %s |%n", history, keyCount, reads, runs);
+    }
+  }
+
+  private static String medians(int rounds, List<Runnable> ways) {
+    double[][] seconds = new double[ways.size()][rounds];
+    for (int round = 0; round < rounds; round++) {
+      for (int way = 0; way < ways.size(); way++) {
+        long began = System.nanoTime();
+        ways.get(way).run();
+        seconds[way][round] = (System.nanoTime() - began) / 1e9;
+      }
+    }
+    return Stream.of(seconds)
+        .map(each -> Arrays.stream(each).sorted().toArray()[rounds / 2])
+        .map(median -> String.format(Locale.ROOT, "%.2f", median))
+        .collect(Collectors.joining(" | "));
   }
 
   private void fill(int count, String client, IntFunction<String> command) {
@@ -111,34 +138,7 @@ final class PlanBenchmark implements Closeable {
     }
   }
 
-  private void report(String history, int keyCount) {
-    store.checkpoint();
-    long until = server.revision;
-    List<Runnable> ways =
-        List.of(
-            () -> scan(until, false),
-            () -> scan(until, true),
-            () -> plan(keyCount, until),
-            () -> dryRun(until));
-    double[][] seconds = new double[ways.size()][ROUNDS];
-    for (int round = 0; round < ROUNDS; round++) {
-      for (int way = 0; way < ways.size(); way++) {
-        long began = System.nanoTime();
-        ways.get(way).run();
-        seconds[way][round] = (System.nanoTime() - began) / 1e9;
-      }
-    }
-    System.out.printf(
-        "| %s | %d | %s |%n",
-        history,
-        keyCount,
-        Stream.of(seconds)
-            .map(each -> Arrays.stream(each).sorted().toArray()[ROUNDS / 2])
-            .map(median -> String.format(Locale.ROOT, "%.2f", median))
-            .collect(Collectors.joining(" | ")));
-  }
-
-  private void scan(long until, boolean readsRows) {
+  private void scan(boolean readsRows) {
     server.lifecycle.begin(store.read(), server.context());
     try (ChangeScan change = new ChangeScan(server.keyspace, new ChangeId(to + 1, 0), until)) {
       while (change.next()) {
@@ -149,27 +149,21 @@ final class PlanBenchmark implements Closeable {
     }
   }
 
-  /** Only the first page of each key, as a preview would read it. */
-  private void plan(int keyCount, long until) {
-    for (int i = 0; i < keyCount; i++) {
-      List<?> page = Replies.list(call("TIMELINE PLAN k" + i + " @" + to + " @" + until + OPTIONS));
-      if (!page.get(1).equals("\"restored\"")) {
-        throw new AssertionError(page);
-      }
-    }
-  }
-
-  private void dryRun(long until) {
+  private void undo(String option, int keyCount) {
     String cursor = "0";
+    long changedCount = 0;
     do {
-      String line = "REWIND MATCH * TO @" + to + " UNTIL @" + until + OPTIONS;
-      Object page =
-          server.rewind(
-              line + " COUNT 1000 DRYRUN CURSOR " + cursor,
-              new JobLimits(256 << 10, 60_000),
-              slices -> true);
-      cursor = KeyValue.unquoted(Replies.list(page).get(1));
+      String line = "REWIND MATCH * TO @" + to + " UNTIL @" + until + OPTIONS + " COUNT 1000 CURSOR " + cursor;
+      List<?> page = Replies.list(server.rewind(line + option, new JobLimits(256 << 10, 60_000), slices -> true));
+      changedCount += KeyValue.number(page.get(0));
+      cursor = KeyValue.unquoted(page.get(1));
+      if (store.isFull()) {
+        store.checkpoint();
+      }
     } while (!cursor.equals("0"));
+    if (changedCount != keyCount) {
+      throw new AssertionError("changed keys: " + changedCount + " (expected: " + keyCount + ")");
+    }
   }
 
   private Object call(String line) {
