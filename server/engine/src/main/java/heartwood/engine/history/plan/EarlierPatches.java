@@ -77,7 +77,8 @@ final class EarlierPatches {
         takenBack.addAll(record.withdrawn());
         if (!entry.elements().isEmpty() && selection.policy() != UndoScope.Policy.RESTORE) {
           continue; // A ListFold follows these edits, so their writes may be selected again.
-        } else if (record.isOrdinary() || !entry.elements().isEmpty()) {
+ }
+ if (record.isOrdinary() || !entry.elements().isEmpty()) {
           ordinary.addAll(record.isUnfinished() ? List.of() : List.of(record.decisions()));
         } else if (record.oldestRevision() < new KeyHistory(present, key).horizon()) {
           ordinary.add(record.decisions());

@@ -1,5 +1,5 @@
 package heartwood.engine.history.plan;
-
+import heartwood.engine.keyspace.KeyLayout;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.patch.ListEdit;
@@ -186,7 +186,7 @@ public final class Plan {
     Stream<Row> edits =
         IntStream.range(0, listEdits.size())
             .mapToObj(this::rowOfEdit)
-            .filter(row -> PartId.at(row.position.array()).compareTo(from) >= 0);
+            .filter(row -> PartId.at(KeyLayout.bytes(row.position)).compareTo(from) >= 0);
     Stream<Row> rows = Stream.concat(edits, parts.stream().map(this::rowOf));
     if (position.length == 0 && value.real() instanceof TextVersion text && changesKey()) {
       rows =

@@ -1,5 +1,5 @@
 package heartwood.engine.command.data.history;
-
+import heartwood.engine.keyspace.KeyLayout;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -151,7 +151,7 @@ final class PlannedKeys {
     List<Key> group = new ArrayList<>(List.of(key));
     for (ByteBuffer source : isDryRun ? List.<ByteBuffer>of() : key.sources) {
       if (!planned.containsKey(source)) {
-        group.add(keyOf(source.array()));
+        group.add(keyOf(KeyLayout.bytes(source)));
         plan(group.get(group.size() - 1), tools);
       }
     }
