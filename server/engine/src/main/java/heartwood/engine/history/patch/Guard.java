@@ -1,4 +1,5 @@
 package heartwood.engine.history.patch;
+import heartwood.engine.keyspace.collection.MemberType;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   the patch                          holds if, since the plan
  *   always                             no other undo has acted on the key, and no purge has touched it
  *   replaces or deletes the key        nobody has written the key, except under RESTORE
- *   puts or removes a part or expiry   the key was not replaced, and the part is as it was
+ *   puts or removes a part or expiry   the key was not replaced, and the part is as it was. A member
+ *                                      that a client has set or removed just stays as it is
  *   corrects a number                  clients have only added to it
  *   edits a list                       clients have only pushed and popped, and left what it removes
  * </pre>
@@ -114,11 +116,11 @@ public final class Guard {
     }
     List<PartEdit> parts = new ArrayList<>();
     for (PartEdit edit : patch.parts()) {
-      PartEdit checked = checkPart(edit, then, now, writes);
-      if (checked == null) {
-        return null;
-      }
-      parts.add(checked);
+      List<PartEdit> checked = checkPart(edit, then, now, writes);
+ if (checked == null) {
+ return null;
+ }
+ parts.addAll(checked);
     }
     return patch.at(revision, type, parts, List.of());
   }
@@ -139,31 +141,28 @@ public final class Guard {
     return patch.expiry() == KeyPatch.SAME_EXPIRY || !keyspace.clock().isDue(patch.expiry());
   }
 
-  private @Nullable PartEdit checkPart(
-      PartEdit edit, PastValues.Value then, PastValues.Value now, WritesSince writes) {
+  /** The edit as it must be now; none if it is no longer needed. Null if the guard fails. */
+  private @Nullable List<PartEdit> checkPart(PartEdit edit, PastValues.Value then, PastValues.Value now, WritesSince writes) {
     KeyType type = now.entry().requireType();
+    byte[] key = now.entry().key;
     Unit was = then.shown(type, edit);
     Unit is = now.shown(type, edit);
-    if (Unit.isSame(was, is)) {
-      return is != null || hasSameParent(edit, then, now) ? edit : null;
-    }
-    if (edit.found() == null || was == null || is == null || was.expiry() != is.expiry()) {
-      return null;
-    }
-    byte[] key = now.entry().key;
-    for (WritesSince.Write write : writes.notOnlyAdding()) {
+    for (WritesSince.Write write : writes.of(edit, !Unit.isSame(was, is), is == null)) {
       versionsLeft -= 2;
       if (versionsLeft < 0) {
         return null;
-      }
-      if (!write.addsTo(type, edit)
-          && !Unit.isSame(
-              values.at(write.revision() - 1, key).shown(type, edit),
-              values.at(write.revision(), key).shown(type, edit))) {
-        return null;
+      } else if (!write.addsTo(type, edit)
+          && !Unit.isSame(values.at(write.revision() - 1, key).shown(type, edit), values.at(write.revision(), key).shown(type, edit))) {
+        return write.setsParts() && type instanceof MemberType ? List.of() : null;
       }
     }
-    return withAdditions(edit, is.content().get(0), type instanceof TreeType);
+    if (Unit.isSame(was, is)) {
+      return is != null || hasSameParent(edit, then, now) ? List.of(edit) : null;
+    } else if (edit.found() == null || was == null || is == null || was.expiry() != is.expiry()) {
+      return null;
+    }
+    PartEdit corrected = withAdditions(edit, is.content().get(0), type instanceof TreeType);
+    return corrected == null ? null : List.of(corrected);
   }
 
   /** A member cannot go into an object that a client has removed. */

@@ -66,8 +66,12 @@ public record KeyPatch(
         key, basis, type, base, parts.subList(0, partCount), elements, expiry, rebuilds, record);
   }
 
-  /** What is left after that step. */
-  public KeyPatch rest(int partCount) {
+  /**
+ * What is left after that step.
+ *
+ * @param isStep whether the next step is not the last one either
+ */
+ public KeyPatch rest(int partCount, boolean isStep) {
     Basis after =
         new Basis(
             basis.revision, basis.oldestRevision, type, basis.isInDoubt, false, basis.sources);
@@ -80,7 +84,7 @@ public record KeyPatch(
         List.of(),
         SAME_EXPIRY,
         false,
-        KeyRecord.empty(basis.revision).encode());
+        KeyRecord.empty(basis.revision, isStep).encode());
   }
 
   /** The same change for a later state of the key. */

@@ -1,4 +1,11 @@
 package heartwood.engine.history.patch;
+import heartwood.engine.keyspace.Footprints;
+import heartwood.engine.keyspace.collection.UnitType;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 import heartwood.engine.history.ChangeFinder;
 import heartwood.engine.history.CommandRecords;
@@ -31,10 +38,14 @@ final class WritesSince {
    */
   private static final int WINDOW_REVISIONS = KeyHistory.MAX_VERSIONS / 2;
 
+  /** So many marks count as one version that was read. */
+  private static final int MARKS_OF_A_VERSION = 16;
+
   /**
    * @param record null unless it ran several commands on the key, or a script read the key first
+   * @param setsParts whether the parts that it wrote owe nothing to their old contents
    */
-  record Write(long revision, @Nullable CommandRecord record) {
+  record Write(long revision, @Nullable CommandRecord record, boolean setsParts) {
 
     /** Whether only increments have written the part. */
     boolean addsTo(KeyType type, PartEdit edit) {
@@ -52,13 +63,22 @@ final class WritesSince {
   }
 
   /** The key after one of its writes. */
-  private record Step(long revision, boolean exists, long size) {}
+  private record Step(long revision, boolean exists, boolean hasRows, long size) {}
 
   private final Keyspace keyspace;
   private final CommandKinds kinds;
   private final KeyPatch patch;
   private final Set<Long> ignoredRevisions;
-  private final List<Write> notOnlyAdding = new ArrayList<>();
+  
+  /**
+   * The writes that may have done more than add to numbers, by the {@linkplain Footprints marks} of
+   * their rows. Those without marks may have written any part.
+   */
+  private final Map<ByteBuffer, List<Write>> marked = new TreeMap<>();
+
+  private final Set<Integer> markLengths = new TreeSet<>();
+  private final List<Write> unmarked = new ArrayList<>();
+  private final List<Write> unmarkedRemovals = new ArrayList<>();
   private final Growth left = new Growth();
   private final Growth right = new Growth();
   private long versionCount;
@@ -105,7 +125,7 @@ final class WritesSince {
             Math.min(last, from + WINDOW_REVISIONS),
             event -> {
               keyspace.budget().onRow();
-              steps.push(new Step(event.revision(), event.type() != null, event.size()));
+              steps.push(new Step(event.revision(), event.type() != null, event.packed() == null && event.type() instanceof UnitType, event.size()));
               return ++versionCount <= maxVersions;
             });
         if (!steps.isEmpty() && versionCount > maxVersions) {
@@ -115,7 +135,7 @@ final class WritesSince {
         long size = base == null ? 0 : base.size();
         for (Step step : steps) {
           if (!ignoredRevisions.contains(step.revision)
-              && !take(step.revision, step.exists, step.size - size, changes)) {
+              && !take(step, step.size - size, changes)) {
             return false;
           }
           size = step.size;
@@ -125,7 +145,9 @@ final class WritesSince {
     return true;
   }
 
-  private boolean take(long revision, boolean exists, long grown, ChangeFinder changes) {
+  private boolean take(Step step, long grown, ChangeFinder changes) {
+ long revision = step.revision;
+ boolean exists = step.exists;
     int operation = changes.find(revision, this::rawKey).operation();
     int command = AmendingMark.removeFrom(operation);
     if (command == ExpirySweep.OPERATION) {
@@ -154,12 +176,27 @@ final class WritesSince {
       }
       return kinds.areAll(commands, kinds::isAtAnEnd);
     } else if (!kinds.areAll(commands, kinds.adding()::contains)) {
-      notOnlyAdding.add(new Write(revision, record));
+      add(new Write(revision, record, mark.replacesUnits()), step, grown <= 0 || record != null);
     }
     return exists
         && (patch.basis().isInDoubt()
             || !mark.readsKey()
             || (record == null && kinds.areAll(commands, kinds.adding()::contains)));
+  }
+
+  private void add(Write write, Step step, boolean mayRemove) {
+    Row row = step.hasRows ? keyspace.history().past().at(step.revision).get(rawKey()) : null;
+    List<byte[]> marks = row == null ? null : Footprints.read(keyspace, row);
+    if (marks == null) {
+      unmarked.add(write);
+      unmarkedRemovals.addAll(mayRemove ? List.of(write) : List.of());
+      return;
+    }
+    versionCount += marks.size() / MARKS_OF_A_VERSION;
+    for (byte[] each : marks) {
+      marked.computeIfAbsent(ByteBuffer.wrap(each), any -> new ArrayList<>()).add(write);
+      markLengths.add(each.length);
+    }
   }
 
   /** A pop and a push together leave the length as it was. */
@@ -179,9 +216,16 @@ final class WritesSince {
     return exist;
   }
 
-  /** The writes that may have done more to a number than add to it. */
-  List<Write> notOnlyAdding() {
-    return notOnlyAdding;
+  /**
+   * The writes that may have done more to a part than add to it. A part that is as it was has had
+   * writes without marks only if they have added it and removed it again.
+   */
+  List<Write> of(PartEdit edit, boolean hasChanged, boolean isAbsent) {
+    List<Write> writes = new ArrayList<>(hasChanged ? unmarked : isAbsent ? unmarkedRemovals : List.of());
+    for (int length : markLengths) {
+      writes.addAll(marked.getOrDefault(ByteBuffer.wrap(edit.id(), 0, Math.min(length, edit.id().length)), List.of()));
+    }
+    return writes;
   }
 
   /**

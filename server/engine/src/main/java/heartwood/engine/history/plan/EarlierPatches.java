@@ -1,5 +1,5 @@
 package heartwood.engine.history.plan;
-
+import static java.util.Objects.requireNonNull;
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.patch.KeyPatch;
 import heartwood.engine.history.patch.KeyRecord;
@@ -48,7 +48,7 @@ final class EarlierPatches {
   private final Map<Long, PatchRecord.Entry> entries = new HashMap<>();
   private final Set<Long> takenBack = new HashSet<>();
 
-  /** The newest first. */
+  /** The live patches whose records name a write, the newest first. */
   private final List<Open> live = new ArrayList<>();
 
   private final List<Runs.Reader> ordinary = new ArrayList<>();
@@ -72,7 +72,7 @@ final class EarlierPatches {
       entries.put(patch.revision, entry);
       if (selection.takes(patch)) {
         withdrawn.add(patch.revision);
-        withdrawsBeforeLivePatch |= !live.isEmpty();
+        withdrawsBeforeLivePatch |= !livePatches.isEmpty();
       } else if (!takenBack.contains(patch.revision)) {
         takenBack.addAll(record.withdrawn());
         if (!entry.elements().isEmpty() && selection.policy() != UndoScope.Policy.RESTORE) {
@@ -84,7 +84,9 @@ final class EarlierPatches {
           ordinary.add(record.decisions());
           cutRevision = Math.max(cutRevision, patch.revision);
         } else {
-          live.add(new Open(patch.revision, record, record.decisions()));
+          if (record.runs().hasRemaining() || !record.withdrawn().isEmpty()) {
+ live.add(new Open(patch.revision, record, record.decisions()));
+ }
           livePatches.add(patch.revision);
           oldest = Math.min(oldest, record.oldestRevision());
         }
@@ -115,8 +117,8 @@ final class EarlierPatches {
   }
 
   boolean hasLivePatch() {
-    return !live.isEmpty();
-  }
+ return !livePatches.isEmpty();
+ }
 
   /** Whether a patch that is taken back may have mattered to a later one, in any part. */
   boolean withdrawsBeforeLivePatch() {
@@ -171,8 +173,7 @@ final class EarlierPatches {
    * Whether the real value after a live patch has the effect of all records on the writes so far.
    */
   boolean isComplete(long patch) {
-    return live.stream()
-        .noneMatch(each -> each.revision > patch && each.record.oldestRevision() < patch);
+    return !requireNonNull(entries.get(patch)).record().isStep() && live.stream().noneMatch(each -> each.revision > patch && each.record.oldestRevision() < patch);
   }
 
   /** Passes a write, and returns whether it is a live patch. */

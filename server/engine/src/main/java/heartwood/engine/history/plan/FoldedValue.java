@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FoldedValue {
   private static final int BATCH_PARTS = 256;
+ private static final int CROWDS_IN_BUDGET = 4;
 
   private Version real;
 
@@ -36,6 +37,9 @@ final class FoldedValue {
   private final NavigableMap<PartId, Optional<Content>> overrides = new TreeMap<>();
 
   private long overrideBytes;
+
+  /** The parts before this one count as right. */
+  private PartId firstOpenPart = PartId.ROOT;
 
   /** Invariant: null exactly if no part exists. */
   private @Nullable KeyType type;
@@ -60,6 +64,11 @@ final class FoldedValue {
 
   boolean hasOldBase() {
     return oldBase != null;
+  }
+
+  /** Whether so many parts differ that further ones should not be kept one by one. */
+  boolean isCrowded() {
+    return overrideBytes > real.present.meter().budgetBytes() / CROWDS_IN_BUDGET;
   }
 
   @Nullable Content get(PartId part) {
@@ -232,11 +241,17 @@ final class FoldedValue {
 
   // ---- Comparison with the real value ----
 
+  /** Spares the comparison of the parts that earlier patches of this undo have dealt with. */
+  void compareFrom(PartId first) {
+    firstOpenPart = first;
+  }
+
   /** The first parts that differ from the real ones, from an id on. The expiry comes last. */
   List<PartId> differences(PartId from, int maxCount, LongPredicate hasPassed) {
     List<PartId> found = new ArrayList<>();
     long foundBytes = 0;
-    for (PartId next = from; next != null && found.size() < maxCount; ) {
+    PartId first = from.compareTo(firstOpenPart) < 0 ? firstOpenPart : from;
+ for (PartId next = first; next != null && found.size() < maxCount; ) {
       List<PartId> batch = candidates(next);
       next = batch.size() > BATCH_PARTS ? batch.get(BATCH_PARTS) : null;
       for (int i = 0; i < Math.min(batch.size(), BATCH_PARTS) && found.size() < maxCount; i++) {

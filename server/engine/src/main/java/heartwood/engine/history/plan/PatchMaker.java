@@ -38,7 +38,16 @@ public final class PatchMaker {
   /** With at most so many differences, a value with rows is edited and not copied. */
   private static final int FEW_PARTS = 256;
 
+  /** A key with at most so many edits changes in one revision. */
   private static final int STEP_PARTS = 10_000;
+
+  /** The steps of a larger one are shorter, so that other clients wait less. */
+  private static final int SHORT_STEP_PARTS = 4000;
+
+  /** The most edits of members that one plan lists, and about the memory that each takes. */
+  private static final int PLAN_PARTS = 100_000;
+
+  private static final int PART_BYTES = 1024;
 
   /** One step may write this part of the command budget. */
   private static final int STEPS_IN_BUDGET = 16;
@@ -60,6 +69,7 @@ public final class PatchMaker {
   private long base = KeyPatch.PRESENT;
 
   private boolean rebuilds;
+ private @Nullable ByteBuffer nextPosition;
   private boolean dropsLaterWrites;
   private int stepPartCount;
   private long stepBytes;
@@ -129,9 +139,18 @@ public final class PatchMaker {
       return listParts(List.copyOf(value.overridden()), old);
     }
     base = isSameType ? KeyPatch.PRESENT : KeyPatch.NOTHING;
-    return listParts(
-        isSameType && first.size() <= STEP_PARTS ? first : differences(Write.ALL_PARTS),
-        isSameType ? real : real.absent());
+    return listParts(isSameType && first.size() <= STEP_PARTS ? first : manyDifferences(type), isSameType ? real : real.absent());
+  }
+
+  /** Members are independent of each other, so further ones can wait for another plan. */
+  private List<PartId> manyDifferences(KeyType type) {
+    if (!(type instanceof MemberType)) {
+      return differences(Write.ALL_PARTS);
+    }
+    int maxCount = (int) Math.max(STEP_PARTS, Math.min(PLAN_PARTS, real.present.meter().budgetBytes() / PART_BYTES));
+    List<PartId> parts = differences(maxCount + 1);
+    nextPosition = parts.size() > maxCount ? ByteBuffer.wrap(parts.get(maxCount).id) : null;
+    return parts.subList(0, Math.min(parts.size(), maxCount));
   }
 
   private List<PartId> differences(int maxCount) {
@@ -216,7 +235,7 @@ public final class PatchMaker {
             && (planned != null || Content.alive(start.get(part), plan.hasPassed) != null)) {
           if (!isOneStep
               && stepPartCount > 0
-              && (stepPartCount == STEP_PARTS || stepBytes > maxStepBytes)) {
+              && (stepPartCount == (parts.size() > STEP_PARTS ? SHORT_STEP_PARTS : STEP_PARTS) || stepBytes > maxStepBytes)) {
             endStep();
           }
           add(part, planned);
@@ -328,7 +347,11 @@ public final class PatchMaker {
     stepBytes = KEY_BYTES;
   }
 
-  /** Null if the undo has acted on no write. */
+  private boolean isStep() {
+ return !steps.isEmpty() || nextPosition != null;
+ }
+
+ /** Null if the undo has acted on no write. */
   private @Nullable KeyRecord record() {
     Plan.Trace trace = requireNonNull(plan.trace);
     Plan.Reading reading = requireNonNull(plan.reading);
@@ -346,7 +369,7 @@ public final class PatchMaker {
         : new KeyRecord(
             first.getAsLong() - 1,
             trace.isOrdinary(),
-            !steps.isEmpty() || !plan.named.isEmpty(),
+            isStep() || !plan.named.isEmpty(), isStep(),
             plan.hasConflict(),
             reading.readsText(),
             reading.withdrawn(),
@@ -360,7 +383,7 @@ public final class PatchMaker {
     if (record == null && !plan.changesKey()) {
       return null;
     }
-    byte[] encoded = (record == null ? KeyRecord.empty(reading.oldestRevision()) : record).encode();
+    byte[] encoded = (record == null ? KeyRecord.empty(reading.oldestRevision(), isStep()) : record).encode();
     stepBytes += encoded.length;
     endStep();
     Keyspace present = real.present;
@@ -385,6 +408,6 @@ public final class PatchMaker {
             setsExpiry ? value.expiry() : KeyPatch.SAME_EXPIRY,
             rebuilds,
             encoded);
-    return new PatchSteps(patch, steps);
+    return new PatchSteps(patch, steps, nextPosition);
   }
 }

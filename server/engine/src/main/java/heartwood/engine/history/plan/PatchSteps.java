@@ -1,5 +1,5 @@
 package heartwood.engine.history.plan;
-
+import java.nio.ByteBuffer;
 import heartwood.engine.history.patch.KeyPatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  * A key's plan as a patch. It refers to no keyspace, so it outlives the read that made it.
  *
  * @param steps most keys have one. A key with very many edits changes in several revisions
+ * @param nextPosition null unless the key has too many edits for one plan. The next plan then begins at this part
  */
-public record PatchSteps(KeyPatch patch, List<Step> steps) {
+public record PatchSteps(KeyPatch patch, List<Step> steps, @Nullable ByteBuffer nextPosition) {
 
   /**
    * @param bytes about what its revision writes
@@ -25,11 +26,10 @@ public record PatchSteps(KeyPatch patch, List<Step> steps) {
   public @Nullable PatchSteps rest() {
     return steps.size() == 1
         ? null
-        : new PatchSteps(patch.rest(steps.get(0).partCount), steps.subList(1, steps.size()));
+        : new PatchSteps(patch.rest(steps.get(0).partCount, steps.size() > 2 || nextPosition != null), steps.subList(1, steps.size()), nextPosition);
   }
 
-  /** The same steps, after a guard has brought the patch up to date. */
-  public PatchSteps with(KeyPatch checked) {
-    return new PatchSteps(checked, steps);
-  }
+  public boolean hasOneStep() {
+ return steps.size() == 1 && nextPosition == null;
+ }
 }

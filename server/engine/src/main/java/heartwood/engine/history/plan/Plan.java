@@ -89,6 +89,9 @@ public final class Plan {
   private @Nullable KeyType editedType;
   private boolean isLeftAlone;
 
+  /** Whether the value differs from the real one; null until that is known. It may take a long search. */
+  private @Nullable Boolean differs;
+
   Plan(
       FoldedValue value,
       NavigableMap<PartId, Reason> named,
@@ -255,13 +258,17 @@ public final class Plan {
   }
 
   public boolean changesKey() {
-    return !listEdits.isEmpty() || !value.differences(PartId.ROOT, 1, hasPassed).isEmpty();
+    if (differs == null) {
+      differs = !value.differences(PartId.ROOT, 1, hasPassed).isEmpty();
+    }
+    return !listEdits.isEmpty() || differs;
   }
 
   /** Leaves the whole key as it is, and names it. */
   public void leaveKey(Reason why) {
     value.reset(value.real());
-    listEdits.clear();
+    differs = false;
+ listEdits.clear();
     isLeftAlone = true;
     reason = why;
   }
@@ -274,7 +281,8 @@ public final class Plan {
     if (value.real().exists() && type != null) {
       value.put(PartId.EXPIRY, expiry);
     }
-    named.remove(PartId.ROOT);
+    differs = null;
+ named.remove(PartId.ROOT);
     listEdits.addAll(edits);
     editedType = type;
     reason = why;

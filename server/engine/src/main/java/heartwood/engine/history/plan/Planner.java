@@ -1,5 +1,5 @@
 package heartwood.engine.history.plan;
-
+import heartwood.engine.keyspace.KeyLayout;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.ChangeId;
@@ -72,8 +72,14 @@ public final class Planner {
    * @throws BelowFloorException if the key's history does not reach back to the interval
    */
   public Plan plan(byte[] key) {
+    return plan(key, ByteBuffer.allocate(0));
+  }
+
+  /** Plans the rest of a large key, from a {@link PatchSteps#nextPosition} on. */
+  public Plan plan(byte[] key, ByteBuffer position) {
     KeyFold fold = new KeyFold(present, records, selection, verbs, key, revision -> {});
     Plan plan = finish(fold, key);
+    plan.value.compareFrom(PartId.at(KeyLayout.bytes(position)));
     if (!fold.movesIn.isEmpty() && plan.changesKey() && !doSourcesReturn(key, fold, plan)) {
       plan.leaveKey(Reason.MOVE); // It may hold the only copy.
     }

@@ -56,6 +56,12 @@ final class PlannedKeys {
     /** What is left to do; null once the key is done. */
     @Nullable PatchSteps steps;
 
+    /** Its next step, as the last check of its guard has left it; null if there was none yet. */
+    @Nullable KeyPatch checked;
+
+    /** The part of a large key at which its present plan begins. */
+    ByteBuffer position = ByteBuffer.allocate(0);
+
     /** Null if the undo selects none of its writes. */
     RewindEnding.@Nullable Key result;
 
@@ -64,8 +70,12 @@ final class PlannedKeys {
     boolean hasFailed;
 
     Key(byte[] name) {
-      this.name = name;
-    }
+ this.name = name;
+ }
+
+ KeyPatch due() {
+ return checked != null ? checked : requireNonNull(steps).next();
+ }
   }
 
   final @Nullable NetTotals totals;
@@ -99,7 +109,7 @@ final class PlannedKeys {
       }
     }
     sent = choose();
-    return sent.stream().map(key -> requireNonNull(key.steps).next()).toList();
+    return sent.stream().map(Key::due).toList();
   }
 
   /** Whether all is done if the guards of the {@link #nextPatch} hold. */
@@ -130,7 +140,7 @@ final class PlannedKeys {
   }
 
   private static boolean hasOneStep(Key key) {
-    return requireNonNull(key.steps).steps().size() == 1;
+    return requireNonNull(key.steps).hasOneStep();
   }
 
   private static long nextBytes(Key key) {
@@ -175,15 +185,17 @@ final class PlannedKeys {
     RevisionMeter meter = tools.keyspace.meter();
     long mark = meter.collectedBytes();
     try {
-      Plan plan = tools.planner.plan(key.name);
+      Plan plan = tools.planner.plan(key.name, key.position);
       boolean wasLeftAlone = plan.isLeftAlone();
       PatchSteps steps =
           plan.isSelected() ? PatchMaker.make(plan, tools.selection, key.planCount > 0) : null;
       key.hasFailed = plan.isLeftAlone() && (!wasLeftAlone || key.planCount > 0);
       key.sources = plan.sources().stream().map(ByteBuffer::wrap).toList();
       key.steps = isDryRun ? null : steps;
-      key.result =
-          plan.isSelected() ? PlanResults.of(key.name, plan, tools.selection, steps) : null;
+      key.checked = null;
+      if (!key.position.hasRemaining() || plan.reason() != null) {
+        key.result = plan.isSelected() ? PlanResults.of(key.name, plan, tools.selection, steps) : null;
+      }
       if (totals != null && key.planCount == 0) {
         totals.add(plan);
       }
@@ -216,18 +228,18 @@ final class PlannedKeys {
     for (Key key : sent.subList(0, Math.min(sent.size(), job.reachedCount()))) {
       PatchSteps steps = requireNonNull(key.steps);
       if (isPatched.test(key.name)) {
-        key.steps = steps.rest();
+        goOn(key, steps);
+      } else if (key.catchUpCount++ >= MAX_CATCH_UPS) {
+        stale.add(ByteBuffer.wrap(key.name));
         continue;
       }
-      // The guard may only have had too many writes to read.
-      KeyPatch checked = key.catchUpCount++ < MAX_CATCH_UPS ? guard.check(steps.patch()) : null;
-      if (checked == null) {
+      // A read may check more writes than the log does, and so spares it their cost.
+      key.checked = key.steps == null ? null : guard.check(key.due());
+      if (key.checked == null && (key.steps != null || steps.nextPosition() != null)) {
         stale.add(ByteBuffer.wrap(key.name));
-      } else {
-        key.steps = steps.with(checked);
       }
     }
-    pending.removeIf(key -> key.steps == null);
+    pending.removeIf(key -> key.steps == null && !stale.contains(ByteBuffer.wrap(key.name)));
     for (Key key : List.copyOf(pending)) {
       boolean isStale = stale.contains(ByteBuffer.wrap(key.name));
       if (isStale && key.planCount >= MAX_PLANS) {
@@ -235,6 +247,17 @@ final class PlannedKeys {
       } else if (isStale || key.sources.stream().anyMatch(stale::contains)) {
         planWithSources(key, tools);
       }
+    }
+  }
+
+  /** After a step that has held. A large key gets new tries for each part of its work. */
+  private static void goOn(Key key, PatchSteps steps) {
+    key.steps = steps.rest();
+    key.checked = null;
+    key.catchUpCount = 0;
+    if (key.steps == null && steps.nextPosition() != null) {
+      key.position = requireNonNull(steps.nextPosition());
+      key.planCount = 1;
     }
   }
 

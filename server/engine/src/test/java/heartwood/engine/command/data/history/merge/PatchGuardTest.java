@@ -1,5 +1,6 @@
 package heartwood.engine.command.data.history.merge;
-
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
@@ -45,6 +46,43 @@ class PatchGuardTest {
     assertThat(shop.read(read)).isEqualTo(result);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 200})
+ void memberThatComesAndGoesAfterThePlanStaysAway(int otherCount) {
+    shop.given("SADD k a b" + UndoCase.many(otherCount, " m%d")).bad("SREM k a").good("SADD k c");
+
+    undo("BAD", beforeFirstPatch(() -> shop.good("SADD k a", "SREM k a")));
+
+    assertThat(shop.read("SISMEMBER k a")).isEqualTo("0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("long")
+  void busySetThatExceedsTheBudgetIsMergedInSeveralPlans(boolean isFlushed) {
+    int count = 40_000;
+    shop.server.data.setBudget(8 << 20);
+    for (int from = 0; from < count; from += 1000) {
+      shop.given("SADD k" + members(from));
+    }
+    for (int from = 0; from < count - 1000; from += isFlushed ? count : 1000) {
+      shop.bad(isFlushed ? "FLUSHDB" : "SREM k" + members(from));
+    }
+    shop.good("SADD k new");
+
+    // Each round removes one old member for good, wherever the patches are.
+    Map<String, String> named = undo("BAD", patch -> shop.good("SADD k m" + patch * 997, "SREM k m" + patch * 997));
+
+    assertThat(named).isEmpty();
+    assertThat(shop.read("SCARD k")).isEqualTo("" + (count + 1 - patchCount));
+    assertThat(undo("BAD", patch -> {})).as("the repeat").isEmpty();
+    assertThat(shop.read("SISMEMBER k m997")).isEqualTo("0");
+  }
+
+  private static String members(int first) {
+    return String.join("", IntStream.range(first, first + 1000).mapToObj(i -> " m" + i).toList());
+  }
+
   @Test
   void counterThatNeverRestsIsRepairedExactly() {
     shop.given("SET n 0").bad("INCRBY n 1000000").good("INCR n");
@@ -70,14 +108,14 @@ class PatchGuardTest {
 
   @Test
   void keyIsNamedAfterFivePlans() {
-    shop.given("SADD k a b c d e f g h", "SET other 1").bad("DEL k; SET other 2");
+    shop.given("JSON.SET k $ {\"a\":1,\"b\":1,\"c\":1,\"d\":1,\"e\":1,\"f\":1}", "SET other 1").bad("JSON.SET k $ {}; SET other 2");
 
-    Map<String, String> named = undo("BAD", patch -> shop.good("SADD k " + (char) ('a' + patch)));
+    Map<String, String> named = undo("BAD", patch -> shop.good(patch < 5 ? "JSON.SET k $." + (char) ('a' + patch) + " 3" : "SET last 1"));
 
     assertThat(named).isEqualTo(Map.of("k", "busy"));
     assertThat(shop.read("GET other")).isEqualTo("1");
     assertThat(undo("BAD", patch -> {})).isEmpty();
-    assertThat(shop.read("SCARD k")).isEqualTo("8");
+    assertThat(shop.read("JSON.GET k")).isEqualTo("{a:3,b:3,c:3,d:3,e:3,f:1}");
   }
 
   @Test
