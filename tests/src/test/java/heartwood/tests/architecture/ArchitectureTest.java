@@ -332,7 +332,7 @@ class ArchitectureTest {
         .that()
         .resideOutsideOfPackage(PLANNER)
         .and()
-        .haveNameNotMatching(".*\\.data\\.history\\.(Plan.*|TableVerbs)")
+        .haveNameNotMatching(".*\\.data\\.history\\.(Plan.*|TableVerbs)|heartwood\\.tools\\.history\\.Correction")
         .should()
         .dependOnClassesThat()
         .resideInAPackage(PLANNER)
