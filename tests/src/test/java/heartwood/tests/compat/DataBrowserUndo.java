@@ -254,8 +254,9 @@ abstract class DataBrowserUndo extends DataBrowserJob {
         "#restore-expired", "The bad writes stay in 1,000 keys with an expired old value");
     assertThat(page.texts("#restore-expired code"))
         .matches("heartwood .* --on-expired renew\\|heartwood .* --on-expired delete");
-    assertThat(browser.text("#conflicts-title"))
-        .isEqualTo("100 keys were overwritten by good writes.");
+    // Without the bad writes, the other 100 sessions would have expired before their logout.
+    assertThat(browser.text("#restore-verdict"))
+        .isEqualTo("Expected result: 0 keys restored, 0 overwritten since, 1,000 to check.");
     page.click("#restore-expired [value=renew]");
     browser.awaitText("#restore-status", "This would change 1,000 keys.");
     load(browser.evaluate("location.hash.slice(1)")); // A reload keeps the choice.

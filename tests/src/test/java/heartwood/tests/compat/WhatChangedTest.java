@@ -120,10 +120,11 @@ class WhatChangedTest {
     page.click("#restore-run");
 
     browser.awaitText("#restore-status", "Changed 1 key.");
-    browser.awaitText("#conflict-groups", "would have to create or delete the key");
+    browser.awaitText("#conflict-groups", "incremented since");
+    // Under a field, the write that created p:3 is not selected.
+    assertThat(page.texts("#conflict-list summary code")).isEqualTo("p:2");
     page.click("#conflict-list [data-key='p:2'] summary");
-    page.click("#conflict-list [data-key='p:3'] summary");
-    page.awaitCount("#conflict-list table", 2);
+    page.awaitCount("#conflict-list table", 1);
     assertThat(page.texts("#conflicts button[value]"))
         .isEqualTo("Subtract the bad writes|Subtract the bad writes");
     save("conflicts");
@@ -292,19 +293,21 @@ class WhatChangedTest {
   }
 
   @Test
-  void commandOfATransactionIsExplainedAndSettledByAField() {
+  void commandOfATransactionIsUndoneUnlessAnotherWroteTheSameField() {
     start();
-    run("HSET p price 5 stock 9");
+    run("HSET p price 5 stock 9", "HSET q price 5");
     long before = now();
     run("MULTI", "HINCRBY p stock -1", "HSET p price 500", "EXEC");
+    run("MULTI", "HSET q price 500", "HINCRBY q price 1", "EXEC");
     load("to=%d&until=%d&in=0&command=hset".formatted(before, now()));
     browser.awaitText("#conflict-groups", "also ran other commands on the key");
+    assertThat(page.texts("#conflict-list summary code")).isEqualTo("q");
 
-    browser.enter("#restore-fields", "price");
     page.click("#restore-run");
 
     browser.awaitText("#restore-status", "Changed 1 key.");
     assertThat(shop.hmget("p", "price", "stock")).containsExactly("5", "8");
+    assertThat(shop.hget("q", "price")).isEqualTo("501");
   }
 
   @Test
