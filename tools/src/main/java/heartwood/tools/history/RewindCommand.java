@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
 @Page(
     examples = {
       "heartwood rewind -p 6379 --match 'product:*' --field price --to -10m --until -8m",
-      "heartwood rewind -p 6379 --field price --change factor:100 --scale 0.01 --to -1h",
+      "heartwood rewind --field price --change factor:100 --scale 0.01 --to -1h",
       "heartwood rewind -p 6379 --address 10.0.0.7 --command hset --to -1h",
       "heartwood rewind -p 6379 --client 'billing-v2*' --to -1h"
     },
