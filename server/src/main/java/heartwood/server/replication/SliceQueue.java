@@ -4,7 +4,6 @@ import heartwood.engine.command.Arguments;
 import heartwood.engine.command.CommandTable;
 import heartwood.engine.command.data.history.PlannedRewind;
 import heartwood.engine.history.SpaceUse;
-import heartwood.server.replication.read.PlanReads;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -17,6 +16,17 @@ import org.jspecify.annotations.Nullable;
  * apply thread.
  */
 public final class SliceQueue {
+  /** Runs the reads that plan undos. */
+  public interface Plans {
+    /**
+     * @param request has only the client's REWIND
+     * @param isDryRun whether it may end when its client leaves
+     * @param onStep gets the request for the next log entry, on the apply thread
+     */
+    void add(
+        CommandBatch request, PlannedRewind undo, boolean isDryRun, Consumer<Arguments> onStep);
+  }
+
   private final CommandTable table;
   private final Consumer<CommandBatch> submit;
   private final Supplier<@Nullable String> refusalOfData;
@@ -25,7 +35,7 @@ public final class SliceQueue {
   /** Invariant: at most {@code Jobs.MAX_JOBS} writes of each term, because each has a job. */
   private final ArrayDeque<SlicedWrite> waiting = new ArrayDeque<>();
 
-  private final PlanReads plans;
+  private final Plans plans;
 
   private volatile @Nullable SlicedWrite inFlight;
 
@@ -42,7 +52,7 @@ public final class SliceQueue {
       Consumer<CommandBatch> submit,
       Supplier<@Nullable String> refusalOfData,
       Supplier<SpaceUse> space,
-      PlanReads plans) {
+      Plans plans) {
     this.plans = plans;
     this.space = space;
     this.table = table;

@@ -99,11 +99,14 @@ final class MergeClient extends SimClient {
       for (String field : namesFields ? List.of("f0", "f1", "f2", "extra") : List.<String>of()) {
         words.addAll(isDocument ? List.of("PATH", "$." + field) : List.of("FIELD", field));
       }
+      long writesBefore = writeCount;
       merger.ask(
           GOOD,
           words,
           reply -> {
-            isMergeRefused = reply.startsWith("-");
+            // An undo gives up on a document once writes have spoiled five plans.
+            boolean mayBeBusy = isDocument && writeCount - writesBefore >= 5;
+            isMergeRefused = reply.startsWith("-") || (mayBeBusy && reply.contains("skipped"));
             isMergeAnswered = true;
           });
       change();

@@ -332,7 +332,8 @@ class ArchitectureTest {
         .that()
         .resideOutsideOfPackage(PLANNER)
         .and()
-        .haveNameNotMatching(".*\\.data\\.history\\.(Plan.*|TableVerbs)|heartwood\\.tools\\.history\\.Correction")
+        .haveNameNotMatching(
+            ".*\\.data\\.history\\.(Plan.*|TableVerbs)|heartwood\\.tools\\.history\\.Correction")
         .should()
         .dependOnClassesThat()
         .resideInAPackage(PLANNER)

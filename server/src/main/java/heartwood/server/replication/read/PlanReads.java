@@ -6,6 +6,7 @@ import heartwood.engine.keyspace.CommandContext;
 import heartwood.engine.keyspace.Rights;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.SliceQueue;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the reads in which the leader plans an undo, each on a reader with a snapshot. They take
  * turns, so they need one thread and the memory of one read. Confined to the apply thread.
  */
-public final class PlanReads {
+public final class PlanReads implements SliceQueue.Plans {
   private static final String INTERRUPTED =
       "ERR REWIND was interrupted. It may have changed some keys, and is safe to repeat";
 
@@ -36,11 +37,7 @@ public final class PlanReads {
     this.readers = readers;
   }
 
-  /**
-   * @param request has only the client's REWIND
-   * @param isDryRun whether it may end when its client leaves
-   * @param onStep gets the request for the next log entry, on the apply thread
-   */
+  @Override
   public void add(
       CommandBatch request, PlannedRewind undo, boolean isDryRun, Consumer<Arguments> onStep) {
     turns.add(new Turn(request, undo, isDryRun, onStep));

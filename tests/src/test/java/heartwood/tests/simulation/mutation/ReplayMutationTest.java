@@ -2,7 +2,6 @@ package heartwood.tests.simulation.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.engine.version.ClusterVersion;
 import heartwood.tests.docs.DocPages;
 import heartwood.tests.replay.Replayer;
 import org.jspecify.annotations.Nullable;
@@ -42,13 +41,14 @@ class ReplayMutationTest {
             "cluster version " + version + " differs at entries", "this build: digest");
   }
 
+  /** After version 12, an undo finds its keys in a read, which no twin repeats. */
   @ParameterizedTest
   @CsvSource({"KeyDiff, present", "ExpiryOrderedRows, keyspace"})
   void twinsDetectTheUseOfHiddenVersions(String type, String keyspace) throws Exception {
     String fix = keyspace + ".has(Feature.SKIPPED_HIDDEN_VERSIONS)";
     String twins = "heartwood.server.dispatch.TwinsTest";
 
-    assertThat(runMutant("history/" + type, fix, "false", twins, ClusterVersion.LATEST))
+    assertThat(runMutant("history/" + type, fix, "false", twins, 12))
         .hasMessageContainingAll("the twins differ at entry", "but was: Result");
   }
 

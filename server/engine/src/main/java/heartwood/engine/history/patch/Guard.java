@@ -1,5 +1,4 @@
 package heartwood.engine.history.patch;
-import heartwood.engine.keyspace.collection.MemberType;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
@@ -10,6 +9,7 @@ import heartwood.engine.keyspace.BelowFloorException;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
+import heartwood.engine.keyspace.collection.MemberType;
 import heartwood.engine.keyspace.collection.Unit;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -117,10 +117,10 @@ public final class Guard {
     List<PartEdit> parts = new ArrayList<>();
     for (PartEdit edit : patch.parts()) {
       List<PartEdit> checked = checkPart(edit, then, now, writes);
- if (checked == null) {
- return null;
- }
- parts.addAll(checked);
+      if (checked == null) {
+        return null;
+      }
+      parts.addAll(checked);
     }
     return patch.at(revision, type, parts, List.of());
   }
@@ -142,7 +142,8 @@ public final class Guard {
   }
 
   /** The edit as it must be now; none if it is no longer needed. Null if the guard fails. */
-  private @Nullable List<PartEdit> checkPart(PartEdit edit, PastValues.Value then, PastValues.Value now, WritesSince writes) {
+  private @Nullable List<PartEdit> checkPart(
+      PartEdit edit, PastValues.Value then, PastValues.Value now, WritesSince writes) {
     KeyType type = now.entry().requireType();
     byte[] key = now.entry().key;
     Unit was = then.shown(type, edit);
@@ -152,7 +153,9 @@ public final class Guard {
       if (versionsLeft < 0) {
         return null;
       } else if (!write.addsTo(type, edit)
-          && !Unit.isSame(values.at(write.revision() - 1, key).shown(type, edit), values.at(write.revision(), key).shown(type, edit))) {
+          && !Unit.isSame(
+              values.at(write.revision() - 1, key).shown(type, edit),
+              values.at(write.revision(), key).shown(type, edit))) {
         return write.setsParts() && type instanceof MemberType ? List.of() : null;
       }
     }

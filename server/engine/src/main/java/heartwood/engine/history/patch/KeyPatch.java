@@ -67,11 +67,11 @@ public record KeyPatch(
   }
 
   /**
- * What is left after that step.
- *
- * @param isStep whether the next step is not the last one either
- */
- public KeyPatch rest(int partCount, boolean isStep) {
+   * What is left after that step.
+   *
+   * @param isStep whether the next step is not the last one either
+   */
+  public KeyPatch rest(int partCount, boolean isStep) {
     Basis after =
         new Basis(
             basis.revision, basis.oldestRevision, type, basis.isInDoubt, false, basis.sources);

@@ -17,7 +17,7 @@ import java.util.TreeSet;
  *     counts as a write, and this record only keeps its writes from being selected again
  * @param isUnfinished whether it has named a part, or the patch was only the first step for a large
  *     key
-  * @param isStep whether further patches for a large key were to follow
+ * @param isStep whether further patches for a large key were to follow
  * @param hasConflict whether a later write had met the damage
  * @param readsText whether the members of JSON text in a string were parts
  * @param withdrawn the revisions of the earlier patches that it took back, with their records
@@ -27,7 +27,8 @@ import java.util.TreeSet;
 public record KeyRecord(
     long oldestRevision,
     boolean isOrdinary,
-    boolean isUnfinished, boolean isStep,
+    boolean isUnfinished,
+    boolean isStep,
     boolean hasConflict,
     boolean readsText,
     List<Long> withdrawn,
@@ -36,7 +37,11 @@ public record KeyRecord(
 
   /** A record without decisions, as the steps of a large key have after the first. */
   public static KeyRecord empty(long revision, boolean isStep) {
- return new KeyRecord(revision, false, false, isStep,
+    return new KeyRecord(
+        revision,
+        false,
+        false,
+        isStep,
         false,
         false,
         List.of(),
@@ -53,7 +58,8 @@ public record KeyRecord(
         new StateWriter()
             .varint(oldestRevision)
             .flag(isOrdinary)
-            .flag(isUnfinished).flag(isStep)
+            .flag(isUnfinished)
+            .flag(isStep)
             .flag(hasConflict)
             .flag(readsText);
     return out.list(withdrawn, out::varint)
@@ -64,7 +70,9 @@ public record KeyRecord(
 
   static KeyRecord decode(ByteBuffer in) {
     return new KeyRecord(
-        Varint.get(in), StateWriter.flagIn(in), StateWriter.flagIn(in),
+        Varint.get(in),
+        StateWriter.flagIn(in),
+        StateWriter.flagIn(in),
         StateWriter.flagIn(in),
         StateWriter.flagIn(in),
         StateWriter.flagIn(in),

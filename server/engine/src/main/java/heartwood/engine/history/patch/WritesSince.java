@@ -1,11 +1,4 @@
 package heartwood.engine.history.patch;
-import heartwood.engine.keyspace.Footprints;
-import heartwood.engine.keyspace.collection.UnitType;
-import heartwood.storage.Row;
-import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 import heartwood.engine.history.ChangeFinder;
 import heartwood.engine.history.CommandRecords;
@@ -14,6 +7,7 @@ import heartwood.engine.history.KeyDiff;
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.TreeType;
 import heartwood.engine.keyspace.ExpirySweep;
+import heartwood.engine.keyspace.Footprints;
 import heartwood.engine.keyspace.KeyType;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.Namespaces;
@@ -21,11 +15,17 @@ import heartwood.engine.keyspace.author.AmendingMark;
 import heartwood.engine.keyspace.author.CommandRecord;
 import heartwood.engine.keyspace.author.PartNames;
 import heartwood.engine.keyspace.author.WriteMark;
+import heartwood.engine.keyspace.collection.UnitType;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +69,7 @@ final class WritesSince {
   private final CommandKinds kinds;
   private final KeyPatch patch;
   private final Set<Long> ignoredRevisions;
-  
+
   /**
    * The writes that may have done more than add to numbers, by the {@linkplain Footprints marks} of
    * their rows. Those without marks may have written any part.
@@ -125,7 +125,12 @@ final class WritesSince {
             Math.min(last, from + WINDOW_REVISIONS),
             event -> {
               keyspace.budget().onRow();
-              steps.push(new Step(event.revision(), event.type() != null, event.packed() == null && event.type() instanceof UnitType, event.size()));
+              steps.push(
+                  new Step(
+                      event.revision(),
+                      event.type() != null,
+                      event.packed() == null && event.type() instanceof UnitType,
+                      event.size()));
               return ++versionCount <= maxVersions;
             });
         if (!steps.isEmpty() && versionCount > maxVersions) {
@@ -134,8 +139,7 @@ final class WritesSince {
         HistoryEvent base = history.base();
         long size = base == null ? 0 : base.size();
         for (Step step : steps) {
-          if (!ignoredRevisions.contains(step.revision)
-              && !take(step, step.size - size, changes)) {
+          if (!ignoredRevisions.contains(step.revision) && !take(step, step.size - size, changes)) {
             return false;
           }
           size = step.size;
@@ -146,8 +150,8 @@ final class WritesSince {
   }
 
   private boolean take(Step step, long grown, ChangeFinder changes) {
- long revision = step.revision;
- boolean exists = step.exists;
+    long revision = step.revision;
+    boolean exists = step.exists;
     int operation = changes.find(revision, this::rawKey).operation();
     int command = AmendingMark.removeFrom(operation);
     if (command == ExpirySweep.OPERATION) {
@@ -221,9 +225,12 @@ final class WritesSince {
    * writes without marks only if they have added it and removed it again.
    */
   List<Write> of(PartEdit edit, boolean hasChanged, boolean isAbsent) {
-    List<Write> writes = new ArrayList<>(hasChanged ? unmarked : isAbsent ? unmarkedRemovals : List.of());
+    List<Write> writes =
+        new ArrayList<>(hasChanged ? unmarked : isAbsent ? unmarkedRemovals : List.of());
     for (int length : markLengths) {
-      writes.addAll(marked.getOrDefault(ByteBuffer.wrap(edit.id(), 0, Math.min(length, edit.id().length)), List.of()));
+      writes.addAll(
+          marked.getOrDefault(
+              ByteBuffer.wrap(edit.id(), 0, Math.min(length, edit.id().length)), List.of()));
     }
     return writes;
   }

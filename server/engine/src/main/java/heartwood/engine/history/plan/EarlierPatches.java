@@ -1,5 +1,7 @@
 package heartwood.engine.history.plan;
+
 import static java.util.Objects.requireNonNull;
+
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.patch.KeyPatch;
 import heartwood.engine.history.patch.KeyRecord;
@@ -77,16 +79,16 @@ final class EarlierPatches {
         takenBack.addAll(record.withdrawn());
         if (!entry.elements().isEmpty() && selection.policy() != UndoScope.Policy.RESTORE) {
           continue; // A ListFold follows these edits, so their writes may be selected again.
- }
- if (record.isOrdinary() || !entry.elements().isEmpty()) {
+        }
+        if (record.isOrdinary() || !entry.elements().isEmpty()) {
           ordinary.addAll(record.isUnfinished() ? List.of() : List.of(record.decisions()));
         } else if (record.oldestRevision() < new KeyHistory(present, key).horizon()) {
           ordinary.add(record.decisions());
           cutRevision = Math.max(cutRevision, patch.revision);
         } else {
           if (record.runs().hasRemaining() || !record.withdrawn().isEmpty()) {
- live.add(new Open(patch.revision, record, record.decisions()));
- }
+            live.add(new Open(patch.revision, record, record.decisions()));
+          }
           livePatches.add(patch.revision);
           oldest = Math.min(oldest, record.oldestRevision());
         }
@@ -117,8 +119,8 @@ final class EarlierPatches {
   }
 
   boolean hasLivePatch() {
- return !livePatches.isEmpty();
- }
+    return !livePatches.isEmpty();
+  }
 
   /** Whether a patch that is taken back may have mattered to a later one, in any part. */
   boolean withdrawsBeforeLivePatch() {
@@ -173,7 +175,9 @@ final class EarlierPatches {
    * Whether the real value after a live patch has the effect of all records on the writes so far.
    */
   boolean isComplete(long patch) {
-    return !requireNonNull(entries.get(patch)).record().isStep() && live.stream().noneMatch(each -> each.revision > patch && each.record.oldestRevision() < patch);
+    return !requireNonNull(entries.get(patch)).record().isStep()
+        && live.stream()
+            .noneMatch(each -> each.revision > patch && each.record.oldestRevision() < patch);
   }
 
   /** Passes a write, and returns whether it is a live patch. */

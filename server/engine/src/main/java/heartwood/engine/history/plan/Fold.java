@@ -269,7 +269,11 @@ final class Fold {
   private void skip(Write write) {
     lastRight = value.mayDiffer() ? lastRight : value.real();
     Set<PartId> parts =
-        write.newer.exists() && value.mayBecome(write.newer) && !value.hasOldBase() && !value.isCrowded() ? write.parts(Write.MAX_PARTS)
+        write.newer.exists()
+                && value.mayBecome(write.newer)
+                && !value.hasOldBase()
+                && !value.isCrowded()
+            ? write.parts(Write.MAX_PARTS)
             : null;
     if (parts == null) {
       value.stayBehind(write.newer);

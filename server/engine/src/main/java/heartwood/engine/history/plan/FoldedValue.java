@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FoldedValue {
   private static final int BATCH_PARTS = 256;
- private static final int CROWDS_IN_BUDGET = 4;
+  private static final int CROWDS_IN_BUDGET = 4;
 
   private Version real;
 
@@ -251,7 +251,7 @@ final class FoldedValue {
     List<PartId> found = new ArrayList<>();
     long foundBytes = 0;
     PartId first = from.compareTo(firstOpenPart) < 0 ? firstOpenPart : from;
- for (PartId next = first; next != null && found.size() < maxCount; ) {
+    for (PartId next = first; next != null && found.size() < maxCount; ) {
       List<PartId> batch = candidates(next);
       next = batch.size() > BATCH_PARTS ? batch.get(BATCH_PARTS) : null;
       for (int i = 0; i < Math.min(batch.size(), BATCH_PARTS) && found.size() < maxCount; i++) {

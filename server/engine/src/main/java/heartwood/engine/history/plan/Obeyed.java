@@ -65,9 +65,9 @@ record Obeyed(List<Entry> newestFirst) {
               && write.written().type() instanceof BytesType;
       long hash = (isWithinString ? PartId.ROOT : part).storedHash();
       if (each.record.left().contains(hash)) {
- continue;
- }
- if (each.decision.isWhole() || each.decision.skipped().contains(hash)) {
+        continue;
+      }
+      if (each.decision.isWhole() || each.decision.skipped().contains(hash)) {
         return Choice.SKIP;
       } else if (each.decision.scaled().contains(hash)) {
         return new Choice(each.decision.scale(), each.decision.scalesTtl());

@@ -139,11 +139,16 @@ final class PartRules {
     }
   }
 
-  /** A write of an object also writes the members that only the folded one has. */
+  /**
+   * A write of an object also writes the members that only the folded one has. A merge does not.
+   */
   private void dropInnerParts(
       Write write, PartId part, Set<PartId> parts, Map<PartId, @Nullable Content> next) {
     Content folded = value.get(part);
-    if (folded == null || !write.written().isContainer(folded)) {
+    Content is = write.newer.get(part);
+    if (folded == null
+        || !write.written().isContainer(folded)
+        || (is != null && write.newer.isContainer(is) && write.isMerge())) {
       return;
     }
     PartId outer = write.written().containerOf(part);

@@ -69,7 +69,7 @@ public final class PatchMaker {
   private long base = KeyPatch.PRESENT;
 
   private boolean rebuilds;
- private @Nullable ByteBuffer nextPosition;
+  private @Nullable ByteBuffer nextPosition;
   private boolean dropsLaterWrites;
   private int stepPartCount;
   private long stepBytes;
@@ -139,7 +139,9 @@ public final class PatchMaker {
       return listParts(List.copyOf(value.overridden()), old);
     }
     base = isSameType ? KeyPatch.PRESENT : KeyPatch.NOTHING;
-    return listParts(isSameType && first.size() <= STEP_PARTS ? first : manyDifferences(type), isSameType ? real : real.absent());
+    return listParts(
+        isSameType && first.size() <= STEP_PARTS ? first : manyDifferences(type),
+        isSameType ? real : real.absent());
   }
 
   /** Members are independent of each other, so further ones can wait for another plan. */
@@ -147,7 +149,10 @@ public final class PatchMaker {
     if (!(type instanceof MemberType)) {
       return differences(Write.ALL_PARTS);
     }
-    int maxCount = (int) Math.max(STEP_PARTS, Math.min(PLAN_PARTS, real.present.meter().budgetBytes() / PART_BYTES));
+    int maxCount =
+        (int)
+            Math.max(
+                STEP_PARTS, Math.min(PLAN_PARTS, real.present.meter().budgetBytes() / PART_BYTES));
     List<PartId> parts = differences(maxCount + 1);
     nextPosition = parts.size() > maxCount ? ByteBuffer.wrap(parts.get(maxCount).id) : null;
     return parts.subList(0, Math.min(parts.size(), maxCount));
@@ -235,7 +240,8 @@ public final class PatchMaker {
             && (planned != null || Content.alive(start.get(part), plan.hasPassed) != null)) {
           if (!isOneStep
               && stepPartCount > 0
-              && (stepPartCount == (parts.size() > STEP_PARTS ? SHORT_STEP_PARTS : STEP_PARTS) || stepBytes > maxStepBytes)) {
+              && (stepPartCount == (parts.size() > STEP_PARTS ? SHORT_STEP_PARTS : STEP_PARTS)
+                  || stepBytes > maxStepBytes)) {
             endStep();
           }
           add(part, planned);
@@ -348,10 +354,10 @@ public final class PatchMaker {
   }
 
   private boolean isStep() {
- return !steps.isEmpty() || nextPosition != null;
- }
+    return !steps.isEmpty() || nextPosition != null;
+  }
 
- /** Null if the undo has acted on no write. */
+  /** Null if the undo has acted on no write. */
   private @Nullable KeyRecord record() {
     Plan.Trace trace = requireNonNull(plan.trace);
     Plan.Reading reading = requireNonNull(plan.reading);
@@ -369,7 +375,8 @@ public final class PatchMaker {
         : new KeyRecord(
             first.getAsLong() - 1,
             trace.isOrdinary(),
-            isStep() || !plan.named.isEmpty(), isStep(),
+            isStep() || !plan.named.isEmpty(),
+            isStep(),
             plan.hasConflict(),
             reading.readsText(),
             reading.withdrawn(),
@@ -383,7 +390,8 @@ public final class PatchMaker {
     if (record == null && !plan.changesKey()) {
       return null;
     }
-    byte[] encoded = (record == null ? KeyRecord.empty(reading.oldestRevision(), isStep()) : record).encode();
+    byte[] encoded =
+        (record == null ? KeyRecord.empty(reading.oldestRevision(), isStep()) : record).encode();
     stepBytes += encoded.length;
     endStep();
     Keyspace present = real.present;

@@ -1,6 +1,7 @@
 package heartwood.engine.history.plan;
-import java.nio.ByteBuffer;
+
 import heartwood.engine.history.patch.KeyPatch;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A key's plan as a patch. It refers to no keyspace, so it outlives the read that made it.
  *
  * @param steps most keys have one. A key with very many edits changes in several revisions
- * @param nextPosition null unless the key has too many edits for one plan. The next plan then begins at this part
+ * @param nextPosition null unless the key has too many edits for one plan. The next plan then
+ *     begins at this part
  */
 public record PatchSteps(KeyPatch patch, List<Step> steps, @Nullable ByteBuffer nextPosition) {
 
@@ -26,10 +28,13 @@ public record PatchSteps(KeyPatch patch, List<Step> steps, @Nullable ByteBuffer 
   public @Nullable PatchSteps rest() {
     return steps.size() == 1
         ? null
-        : new PatchSteps(patch.rest(steps.get(0).partCount, steps.size() > 2 || nextPosition != null), steps.subList(1, steps.size()), nextPosition);
+        : new PatchSteps(
+            patch.rest(steps.get(0).partCount, steps.size() > 2 || nextPosition != null),
+            steps.subList(1, steps.size()),
+            nextPosition);
   }
 
   public boolean hasOneStep() {
- return steps.size() == 1 && nextPosition == null;
- }
+    return steps.size() == 1 && nextPosition == null;
+  }
 }

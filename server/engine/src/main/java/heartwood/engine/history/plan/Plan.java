@@ -1,9 +1,10 @@
 package heartwood.engine.history.plan;
-import heartwood.engine.keyspace.KeyLayout;
+
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.patch.ListEdit;
 import heartwood.engine.keyspace.KeyEntry;
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.KeyType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -89,7 +90,10 @@ public final class Plan {
   private @Nullable KeyType editedType;
   private boolean isLeftAlone;
 
-  /** Whether the value differs from the real one; null until that is known. It may take a long search. */
+  /**
+   * Whether the value differs from the real one; null until that is known. It may take a long
+   * search.
+   */
   private @Nullable Boolean differs;
 
   Plan(
@@ -268,7 +272,7 @@ public final class Plan {
   public void leaveKey(Reason why) {
     value.reset(value.real());
     differs = false;
- listEdits.clear();
+    listEdits.clear();
     isLeftAlone = true;
     reason = why;
   }
@@ -282,7 +286,7 @@ public final class Plan {
       value.put(PartId.EXPIRY, expiry);
     }
     differs = null;
- named.remove(PartId.ROOT);
+    named.remove(PartId.ROOT);
     listEdits.addAll(edits);
     editedType = type;
     reason = why;

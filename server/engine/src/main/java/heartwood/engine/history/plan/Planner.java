@@ -1,5 +1,5 @@
 package heartwood.engine.history.plan;
-import heartwood.engine.keyspace.KeyLayout;
+
 import static java.util.Objects.requireNonNull;
 
 import heartwood.engine.history.ChangeId;
@@ -8,6 +8,7 @@ import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
 import heartwood.engine.history.patch.PatchRecords;
 import heartwood.engine.keyspace.BelowFloorException;
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.Namespaces;
 import heartwood.engine.keyspace.author.WriteMark;

@@ -49,7 +49,9 @@ final class Replacement {
    */
   boolean overwritesDamage() {
     boolean isRightAgain =
-        write.newer instanceof WholeVersion && !unproven.has(PartId.ROOT) && write.newer.type() == value.type()
+        write.newer instanceof WholeVersion
+            && !unproven.has(PartId.ROOT)
+            && write.newer.type() == value.type()
             && write.newer.isSame(
                 PartId.ROOT, value.get(PartId.ROOT), write.newer.get(PartId.ROOT));
     return !isRightAgain

@@ -6,6 +6,9 @@ import heartwood.engine.keyspace.author.WriteMark;
 public enum Verb {
   /** It sends a whole new value, as SET and JSON.SET do. */
   SET_VALUE,
+
+  /** It sets and removes members of a document, and keeps the others, as JSON.MERGE does. */
+  MERGE,
   /** It adds to an integer, and fails for any other value, as INCRBY does. */
   ADD_INTEGER,
   /** It adds to any number, as ZINCRBY does. */

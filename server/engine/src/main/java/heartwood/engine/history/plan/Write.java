@@ -180,7 +180,7 @@ final class Write implements WriteSelector.Write {
   Effect effectOn(PartId part) {
     if (part.isExpiry()) {
       return mark().setsExpiry() || mark().replacesKey() ? Effect.SETS : Effect.AMENDS;
-    } else if (editsText()) {
+    } else if (editsText() || isMerge()) {
       return Effect.SETS;
     } else if (mark().isIncrement()
         || (commandsOn(part).stream().allMatch(each -> verbOf(each).adds()) && !hidesCommands())) {
@@ -238,6 +238,10 @@ final class Write implements WriteSelector.Write {
   /** Whether it has changed only the expiry of the key. */
   boolean isOfExpiry() {
     return newer.exists() && hasOnly(Verb.EXPIRE::equals) && !hidesCommands();
+  }
+
+  boolean isMerge() {
+    return newer instanceof DocumentVersion && hasOnly(Verb.MERGE::equals) && !hidesCommands();
   }
 
   boolean isOfFieldExpiry() {

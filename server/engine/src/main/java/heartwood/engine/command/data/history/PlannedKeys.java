@@ -1,5 +1,5 @@
 package heartwood.engine.command.data.history;
-import heartwood.engine.keyspace.KeyLayout;
+
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -14,6 +14,7 @@ import heartwood.engine.history.plan.Planner;
 import heartwood.engine.history.plan.Reason;
 import heartwood.engine.history.plan.Selection;
 import heartwood.engine.keyspace.BelowFloorException;
+import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.RevisionMeter;
 import heartwood.engine.keyspace.limit.LargeChangeException;
@@ -70,12 +71,12 @@ final class PlannedKeys {
     boolean hasFailed;
 
     Key(byte[] name) {
- this.name = name;
- }
+      this.name = name;
+    }
 
- KeyPatch due() {
- return checked != null ? checked : requireNonNull(steps).next();
- }
+    KeyPatch due() {
+      return checked != null ? checked : requireNonNull(steps).next();
+    }
   }
 
   final @Nullable NetTotals totals;
@@ -194,7 +195,8 @@ final class PlannedKeys {
       key.steps = isDryRun ? null : steps;
       key.checked = null;
       if (!key.position.hasRemaining() || plan.reason() != null) {
-        key.result = plan.isSelected() ? PlanResults.of(key.name, plan, tools.selection, steps) : null;
+        key.result =
+            plan.isSelected() ? PlanResults.of(key.name, plan, tools.selection, steps) : null;
       }
       if (totals != null && key.planCount == 0) {
         totals.add(plan);

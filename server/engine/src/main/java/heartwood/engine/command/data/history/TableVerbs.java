@@ -39,6 +39,7 @@ final class TableVerbs implements Verb.Table {
     }
     return switch (name) {
       case "set", "json.set", "json.mset" -> Verb.SET_VALUE;
+      case "json.merge" -> Verb.MERGE;
       case "incr", "incrby", "decr", "decrby", "hincrby" -> Verb.ADD_INTEGER;
       case "zincrby", "json.numincrby" -> Verb.ADD_NUMBER;
       case "incrbyfloat", "hincrbyfloat" -> Verb.ADD_FLOAT;

@@ -69,6 +69,19 @@ class PartUndoTest {
   }
 
   @Test
+  void deletedDocumentGetsItsMembersBackBesideAMergedOne() {
+    shop =
+        new UndoCase(13)
+            .given("JSON.SET k $ {\"a\":1,\"b\":1}")
+            .bad("DEL k")
+            .good("JSON.MERGE k $ {\"b\":2}");
+
+    shop.undo("BAD");
+
+    assertThat(shop.read("JSON.GET k .a") + shop.read("JSON.GET k .b")).isEqualTo("12");
+  }
+
+  @Test
   void logoutInTheIntervalIsNoWrongField() {
     shop.given("HSET s cart 1").bad("HSET s cart 2", "DEL s");
 

@@ -1,15 +1,16 @@
 package heartwood.engine.command.data.history.merge;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.provider.ValueSource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens between a plan and its patch. */
 @NullMarked
@@ -48,7 +49,7 @@ class PatchGuardTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 200})
- void memberThatComesAndGoesAfterThePlanStaysAway(int otherCount) {
+  void memberThatComesAndGoesAfterThePlanStaysAway(int otherCount) {
     shop.given("SADD k a b" + UndoCase.many(otherCount, " m%d")).bad("SREM k a").good("SADD k c");
 
     undo("BAD", beforeFirstPatch(() -> shop.good("SADD k a", "SREM k a")));
@@ -71,7 +72,8 @@ class PatchGuardTest {
     shop.good("SADD k new");
 
     // Each round removes one old member for good, wherever the patches are.
-    Map<String, String> named = undo("BAD", patch -> shop.good("SADD k m" + patch * 997, "SREM k m" + patch * 997));
+    Map<String, String> named =
+        undo("BAD", patch -> shop.good("SADD k m" + patch * 997, "SREM k m" + patch * 997));
 
     assertThat(named).isEmpty();
     assertThat(shop.read("SCARD k")).isEqualTo("" + (count + 1 - patchCount));
@@ -108,9 +110,15 @@ class PatchGuardTest {
 
   @Test
   void keyIsNamedAfterFivePlans() {
-    shop.given("JSON.SET k $ {\"a\":1,\"b\":1,\"c\":1,\"d\":1,\"e\":1,\"f\":1}", "SET other 1").bad("JSON.SET k $ {}; SET other 2");
+    shop.given("JSON.SET k $ {\"a\":1,\"b\":1,\"c\":1,\"d\":1,\"e\":1,\"f\":1}", "SET other 1")
+        .bad("JSON.SET k $ {}; SET other 2");
 
-    Map<String, String> named = undo("BAD", patch -> shop.good(patch < 5 ? "JSON.SET k $." + (char) ('a' + patch) + " 3" : "SET last 1"));
+    Map<String, String> named =
+        undo(
+            "BAD",
+            patch ->
+                shop.good(
+                    patch < 5 ? "JSON.SET k $." + (char) ('a' + patch) + " 3" : "SET last 1"));
 
     assertThat(named).isEqualTo(Map.of("k", "busy"));
     assertThat(shop.read("GET other")).isEqualTo("1");

@@ -27,8 +27,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * How fast history is read forwards, and how fast an undo is previewed and run, beside the undo of
- * cluster version 12. All of it runs in one thread, on stores over LMDB, without sockets. It prints a
- * Markdown table of the medians of three interleaved rounds. Each undo really runs only once.
+ * cluster version 12. All of it runs in one thread, on stores over LMDB, without sockets. It prints
+ * a Markdown table of the medians of three interleaved rounds. Each undo really runs only once.
  *
  * <pre>
  *   PlanBenchmark DIR WRITES
@@ -68,33 +68,54 @@ final class PlanBenchmark implements Closeable {
     System.out.println(
         "| history | keys | seconds: list of changes | with rows | preview | in version 12 | run | in version 12 |\n"
             + "|---|---|---|---|---|---|---|---|");
-    report(dir, "a bad `HSET` of each key", count, run -> {
-      run.fill(count, "good", i -> "HSET k" + i + " price 100 stock 9");
-      run.fill(count, "bad", i -> "HSET k" + i + " price 0");
-    });
-    report(dir, "a flush", count, run -> {
-      run.fill(count, "good", i -> "SET k" + i + " value");
-      run.fill(1, "bad", i -> "FLUSHDB");
-    });
-    report(dir, count + " good `INCR` after a bad one", 1, run -> {
-      run.fill(1, "bad", i -> "INCRBY k0 1000");
-      run.fill(count, "good", i -> "INCR k0");
-    });
-    report(dir, count / 10 + " good `ZINCRBY` after " + count / 100 + " bad ones", 1, run -> {
-      run.fill(count / 10, "good", i -> "ZADD k0 1 m" + i);
-      run.fill(count / 100, "bad", i -> "ZINCRBY k0 1000 m" + i);
-      run.fill(count / 10, "good", i -> "ZINCRBY k0 1 m" + i);
-    });
+    report(
+        dir,
+        "a bad `HSET` of each key",
+        count,
+        run -> {
+          run.fill(count, "good", i -> "HSET k" + i + " price 100 stock 9");
+          run.fill(count, "bad", i -> "HSET k" + i + " price 0");
+        });
+    report(
+        dir,
+        "a flush",
+        count,
+        run -> {
+          run.fill(count, "good", i -> "SET k" + i + " value");
+          run.fill(1, "bad", i -> "FLUSHDB");
+        });
+    report(
+        dir,
+        count + " good `INCR` after a bad one",
+        1,
+        run -> {
+          run.fill(1, "bad", i -> "INCRBY k0 1000");
+          run.fill(count, "good", i -> "INCR k0");
+        });
+    report(
+        dir,
+        count / 10 + " good `ZINCRBY` after " + count / 100 + " bad ones",
+        1,
+        run -> {
+          run.fill(count / 10, "good", i -> "ZADD k0 1 m" + i);
+          run.fill(count / 100, "bad", i -> "ZINCRBY k0 1000 m" + i);
+          run.fill(count / 10, "good", i -> "ZINCRBY k0 1 m" + i);
+        });
     String document = "JSON.SET k%d $ {\"price\":100,\"stock\":9,\"name\":\"%s\"}";
-    report(dir, "a bad and a good write of each document", count / 5, run -> {
-      run.fill(count / 5, "good", i -> document.formatted(i, "n".repeat(200)));
-      run.fill(count / 5, "bad", i -> "JSON.SET k" + i + " $.price 0");
-      run.fill(count / 5, "good", i -> "JSON.NUMINCRBY k" + i + " $.stock -1");
-    });
+    report(
+        dir,
+        "a bad and a good write of each document",
+        count / 5,
+        run -> {
+          run.fill(count / 5, "good", i -> document.formatted(i, "n".repeat(200)));
+          run.fill(count / 5, "bad", i -> "JSON.SET k" + i + " $.price 0");
+          run.fill(count / 5, "good", i -> "JSON.NUMINCRBY k" + i + " $.stock -1");
+        });
     System.exit(0);
   }
 
-  private static void report(Path dir, String history, int keyCount, Consumer<PlanBenchmark> writes) throws IOException {
+  private static void report(Path dir, String history, int keyCount, Consumer<PlanBenchmark> writes)
+      throws IOException {
     try (PlanBenchmark planned = new PlanBenchmark(dir, VersionedStore.LAST_RULES);
         PlanBenchmark old = new PlanBenchmark(dir, 12)) {
       for (PlanBenchmark each : List.of(planned, old)) {
@@ -102,8 +123,16 @@ final class PlanBenchmark implements Closeable {
         each.store.checkpoint();
         each.until = each.server.revision;
       }
-      String reads = medians(ROUNDS, List.of(() -> planned.scan(false), () -> planned.scan(true), () -> planned.undo(" DRYRUN", keyCount), () -> old.undo(" DRYRUN", keyCount)));
-      String runs = medians(1, List.of(() -> planned.undo("", keyCount), () -> old.undo("", keyCount)));
+      String reads =
+          medians(
+              ROUNDS,
+              List.of(
+                  () -> planned.scan(false),
+                  () -> planned.scan(true),
+                  () -> planned.undo(" DRYRUN", keyCount),
+                  () -> old.undo(" DRYRUN", keyCount)));
+      String runs =
+          medians(1, List.of(() -> planned.undo("", keyCount), () -> old.undo("", keyCount)));
       System.out.printf("| %s | %d | %s | %s |%n", history, keyCount, reads, runs);
     }
   }
@@ -153,8 +182,17 @@ final class PlanBenchmark implements Closeable {
     String cursor = "0";
     long changedCount = 0;
     do {
-      String line = "REWIND MATCH * TO @" + to + " UNTIL @" + until + OPTIONS + " COUNT 1000 CURSOR " + cursor;
-      List<?> page = Replies.list(server.rewind(line + option, new JobLimits(256 << 10, 60_000), slices -> true));
+      String line =
+          "REWIND MATCH * TO @"
+              + to
+              + " UNTIL @"
+              + until
+              + OPTIONS
+              + " COUNT 1000 CURSOR "
+              + cursor;
+      List<?> page =
+          Replies.list(
+              server.rewind(line + option, new JobLimits(256 << 10, 60_000), slices -> true));
       changedCount += KeyValue.number(page.get(0));
       cursor = KeyValue.unquoted(page.get(1));
       if (store.isFull()) {
