@@ -82,6 +82,19 @@ class RewindCorrectionTest extends UndoRig {
   }
 
   @Test
+  void undoThatChangesNoValueStillCountsForTheNextOne() {
+    heartwood.run("SET k 100");
+    String first = damage("SET k 0");
+    String second = damage("SET k 50");
+    heartwood.run("INCR k");
+
+    rewind("--match k --on-conflict subtract --yes" + first).expect(0);
+    rewind("--match k --on-conflict subtract --yes" + second).expect(0);
+
+    assertThat(texts("MGET k")).containsExactly("101");
+  }
+
+  @Test
   void remedyKeepsTheScaleAndRepairsACounterOnce() {
     heartwood.run("SET credit 100");
     String interval = damage("INCRBY credit 30");

@@ -165,6 +165,10 @@ final class RewindRun {
       if (options.isDryRun) {
         break;
       } else if (last.tally.changesNothing()) {
+        if (mustBeRecorded(last)) {
+          say("Recording this undo, so that no later one returns to an overwritten value.");
+          last = undo(last.tally);
+        }
         if (isResumed) {
           pin.removeHolds();
         }
@@ -180,6 +184,15 @@ final class RewindRun {
               && last.verdict.hasWrongConflicts();
     } while (asks);
     return exitCode(last);
+  }
+
+  /** A later undo of the writes that have overwritten the selected ones would bring those back. */
+  private boolean mustBeRecorded(Pass preview) {
+    return rewind.totals() != null
+        && rewind.onConflict().merges()
+        && preview.verdict.hasOverwrittenKeys()
+        && !hasRun
+        && (options.isConfirmed || options.asksAtTerminal());
   }
 
   private int exitCode(Pass pass) {

@@ -451,6 +451,8 @@ final class Fold {
       plan.leaveKey(onExpired == OnExpired.RENEW ? Reason.NOT_RENEWED : Reason.EXPIRED);
     } else if (selection.policy() == Policy.KEEP && isWrittenSince && plan.changesKey()) {
       plan.leaveKey(Reason.KEPT);
+    } else if (selection.policy() == Policy.KEEP && plan.hasConflict() && !plan.changesKey()) {
+      decisions.clear(); // The key is kept with all its writes.
     }
     return plan;
   }

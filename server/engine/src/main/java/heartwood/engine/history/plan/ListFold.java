@@ -316,7 +316,7 @@ final class ListFold {
     return true;
   }
 
-  private static List<ByteBuffer> elementAt(Version list, long index) {
+  static List<ByteBuffer> elementAt(Version list, long index) {
     List<ByteBuffer> found = new ArrayList<>();
     forEachFrom(list, index, each -> !found.add(ByteBuffer.wrap(KeyLayout.bytes(each))));
     return found;
@@ -396,7 +396,8 @@ final class ListFold {
         || (hasExpiry && !real.exists() && !losses.isEmpty())
         || (!losses.isEmpty() && pushEnds.size() > 1)) {
       // Its old value would lack the jobs that clients have pushed since.
-      if (followsPatch
+      boolean isBackBeforePatch = selection.isOnlyRewound() && plan.restoresOldValue();
+      if ((followsPatch && !isBackBeforePatch)
           || (returns
               && (isTargetOfMoves
                   || (reason == null && !selection.hasSelector() && !pushEnds.isEmpty())))) {

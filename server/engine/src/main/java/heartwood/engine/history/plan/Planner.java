@@ -6,8 +6,10 @@ import heartwood.engine.history.ChangeId;
 import heartwood.engine.history.ChangeScan;
 import heartwood.engine.history.HistoryEvent;
 import heartwood.engine.history.KeyHistory;
+import heartwood.engine.history.QueueType;
 import heartwood.engine.history.patch.PatchRecords;
 import heartwood.engine.keyspace.BelowFloorException;
+import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyLayout;
 import heartwood.engine.keyspace.Keyspace;
 import heartwood.engine.keyspace.Namespaces;
@@ -101,7 +103,11 @@ public final class Planner {
             losses ->
                 losses.stream().anyMatch(loss -> wasFilledByMove(key, loss))
                     ? Reason.IN_FLIGHT
-                    : areIdsReused(key, losses) ? Reason.IDS : null);
+                    : areIdsReused(key, losses)
+                        ? Reason.IDS
+                        : losses.stream().anyMatch(loss -> isRefilled(key, loss))
+                            ? Reason.AMENDED
+                            : null);
     Version before = plan.clashes.before;
     if (before != null && hasUnrecordedUndo.test(key, before.revision) && plan.changesKey()) {
       plan.leaveKey(Reason.REWOUND);
@@ -131,6 +137,26 @@ public final class Planner {
                 history.markedOperationOf(
                     events.get(hasGrown ? last - 1 : last).revision(), Long.MAX_VALUE));
     return mark != null && mark.isTarget() && !mark.writesAll();
+  }
+
+  /** Whether a deleted list has both its old ends again, as a cached one soon does. */
+  private boolean isRefilled(byte[] key, ListFold.Loss loss) {
+    KeyEntry now = present.find(key);
+    if (loss.end() != null || !(now.type() instanceof QueueType type)) {
+      return false;
+    }
+    Set<ByteBuffer> missing = new HashSet<>(ListFold.elementAt(loss.version(), loss.first()));
+    missing.addAll(ListFold.elementAt(loss.version(), loss.first() + loss.count() - 1));
+    type.forEachFrom(
+        present,
+        now,
+        0,
+        element -> {
+          present.budget().onRow();
+          missing.remove(element);
+          return !missing.isEmpty();
+        });
+    return missing.isEmpty();
   }
 
   // ---- Moves ----

@@ -132,6 +132,43 @@ class SecondIncidentTest {
   }
 
   @Test
+  void undoThatKeptAKeyDoesNotCostItItsGoodWritesLater() {
+    long to = server.write("good", "HSET k price 100");
+    long wrongEnd = server.write("good", "HSET k price 120");
+    long until = server.write("bad", "HSET k price 0");
+    server.undo("TO @%d UNTIL @%d ONCONFLICT KEEP".formatted(to, wrongEnd), SLICE_BYTES);
+
+    server.undo("TO @%d UNTIL @%d CLIENT bad".formatted(wrongEnd, until), SLICE_BYTES);
+
+    assertThat(read("HGET k price")).isEqualTo("120");
+  }
+
+  @Test
+  void removalOfAPushCanBeTakenBack() {
+    server.write("good", "RPUSH k a");
+    server.write("bad", "RPUSH k x");
+    long before = server.write("good", "RPUSH k b");
+    undo("bad", "MERGE");
+
+    assertThat(
+            server.undo("TO @" + before + " UNTIL now ONLYREWOUND ONCONFLICT MERGE", SLICE_BYTES))
+        .isEmpty();
+
+    assertThat(read("LRANGE k 0 -1")).isEqualTo("[a, x, b]");
+  }
+
+  @Test
+  void listThatWasFilledAgainIsNamedAndNotDoubled() {
+    server.write("good", "RPUSH k a b c");
+    server.write("bad", "DEL k");
+    server.write("good", "RPUSH k a b c");
+
+    assertThat(undo("bad", "MERGE REQUEUE")).isEqualTo(Map.of("k", "amended"));
+
+    assertThat(read("LRANGE k 0 -1")).isEqualTo("[a, b, c]");
+  }
+
+  @Test
   void oldDamageThatAnUndoLeftIsSubtractedOnce() {
     server.write("good", "SET k 1");
     server.write("bad", "INCRBY k 10");
