@@ -191,6 +191,7 @@ final class RewindRun {
     return rewind.totals() != null
         && rewind.onConflict().merges()
         && preview.verdict.hasOverwrittenKeys()
+        && preview.tally.count(Outcome.UNCHANGED) == 0 // Otherwise it is most likely a repeat.
         && !hasRun
         && (options.isConfirmed || options.asksAtTerminal());
   }

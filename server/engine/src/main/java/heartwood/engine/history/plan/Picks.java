@@ -40,7 +40,10 @@ final class Picks {
    */
   Picks(Selection selection, boolean isMatch, Obeyed obeyed, Write write, FoldedValue value) {
     Version written = write.written();
-    boolean isEdit = write.older().hasFormOf(write.newer) && value.type() == write.newer.type();
+    // If an earlier undo has taken a deletion back, a write that has created the key only edits it.
+    boolean createsKey = !write.older().exists() && !write.mark().writesAll();
+    boolean isEdit =
+        (createsKey || write.older().hasFormOf(write.newer)) && value.type() == write.newer.type();
     // Without a selector, nothing says that it was wrong to create or delete the whole key.
     boolean maySelect =
         isMatch

@@ -58,7 +58,7 @@ public final class Indexer implements KeyIndexes {
 
   @Override
   public KeyIndexes forSnapshot() {
-    return vectors.snapshot();
+    return vectors.snapshot(RewindEffects.READER);
   }
 
   static Indexer of(Keyspace keyspace) {
@@ -187,7 +187,7 @@ public final class Indexer implements KeyIndexes {
 
   @Override
   public List<byte[]> lost(Keyspace present, Keyspace then, Keyspace until) {
-    return RewindEffects.lost(present, then, until);
+    return RewindEffects.READER.lost(present, then, until);
   }
 
   @Override

@@ -1,7 +1,5 @@
 package heartwood.engine.search.index;
 
-import static heartwood.engine.keyspace.KeyIndexes.ROW_BYTES;
-
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyIndexes;
 import heartwood.engine.keyspace.Keyspace;
@@ -17,11 +15,18 @@ import java.util.Map;
  * What a REWIND would mean for the indexes. It only reads, so it works on a snapshot too.
  * Stateless.
  */
-public final class RewindEffects {
+final class RewindEffects implements KeyIndexes {
+  static final KeyIndexes READER = new RewindEffects();
+
   private RewindEffects() {}
 
-  /** See {@link KeyIndexes#bytesToRewind}. */
-  public static long bytesOf(List<Index> indexes, Keyspace present, Keyspace then, KeyEntry was) {
+  @Override
+  public long bytesToRewind(Keyspace present, Keyspace then, KeyEntry was) {
+    return bytesOf(Catalog.of(present).all(), present, then, was);
+  }
+
+  /** The same for indexes that are known already. */
+  static long bytesOf(List<Index> indexes, Keyspace present, Keyspace then, KeyEntry was) {
     long bytes = 0;
     for (Index index : indexes) {
       if (index.definition().covers(was.key)) {
@@ -51,8 +56,8 @@ public final class RewindEffects {
     return bytes;
   }
 
-  /** See {@link KeyIndexes#lost}. */
-  public static List<byte[]> lost(Keyspace present, Keyspace then, Keyspace until) {
+  @Override
+  public List<byte[]> lost(Keyspace present, Keyspace then, Keyspace until) {
     return Catalog.of(then).all().stream()
         .map(Index::name)
         .filter(name -> !Catalog.of(until).isTaken(name) && !Catalog.of(present).isTaken(name))

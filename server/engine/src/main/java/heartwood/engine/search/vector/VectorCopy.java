@@ -3,8 +3,6 @@ package heartwood.engine.search.vector;
 import heartwood.engine.keyspace.KeyEntry;
 import heartwood.engine.keyspace.KeyIndexes;
 import heartwood.engine.keyspace.Keyspace;
-import heartwood.engine.search.index.Catalog;
-import heartwood.engine.search.index.RewindEffects;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -167,12 +165,16 @@ public final class VectorCopy {
   }
 
   /** The copy for a snapshot. Called on the apply thread, between two revisions. */
-  public synchronized Snapshot snapshot() {
-    return new Snapshot(this, version);
+  public synchronized Snapshot snapshot(KeyIndexes rewinds) {
+    return new Snapshot(this, version, rewinds);
   }
 
-  /** What the keyspace of a snapshot has in place of an indexer. Immutable. */
-  public record Snapshot(VectorCopy copy, long version) implements KeyIndexes {
+  /**
+   * What the keyspace of a snapshot has in place of an indexer. Immutable.
+   *
+   * @param rewinds answers what the plan of a REWIND asks
+   */
+  public record Snapshot(VectorCopy copy, long version, KeyIndexes rewinds) implements KeyIndexes {
     public boolean isOn() {
       return copy.maxBytes.getAsLong() > 0;
     }
@@ -184,12 +186,12 @@ public final class VectorCopy {
 
     @Override
     public long bytesToRewind(Keyspace present, Keyspace then, KeyEntry was) {
-      return RewindEffects.bytesOf(Catalog.of(present).all(), present, then, was);
+      return rewinds.bytesToRewind(present, then, was);
     }
 
     @Override
     public List<byte[]> lost(Keyspace present, Keyspace then, Keyspace until) {
-      return RewindEffects.lost(present, then, until);
+      return rewinds.lost(present, then, until);
     }
   }
 

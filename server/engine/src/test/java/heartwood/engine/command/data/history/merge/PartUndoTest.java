@@ -131,8 +131,9 @@ class PartUndoTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"BAD", "FIELD price"})
-  void fieldGoesBackPastAFlushThatItHadHiddenFromItsUndo(String options) {
+  @CsvSource({"12, BAD", "12, FIELD price", "13, BAD", "13, FIELD price"})
+  void fieldGoesBackPastAFlushThatItHadHiddenFromItsUndo(int version, String options) {
+    shop = new UndoCase(version);
     long before = shop.given(PRODUCT).server.data.revision;
     shop.given("FLUSHDB").bad("HSET p price 1000");
     shop.server.undo("TO @%d UNTIL @%d ONCONFLICT MERGE".formatted(before, before + 1), 300);
