@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Tag("slow")
 class TwinsTest {
-  /** With this seed, a logged command meets a hidden key in the index of expiries. */
-  private static final long HIDDEN_EXPIRY_SEED = 9;
+  /** With this seed, an entry of version 12 meets a hidden key in the index of expiries. */
+  private static final long HIDDEN_EXPIRY_SEED = 13;
 
   /** Runs the default seeds at a cluster version, for tests that need a JVM with other classes. */
   public static void main(String[] args) {
