@@ -37,6 +37,7 @@ final class MergeRun {
   private final long to;
   private final long until;
   private final boolean isPlanned;
+  private final boolean hasMembers;
 
   /** Writes during the job that may have replaced an object. After three, a merge may give up. */
   private int replacementCount;
@@ -46,6 +47,7 @@ final class MergeRun {
     sliced = new MergeServer(clusterVersion);
     whole = new MergeServer(clusterVersion);
     isPlanned = Feature.PATCHES.isIn(clusterVersion);
+    hasMembers = List.of("hash", "set", "zset").contains(type);
     random = new SplittableRandom(seed);
     Form form = seed % 20 == 0 ? Form.LARGE : seed % 4 == 1 ? Form.PACKED : Form.ROWS;
     if (type.equals("stream") && clusterVersion >= 7 && form == Form.ROWS) {
@@ -78,8 +80,10 @@ final class MergeRun {
     hasKeptMove |= keepsMove();
     Object lastPreview = whole.rewind(command() + " DRYRUN", ONE_SLICE, () -> {});
     assertThat(whole.rewind(command(), ONE_SLICE, () -> {})).isEqualTo(lastPreview);
+    // A member that a client sets after the plan counts as written after the patch, so it stays.
+    boolean mayKeepMember = isPlanned && options.contains("RESTORE") && hasMembers;
     // A job decides early whether a move stays.
-    if (replacementCount < 3 && !hasKeptMove) {
+    if (replacementCount < 3 && !hasKeptMove && !mayKeepMember) {
       // RESTORE drops later writes only in damaged keys. A job may find a key undamaged early.
       KEYS.stream()
           .filter(
