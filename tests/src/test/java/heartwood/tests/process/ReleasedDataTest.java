@@ -61,7 +61,8 @@ class ReleasedDataTest {
 
   private void requireWhole(ReleasedFormat format) throws Exception {
     try (SingleNode node = new SingleNode(directory, format.clock())) {
-      format.requireAnswers(node);
+      node.awaitInfo("raft_cluster_version:" + ClusterVersion.LATEST);
+      format.requireAnswers(node, ClusterVersion.LATEST);
       ReleasedFormat.requireServing(node);
     }
   }

@@ -74,8 +74,11 @@ record ReleasedFormat(int number) {
     }
   }
 
-  void requireAnswers(SingleNode node) throws IOException {
-    String expected = Files.readString(file("answers.txt"));
+  /** A planned undo has some other verdicts, each of which stands below the older one. */
+  void requireAnswers(SingleNode node, int clusterVersion) throws IOException {
+    String expected =
+        Files.readString(file("answers.txt"))
+            .replaceAll("(?m)^(.*)\n# From version 13: (.*)$", clusterVersion < 13 ? "$1" : "$2");
     assertThat(Dialogue.with(node.port, expected)).isEqualTo(expected);
   }
 

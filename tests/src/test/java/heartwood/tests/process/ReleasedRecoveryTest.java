@@ -337,7 +337,7 @@ class ReleasedRecoveryTest {
         client.call("TIMELINE", "UNPIN", "restored"); // The answers may list the pins.
         client.call("TIMELINE", "UNPIN", "restored-history");
       }
-      format.requireAnswers(node);
+      format.requireAnswers(node, format.servedVersion());
       ReleasedFormat.requireServing(node);
       node.awaitInfo("raft_cluster_version:" + format.servedVersion());
     }
