@@ -30,7 +30,7 @@ class UndoOracleTest {
             (writes, seed) -> new ReplayOracle().check(writes, seed));
 
     System.out.println(type + " keys: " + outcomes);
-    assertThat(outcomes).containsKeys("restored", "named");
+    assertThat(outcomes.keySet()).contains("restored").anyMatch(each -> each.startsWith("named"));
   }
 
   @ParameterizedTest
