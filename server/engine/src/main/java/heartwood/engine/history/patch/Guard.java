@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   the patch                          holds if, since the plan
  *   always                             no other undo has acted on the key, and no purge has touched it
- *   replaces or deletes the key        nobody has written the key, except under RESTORE
+ *   replaces or deletes the key        no client has written the key, except under RESTORE
  *   puts or removes a part or expiry   the key was not replaced, and the part is as it was. A member
  *                                      that a client has set or removed just stays as it is
  *   corrects a number                  clients have only added to it

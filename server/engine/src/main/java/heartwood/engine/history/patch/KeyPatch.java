@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a patch does to one key. It begins with a base, edits that, and sets the expiry. Nobody
- * changes its arrays.
+ * What a patch does to one key. It begins with a base, edits that, and sets the expiry. Callers
+ * must not change its arrays.
  *
  * @param basis what the plan has read
  * @param type the planned type; null if the key is deleted

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one part of a key a content, or removes it. Nobody changes its arrays.
+ * Gives one part of a key a content, or removes it. Callers must not change its arrays.
  *
  * @param id the key of the part's row after the object id. It is empty for a string's value, a
  *     stream's last id, and a member of a document

@@ -13,7 +13,7 @@ public final class PatchedTree {
 
   private PatchedTree() {}
 
-  /** The document that a patch would leave, for a preview. Nobody may save it. */
+  /** The document that a patch would leave, for a preview. The caller must not save it. */
   public static TreeType.Tree of(Keyspace keyspace, TreeType type, KeyPatch patch) {
     PastValues values = new PastValues(keyspace);
     PastValues.Value base =

@@ -109,7 +109,7 @@ final class EarlierPatches {
         .filter(base -> base > KeyPatch.NOTHING);
   }
 
-  /** Whether a revision is a patch that has edited a list, and that nobody takes back. */
+  /** Whether a revision is a patch that has edited a list, and that no undo takes back. */
   boolean isStandingListEdit(long revision) {
     PatchRecord.Entry entry = entries.get(revision);
     return entry != null

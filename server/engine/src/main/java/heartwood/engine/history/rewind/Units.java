@@ -30,7 +30,7 @@ public final class Units {
   /** Below and above every id. */
   public static final byte[] FIRST = {};
 
-  @SuppressWarnings("MutablePublicArray") // Nobody changes an id.
+  @SuppressWarnings("MutablePublicArray") // Callers must not change an id.
   public static final byte[] END = {(byte) 0xff};
 
   private static final int OBJECT_BYTES = KeyLayout.ELEMENT_HEAD - 1;
